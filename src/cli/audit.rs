@@ -123,46 +123,45 @@ impl Audit {
     pub(super) fn run(self) -> CliResult {
         let inputs = Inputs::default().with(&self.files).with(&self.profile);
         self.outputs.check_files(&inputs)?;
-        let request = Request {
-            files: self.files.clone(),
-            unit: self.time_unit,
-            skew: self.skew.clone(),
-            ttl: self.ttl.clone(),
-            properties: self.property.clone(),
-            examples: self.examples.get(),
-        };
         let invalid = |error: Error| {
             let message = format!("error: {}\n", printable(&error.to_string()));
             self.reported(&error, message)
         };
-        let mut dialect = Dialect::default();
-        dialect.aliases.clone_from(&self.map);
-        dialect.ttl_unit = self.ttl_unit;
+        let mut dialect = Dialect {
+            aliases: self.map.clone(),
+            ttl_unit: self.ttl_unit,
+            restarts: self.restart.clone(),
+            precision: self.precision,
+            max_memory: (self.max_memory).map(|mib| mib.get().saturating_mul(1 << 20)),
+            ..Dialect::default()
+        };
         self.set_zones(&mut dialect)
             .map_err(|why| invalid(Error::new(why)))?;
-        dialect.restarts.clone_from(&self.restart);
-        dialect.precision = self.precision;
-        dialect.max_memory = self.max_memory.map(|it| it.get().saturating_mul(1 << 20));
-        let profile = self
-            .profile
-            .as_deref()
-            .map(Profile::load_with_diagnostic)
-            .transpose();
+        let profile = self.profile.as_deref().map(Profile::load).transpose();
         dialect.profile =
             profile.map_err(|error| self.reported(&error.clone().into(), format!("{error}\n")))?;
+        let request = Request {
+            files: self.files.clone(),
+            unit: self.time_unit,
+            dialect,
+            skew: self.skew.clone(),
+            ttl: self.ttl.clone(),
+            properties: self.property.clone(),
+            accepted: self.accept.clone(),
+            examples: self.examples.get(),
+        };
         let began = Instant::now();
-        let Some(audit) = within(self.timeout, move || request.run_with(dialect)) else {
+        let Some(audit) = within(self.timeout, move || request.run()) else {
             return self.report_timeout();
         };
-        let mut audit = audit.map_err(invalid)?;
-        fencepost_audit_report::accept(&mut audit, &self.accept);
+        let audit = audit.map_err(invalid)?;
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
-                    text::render(&audit, color, self.verbose)
+                    text::report(&audit, color, self.verbose)
                 }),
                 Format::Html => Sanitised::plain(&html::report(&audit)),
-                Format::Markdown => as_markdown(&text::render(&audit, false, self.verbose)),
+                Format::Markdown => as_markdown(&text::report(&audit, false, self.verbose)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
                 Format::Junit => junit_xml(&[ci::suite(&audit, began.elapsed())])?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),

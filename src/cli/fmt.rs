@@ -103,7 +103,7 @@ impl Fmt {
             let message = "error: `-` (standard input) cannot be combined with other paths";
             return Err(CliError::InvalidInput(message.to_string()));
         }
-        let (text, encoding) = read::standard_input_and_encoding().map_err(spec_error)?;
+        let (text, encoding) = read::standard_input().map_err(spec_error)?;
         let text = Formatted::of_text(read::STANDARD_INPUT, text).map_err(spec_errors)?;
         let is_formatted = text.before == text.after;
         match (self.check, is_formatted) {

@@ -71,7 +71,7 @@ impl FileKind {
         }
         let text = read::text(path, "the file").unwrap_or_default();
         match toml::parse(&SourceText::file("", text)) {
-            Ok(root) if !children(&root).is_empty() => match FileKind::of_document(&root) {
+            Ok(root) if !root.entries().is_empty() => match FileKind::of_document(&root) {
                 FileKind::Unrelated => FileKind::of_events(path),
                 kind => Some(kind),
             },
@@ -102,7 +102,7 @@ impl FileKind {
     }
 
     fn of_document(root: &Node) -> FileKind {
-        let entries = children(root);
+        let entries = root.entries();
         let is_among = |entry: &Entry, keys: &[&str]| {
             keys.contains(&entry.key.to_lowercase().trim_end_matches('s'))
         };
@@ -114,7 +114,7 @@ impl FileKind {
                 .any(|it| is_among(it, keys) && is_table(&it.node))
         };
         let has_text = |key| root.entry(key).is_some_and(|it| it.node.text().is_some());
-        let mut tables = entries.iter().flat_map(|it| children(&it.node));
+        let mut tables = entries.iter().flat_map(|it| it.node.entries());
         // A blank file may be a model that has lost its text.
         if is_expectations(root) && !root.place.text().content.trim().is_empty() {
             EXPECTATIONS
@@ -163,7 +163,7 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
 /// Whether it has nothing but lists, after the header or a `format`. Its errors are for `test` to report.
 fn resembles_expectations(root: &Node) -> bool {
     let (format, others): (Vec<_>, Vec<_>) =
-        children(root).iter().partition(|it| it.key == "format");
+        root.entries().iter().partition(|it| it.key == "format");
     let has_header = root.place.text().content.starts_with(EXPECTATIONS_HEADER);
     others.iter().all(|it| it.node.list().is_some())
         && (has_header || !format.is_empty() && !others.is_empty())
@@ -177,10 +177,6 @@ pub(super) fn is_hidden(path: &Path) -> bool {
 /// Whether it is a table or a list of them.
 fn is_table(node: &Node) -> bool {
     node.table().is_some() || node.list().is_some_and(|it| it.iter().any(is_table))
-}
-
-fn children(node: &Node) -> &[Entry] {
-    node.table().map_or(&[], |it| &it.entries)
 }
 
 #[cfg(test)]

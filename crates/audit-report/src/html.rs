@@ -26,7 +26,7 @@ pub fn report(audit: &Audit) -> String {
             sections += &section(&findings::title(result), &steps);
         }
     }
-    page(&text::render(audit, false, true), &sections)
+    page(&text::report(audit, false, true), &sections)
 }
 
 /// The steps with a bar for each client, from its first event until it gives up the lock.

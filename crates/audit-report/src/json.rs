@@ -56,7 +56,7 @@ impl Serialize for Field<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Field::Terms(audit) => {
-                serializer.collect_seq(audit.terms.iter().map(|it| term(audit, it)))
+                serializer.collect_seq(audit.report.terms.iter().map(|it| term(audit, it)))
             }
             Field::Other(value) => value.serialize(serializer),
         }

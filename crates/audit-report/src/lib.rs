@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use fencepost_audit::{
     Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
-    Term, Unit, Verdict,
+    Unit, Verdict,
 };
 use fencepost_check::Conclusion;
 
@@ -28,12 +28,16 @@ pub struct Request {
     pub files: Vec<PathBuf>,
     /// The unit of plain numbers.
     pub unit: Option<Unit>,
+    /// How the files differ from Fencepost's own format.
+    pub dialect: Dialect,
     /// The most by which two clocks differ.
     pub skew: Option<String>,
     /// The lease of grants that state none.
     pub ttl: Option<String>,
     /// The properties to report. If empty, all are.
     pub properties: Vec<Property>,
+    /// The properties whose findings do not decide the exit code.
+    pub accepted: Vec<Property>,
     /// The number of findings to show for each property.
     pub examples: usize,
 }
@@ -45,7 +49,6 @@ pub struct Audit {
     history: History,
     report: Report,
     summary: Summary,
-    terms: Vec<Term>,
     /// The properties whose findings do not decide the exit code.
     accepted: Vec<Property>,
     /// The time that is shown as zero. A history without times has none.
@@ -57,28 +60,19 @@ impl Request {
     ///
     /// # Errors
     /// If a file cannot be read, an option does not fit it, or it lacks the fields for a named property.
-    pub fn run(&self) -> Result<Audit, Error> {
-        self.run_with(Dialect::default())
-    }
-
-    /// The same, for files with their own names, unit of leases, or zone.
-    ///
-    /// # Errors
-    /// As for [`Request::run`].
-    pub fn run_with(&self, dialect: Dialect) -> Result<Audit, Error> {
+    pub fn run(self) -> Result<Audit, Error> {
         let files: Vec<String> = self.files.iter().map(|it| name(it)).collect();
-        let mut reader = Reader::with_dialect(self.unit, dialect);
+        let mut reader = Reader::new(self.unit, self.dialect);
         for (path, name) in self.files.iter().zip(&files) {
             if path == Path::new(STANDARD_INPUT) {
-                reader.read_part(name, std::io::stdin().lock())?;
+                reader.read(name, std::io::stdin().lock())?;
             } else {
                 let file = std::fs::File::open(path);
                 let file = file.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
-                reader.read_part(name, std::io::BufReader::new(file))?;
+                reader.read(name, std::io::BufReader::new(file))?;
             }
         }
-        reader.require_events()?;
-        let history = reader.finish();
+        let history = reader.finish()?;
         let duration = |option: &str, text: &Option<String>, unit: Unit| {
             let parsed = text.as_ref().map(|text| {
                 let duration = unit.duration(text);
@@ -92,7 +86,7 @@ impl Request {
             examples: self.examples,
             ..Options::default()
         };
-        let (mut report, terms) = fencepost_audit::check_with_terms(&history, &options)?;
+        let mut report = fencepost_audit::check(&history, &options)?;
         let summary = Summary::of(&history, self.ttl.as_deref())?;
         report.warnings.extend(summary.warning.clone());
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
@@ -111,8 +105,7 @@ impl Request {
             history,
             report,
             summary,
-            terms,
-            accepted: Vec::new(),
+            accepted: self.accepted,
             origin,
         })
     }
@@ -123,11 +116,6 @@ fn name(path: &Path) -> String {
         true => "stdin".to_owned(),
         false => path.display().to_string(),
     }
-}
-
-/// Keeps the findings of these properties from deciding the exit code.
-pub fn accept(audit: &mut Audit, properties: &[Property]) {
-    audit.accepted = properties.to_vec();
 }
 
 impl Audit {

@@ -22,6 +22,7 @@ struct Period {
 pub(super) fn tables(audit: &Audit, verbose: bool) -> String {
     let lock = |it: &Term| audit.history.event(it.event).lock;
     let mut locks = audit
+        .report
         .terms
         .chunk_by(|a, b| audit.summary.locks == 1 || lock(a) == lock(b));
     let [most_locks, most_rows] = if verbose {

@@ -8,20 +8,15 @@ use fencepost_trace::escape::printable;
 use crate::findings::{self, counts, duration, place, with_spaced_units};
 use crate::{Audit, answer, terms};
 
-/// The verdicts, the findings, and the closing block.
+/// The verdicts, the findings, and the closing block, with every detail if `verbose`.
 #[must_use]
-pub fn report(audit: &Audit, color: bool) -> String {
-    render(audit, color, false)
-}
-
-/// The text report, with every detail if `verbose`.
-pub fn render(audit: &Audit, color: bool, verbose: bool) -> String {
+pub fn report(audit: &Audit, color: bool, verbose: bool) -> String {
     let paint = Paint { color };
     let mut text = heading(audit, paint) + "\n";
     if audit.empty_check().is_none() {
         // Nobody can add the missing fields to the log of a library.
         let is_shown = |it: &&PropertyResult| {
-            verbose || audit.terms.is_empty() || it.verdict != Verdict::NotAsked
+            verbose || audit.report.terms.is_empty() || it.verdict != Verdict::NotAsked
         };
         text += "\n";
         text.extend(

@@ -46,7 +46,7 @@ mod time;
 mod unit;
 mod zone;
 
-pub use check::{Options, check, check_with_terms};
+pub use check::{Options, check};
 pub use error::Error;
 pub use event::{Event, Op, Outcome};
 pub use history::History;

@@ -80,7 +80,6 @@ pub struct NearMiss {
 
 /// A time in which one client held a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Term {
     /// The index of its first event, which names the client and the lock.
     pub event: usize,
@@ -109,6 +108,8 @@ pub struct Report {
     pub refused_writes: usize,
     /// The number of grants.
     pub grants: usize,
+    /// Who held each lock when, sorted by lock and time. Only a profile for holds or for a server gives terms.
+    pub terms: Vec<Term>,
     /// Whether an execution without `grant-overlap` was found. The rule for that property compares only pairs.
     pub has_legal_order: bool,
     /// What the verdicts assume.

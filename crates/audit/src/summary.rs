@@ -12,7 +12,6 @@ const YEAR: Nanos = 365 * 86_400 * SECOND;
 
 /// The size of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Summary {
     /// The number of locks.
     pub locks: usize,

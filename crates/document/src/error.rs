@@ -148,6 +148,12 @@ impl SpecError {
         &self.0.help
     }
 
+    /// The changes that the error's help suggests. This is no method, because those are all exported by `fencepost`.
+    #[must_use]
+    pub fn suggested_changes(&self) -> &[Suggestion] {
+        &self.0.changes
+    }
+
     /// The 1-based line and column; columns count characters.
     #[must_use]
     pub fn line_and_column(&self) -> Option<(usize, usize)> {
@@ -206,11 +212,6 @@ impl SpecError {
             }
         }
     }
-}
-
-/// The changes that the error's help suggests. This is no method, because those are all exported by `fencepost`.
-pub fn suggested_changes(error: &SpecError) -> &[Suggestion] {
-    &error.0.changes
 }
 
 /// Replaces the library's `:::` marker by `-->`, since CI runners would parse it as a command.

@@ -20,6 +20,6 @@ pub mod toml;
 mod toml_tokens;
 pub mod wording;
 
-pub use error::{SpecError, suggested_changes};
+pub use error::SpecError;
 pub use errors::Errors;
 pub use text::{Location, SourceText, harmless};

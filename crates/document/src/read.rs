@@ -54,19 +54,11 @@ pub fn check_length(path: &Path, content: &[u8]) -> Result<(), SpecError> {
         .help(["nothing was written; shorten or split the file"]))
 }
 
-/// Reads standard input.
+/// As [`text_and_encoding`], for standard input.
 ///
 /// # Errors
 /// As [`text`].
-pub fn standard_input() -> Result<String, SpecError> {
-    standard_input_and_encoding().map(|(text, _)| text)
-}
-
-/// As [`standard_input`], for a filter.
-///
-/// # Errors
-/// As [`text`].
-pub fn standard_input_and_encoding() -> Result<(String, Encoding), SpecError> {
+pub fn standard_input() -> Result<(String, Encoding), SpecError> {
     text_of(Ok(io::stdin()), STANDARD_INPUT, "the text")
 }
 

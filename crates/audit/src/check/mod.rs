@@ -59,17 +59,6 @@ impl Default for Options {
 /// # Errors
 /// If it has several hosts and no skew is given, or one client uses a lock from two hosts.
 pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
-    check_with_terms(history, options).map(|(report, _)| report)
-}
-
-/// Also returns who held each lock when, sorted by lock and time. Only a profile for holds or for a server gives terms.
-///
-/// # Errors
-/// As for [`check`].
-pub fn check_with_terms(
-    history: &History,
-    options: &Options,
-) -> Result<(Report, Vec<Term>), Error> {
     let mut terms = Vec::new();
     let timeline = &Timeline::of(history, options)?;
     let mut found = Collector::new(timeline, options.examples);
@@ -111,16 +100,16 @@ pub fn check_with_terms(
     }
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));
-    let report = Report {
+    Ok(Report {
         properties: found.results(),
         near_misses: found.near_misses(),
         refused_writes: refused.count(),
         grants,
+        terms,
         has_legal_order,
         assumptions: timeline.assumptions(options),
         warnings: [history.warnings.clone(), found.warnings()].concat(),
-    };
-    Ok((report, terms))
+    })
 }
 
 fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {

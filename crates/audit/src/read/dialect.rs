@@ -12,7 +12,6 @@ use crate::zone::Zone;
 
 /// What the user says about the files of a history.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Dialect {
     /// Their names for fields, events and results.
     pub aliases: Vec<Alias>,

@@ -286,12 +286,15 @@ impl Events {
     pub(super) fn require_events(&mut self) -> Result<(), Error> {
         let count = self.quiet_files.len();
         match self.quiet_files.drain(..).next() {
-Some((_, error)) if !self.import.has_matches() => return Err(error),
-Some((name, _)) => self.history.warnings.push(format!(
-    "files without a lock event: {count}, first {name}. Unless they are rotated files, check the log's level"
-)),
-None => {}
-}
+            Some((_, error)) if !self.import.has_matches() => return Err(error),
+            Some((name, _)) => {
+                let advice = "Unless they are rotated files, check the log's level";
+                let warning =
+                    format!("files without a lock event: {count}, first {name}. {advice}");
+                self.history.warnings.push(warning);
+            }
+            None => {}
+        }
         Ok(())
     }
 

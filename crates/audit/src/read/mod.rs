@@ -85,12 +85,7 @@ impl Content {
 
 impl Reader {
     /// Without a unit, plain numbers are milliseconds, or nanoseconds in a Jepsen history.
-    pub fn new(unit: Option<Unit>) -> Reader {
-        Reader::with_dialect(unit, Dialect::default())
-    }
-
-    /// The same, for files with their own names, unit of leases, or zone.
-    pub fn with_dialect(unit: Option<Unit>, dialect: Dialect) -> Reader {
+    pub fn new(unit: Option<Unit>, dialect: Dialect) -> Reader {
         let mut events = Events::default();
         events.history.unit = unit.unwrap_or_default();
         events.history.ttl_unit = dialect.ttl_unit;
@@ -104,29 +99,11 @@ impl Reader {
         }
     }
 
-    /// Adds the events of a file.
-    ///
-    /// # Errors
-    /// At the first line that cannot be read, if no line is a lock event, or if a Jepsen history is combined with
-    /// another file.
-    pub fn read(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
-        self.read_part(name, input)?;
-        self.require_events()
-    }
-
-    /// Checks the files of [`Reader::read_part`] that have no lock event. Beside the logs of a library, they only get a warning.
-    ///
-    /// # Errors
-    /// If there is such a file, and no profile has read another.
-    pub fn require_events(&mut self) -> Result<(), Error> {
-        self.events.require_events()
-    }
-
-    /// As [`Reader::read`], but the file may have no lock event, like many rotated logs. Call [`Reader::require_events`] after the last.
+    /// Adds the events of a file. It may have none, like many rotated logs.
     ///
     /// # Errors
     /// At the first line that cannot be read, or if a Jepsen history is combined with another file.
-    pub fn read_part(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
+    pub fn read(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
         self.files += 1;
         self.events.history.begin_file(name);
         let input = input::text(input);
@@ -151,8 +128,12 @@ impl Reader {
     }
 
     /// The history of all files.
-    pub fn finish(self) -> History {
-        self.events.finish(self.unit.is_some(), &self.dialect)
+    ///
+    /// # Errors
+    /// If a file has no lock event. Beside the logs of a library, it only gets a warning.
+    pub fn finish(mut self) -> Result<History, Error> {
+        self.events.require_events()?;
+        Ok(self.events.finish(self.unit.is_some(), &self.dialect))
     }
 
     /// JSON Lines, logfmt and free text are streamed. A line before the first event can begin another format, which is read into

@@ -1,7 +1,7 @@
 //! The certain and possible extents of holds, and whose lines count for them.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
-use fencepost_audit::{Dialect, Options, Profile, Property, Reader, Summary, check_with_terms};
+use fencepost_audit::{Dialect, Options, Profile, Property, Reader, Summary, check};
 
 use crate::profiles::{
     ACQUIRED, ATTEMPT, FAILED, Log, files, finding, klog, python, spring, two_logs, verdict,
@@ -125,7 +125,7 @@ fn the_span_includes_possible_extents() {
 #[test]
 fn a_term_may_last_until_its_lease_expires() {
     let history = read(std::fs::read("tests/logs/lease-stolen.jsonl").unwrap()).unwrap();
-    let (_, terms) = check_with_terms(&history, &Options::default()).unwrap();
+    let terms = check(&history, &Options::default()).unwrap().terms;
     let extensions = Vec::from_iter(terms.iter().map(|it| it.possibly_until - it.until));
     // Only the first is released.
     assert_eq!(extensions, [0, 15_000_000_000, 15_000_000_000]);
@@ -133,16 +133,15 @@ fn a_term_may_last_until_its_lease_expires() {
 
 #[test]
 fn a_rotated_file_without_events_shows_that_its_process_runs() {
-    let mut reader = Reader::new(None);
+    let mut reader = Reader::new(None, Default::default());
     for (name, line) in [
         ("a.log", klog(30, "work")),
         ("a.log.1", klog(0, ACQUIRED)),
         ("b.log", klog(20, ACQUIRED)),
     ] {
-        reader.read_part(name, line.as_bytes()).unwrap();
+        reader.read(name, line.as_bytes()).unwrap();
     }
-    reader.require_events().unwrap();
-    let history = reader.finish();
+    let history = reader.finish().unwrap();
     assert!(finding(&history).contains("still running at a.log:1."));
     assert!(
         report(&history).warnings[0].starts_with("files without a lock event: 1, first a.log.")
@@ -186,8 +185,10 @@ fn a_profile_without_a_kind_only_warns_of_a_contradiction() {
         .map(|(at, it)| python(at, it))
         .join("\n");
     for (kind, expected) in [("", NotSeen), ("kind = 'election'", Violated)] {
-        let mut dialect = Dialect::default();
-        dialect.profile = Some(Profile::parse("own", &format!("{kind}\n{rules}")).unwrap());
+        let dialect = Dialect {
+            profile: Some(Profile::parse("own", &format!("{kind}\n{rules}")).unwrap()),
+            ..Dialect::default()
+        };
         let history = read_with(&log, dialect).unwrap();
         assert_eq!(verdict(&history), expected);
         assert!(report(&history).warnings[0].contains("start is not logged: 1, first at log:3"));

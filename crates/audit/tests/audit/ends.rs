@@ -1,7 +1,7 @@
 //! Lines that end a hold at another time than their own: they announce a release, or are written after a demotion.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
-use fencepost_audit::{History, Options, Profile, Summary, check_with_terms};
+use fencepost_audit::{History, Options, Profile, Summary, check};
 
 use crate::profiles::{Log, files, files_with, finding, python, samples, two_logs, verdict};
 
@@ -138,7 +138,7 @@ fn a_line_after_a_demotion_is_an_upper_bound_of_its_end() {
         message.ends_with("pg-b may still be stepping down at journal-a.log:5"),
         "{message}"
     );
-    let (_, terms) = check_with_terms(&history, &Options::default()).unwrap();
+    let terms = check(&history, &Options::default()).unwrap().terms;
     // From `failed to update leader lock` to `demoted self`.
     assert_eq!(terms[0].possibly_until - terms[0].until, 14_719_000_000);
     assert!(terms[0].has_end);

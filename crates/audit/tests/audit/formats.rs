@@ -66,9 +66,9 @@ fn every_format_gives_the_same_events() {
         assert_same(read(utf16), &text);
         // Joined archives, from a slow pipe.
         let joined = [gzip(&text[..20]), gzip(&text[20..])].concat();
-        let mut reader = Reader::new(None);
+        let mut reader = Reader::new(None, Default::default());
         let result = reader.read("log", BufReader::with_capacity(1, &joined[..]));
-        assert_same(result.map(|()| reader.finish()), &text);
+        assert_same(result.and_then(|()| reader.finish()), &text);
     }
 }
 
@@ -124,21 +124,26 @@ fn the_day_numbers_of_a_spreadsheet_are_refused() {
         ("46085.416712963", Some(Unit::Milliseconds), false),
         ("46087.5", None, false),
     ] {
-        let mut reader = Reader::new(unit);
+        let mut reader = Reader::new(unit, Default::default());
         let text = format!("op,result,client,start,end\nacquire,ok,A,46085.4166666667,{end}");
         reader.read("log", text.as_bytes()).unwrap();
-        assert_eq!(Summary::of(&reader.finish(), None).is_err(), is_refused);
+        assert_eq!(
+            Summary::of(&reader.finish().unwrap(), None).is_err(),
+            is_refused
+        );
     }
 }
 
 #[test]
 fn input_beyond_the_limits_is_refused() {
-    let mut dialect = Dialect::default();
-    dialect.max_memory = Some(100_000);
+    let dialect = Dialect {
+        max_memory: Some(100_000),
+        ..Dialect::default()
+    };
     // None of these inputs ends.
     for start in [&b""[..], b"[\n", b"op,client\n", b"\xff\xfe"] {
         let input = BufReader::new(start.chain(std::io::repeat(b' ')));
-        let error = Reader::with_dialect(None, dialect.clone())
+        let error = Reader::new(None, dialect.clone())
             .read("log", input)
             .unwrap_err();
         assert!(error.message.contains("--max-memory"), "{error}");
@@ -272,8 +277,10 @@ fn fields_and_words_can_be_mapped() {
 
 #[test]
 fn times_and_durations_have_their_usual_spellings() {
-    let mut dialect = Dialect::default();
-    dialect.zone = "-02:00".parse().ok();
+    let dialect = Dialect {
+        zone: "-02:00".parse().ok(),
+        ..Dialect::default()
+    };
     let start = |time| {
         let line = format!("op=lost client=A start=\"{time}\"");
         read_with(&line, dialect.clone()).map(|it| it.event(0).start)
@@ -308,8 +315,10 @@ fn times_and_durations_have_their_usual_spellings() {
 #[test]
 fn leases_shorter_than_their_calls_need_a_unit() {
     let summary = |rows: &str, ttl_unit, ttl| {
-        let mut dialect = Dialect::default();
-        dialect.ttl_unit = ttl_unit;
+        let dialect = Dialect {
+            ttl_unit,
+            ..Dialect::default()
+        };
         let text = format!(
             "result,op,client,start,end,ttl\n{}",
             each_line(rows, |it| format!("ok,{it}"))

@@ -134,7 +134,7 @@ fn a_bad_operation_is_reported_with_its_line() {
     let cut = read(format!("[{good}")).unwrap_err();
     assert_eq!(cut.message, "the file ends before its `]`");
 
-    let mut reader = Reader::new(None);
+    let mut reader = Reader::new(None, Default::default());
     reader.read("a", good.as_bytes()).unwrap();
     let second = reader.read("b", good.as_bytes()).unwrap_err();
     assert!(second.message.ends_with("audit it alone"));

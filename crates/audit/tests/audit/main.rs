@@ -31,18 +31,20 @@ fn read(text: impl AsRef<[u8]>) -> Result<History, Error> {
 
 /// `aliases` is the value of `--map`.
 fn read_mapped(text: &str, aliases: &str) -> Result<History, Error> {
-    let mut dialect = Dialect::default();
-    dialect.aliases = aliases
-        .split_terminator(',')
-        .map(|it| it.parse().unwrap())
-        .collect();
+    let dialect = Dialect {
+        aliases: aliases
+            .split_terminator(',')
+            .map(|it| it.parse().unwrap())
+            .collect(),
+        ..Dialect::default()
+    };
     read_with(text, dialect)
 }
 
 fn read_with(text: impl AsRef<[u8]>, dialect: Dialect) -> Result<History, Error> {
-    let mut reader = Reader::with_dialect(None, dialect);
+    let mut reader = Reader::new(None, dialect);
     reader.read("log", text.as_ref())?;
-    Ok(reader.finish())
+    reader.finish()
 }
 
 fn audit(text: &str) -> Report {

@@ -1,7 +1,7 @@
 //! Logs that begin while their process may already hold the lock.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
-use fencepost_audit::{Options, Summary, check_with_terms};
+use fencepost_audit::{Options, Summary, check};
 
 use crate::profiles::{
     ACQUIRED, ATTEMPT, FAILED, Log, files, finding, klog, python, samples, spring, two_logs,
@@ -223,7 +223,8 @@ fn a_later_role_counts_only_for_the_same_process() {
 #[test]
 fn a_possible_holder_is_a_client_without_a_grant() {
     let history = two_logs(klog, &[(25, NO_LOCK)], &[(20, ACQUIRED), (30, FAILED)]);
-    let (report, terms) = check_with_terms(&history, &Options::default()).unwrap();
+    let report = check(&history, &Options::default()).unwrap();
+    let terms = &report.terms;
     let doubts = Vec::from_iter(terms.iter().map(|term| term.is_only_possible));
     assert_eq!((report.grants, doubts), (1, vec![false, true]));
     assert_eq!(Summary::of(&history, None).unwrap().clients, 2);
@@ -289,12 +290,11 @@ fn only_a_holder_extends_the_lock_of_a_task() {
 #[test]
 fn a_file_without_a_line_about_the_lock_gets_a_warning() {
     let (old, new) = (klog(1, ACQUIRED), klog(20, ACQUIRED));
-    let mut reader = fencepost_audit::Reader::new(None);
+    let mut reader = fencepost_audit::Reader::new(None, Default::default());
     for (name, text) in [("a", &old), ("b", &new), ("c", &klog(25, "work"))] {
-        reader.read_part(name, text.as_bytes()).unwrap();
+        reader.read(name, text.as_bytes()).unwrap();
     }
-    reader.require_events().unwrap();
-    let history = reader.finish();
+    let history = reader.finish().unwrap();
     assert_eq!(
         verdict(&history),
         verdict(&files(&[("a", &old), ("b", &new)]))

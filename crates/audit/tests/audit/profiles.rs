@@ -33,25 +33,29 @@ pub(crate) fn files(files: &[(&str, &str)]) -> History {
 }
 
 pub(crate) fn files_with(profile: Option<&Profile>, files: &[(&str, &str)]) -> History {
-    let mut dialect = Dialect::default();
-    dialect.profile = profile.cloned();
-    let mut reader = Reader::with_dialect(None, dialect);
+    let dialect = Dialect {
+        profile: profile.cloned(),
+        ..Dialect::default()
+    };
+    let mut reader = Reader::new(None, dialect);
     for (name, text) in files {
         reader.read(name, text.as_bytes()).unwrap();
     }
-    reader.finish()
+    reader.finish().unwrap()
 }
 
 /// The files `NAME-a.log` and `NAME-b.log` of `tests/logs`.
 pub(crate) fn samples(name: &str, zone: Option<&str>) -> History {
-    let mut dialect = Dialect::default();
-    dialect.zone = zone.map(|zone| zone.parse().unwrap());
-    let mut reader = Reader::with_dialect(None, dialect);
+    let dialect = Dialect {
+        zone: zone.map(|zone| zone.parse().unwrap()),
+        ..Dialect::default()
+    };
+    let mut reader = Reader::new(None, dialect);
     for file in [format!("{name}-a.log"), format!("{name}-b.log")] {
         let text = std::fs::read(format!("tests/logs/{file}")).unwrap();
         reader.read(&file, &text[..]).unwrap();
     }
-    reader.finish()
+    reader.finish().unwrap()
 }
 
 pub(crate) fn two_logs(layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
@@ -496,8 +500,10 @@ match = '(?<start>\d+): (?<client>\w+) locked for (?<seconds>\d+)'
 op = "acquire"
 ttl = "{seconds}s"
 "#;
-    let mut dialect = Dialect::default();
-    dialect.profile = Some(Profile::parse("own.toml", text).unwrap());
+    let dialect = Dialect {
+        profile: Some(Profile::parse("own.toml", text).unwrap()),
+        ..Dialect::default()
+    };
     let history = read_with(
         "5: é locked for 3 level=info\n6: b locked for 3 level=information",
         dialect,

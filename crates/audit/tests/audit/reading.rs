@@ -32,10 +32,10 @@ fn other_spellings_give_the_same_event() {
 #[test]
 fn large_integers_and_fractions_stay_exact() {
     let start = |unit, time: &str| {
-        let mut reader = Reader::new(Some(unit));
+        let mut reader = Reader::new(Some(unit), Default::default());
         let line = format!(r#"{{"op":"lost","client":"A","start":{time}}}"#);
         reader.read("log", line.as_bytes()).unwrap();
-        reader.finish().event(0).start
+        reader.finish().unwrap().event(0).start
     };
     let nanos = 1_800_000_000_123_456_789;
     assert_eq!(start(Unit::Nanoseconds, &nanos.to_string()), nanos);
@@ -109,11 +109,11 @@ fn a_bad_line_is_reported_with_its_number() {
 
 #[test]
 fn each_event_knows_its_file() {
-    let mut reader = Reader::new(None);
+    let mut reader = Reader::new(None, Default::default());
     for (name, text) in [("a", LINE), ("empty", ""), ("b", &format!("\n{LINE}"))] {
         reader.read(name, text.as_bytes()).unwrap();
     }
-    let history = reader.finish();
+    let history = reader.finish().unwrap();
     assert_eq!(
         [0, 1].map(|it| history.place(it).to_string()),
         ["a:1", "b:2"]

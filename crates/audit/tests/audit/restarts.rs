@@ -16,12 +16,12 @@ const NO_DCS: &str = "Error communicating with DCS";
 fn with_restart(pattern: &str, layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
     let mut dialect = Dialect::default();
     dialect.restarts.push(pattern.parse().unwrap());
-    let mut reader = Reader::with_dialect(None, dialect);
+    let mut reader = Reader::new(None, dialect);
     for (name, log) in [("a.log", a), ("b.log", b)] {
         let text = String::from_iter(log.iter().map(|it| layout(it.0, it.1) + "\n"));
         reader.read(name, text.as_bytes()).unwrap();
     }
-    reader.finish()
+    reader.finish().unwrap()
 }
 
 #[test]

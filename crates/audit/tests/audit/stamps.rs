@@ -85,8 +85,10 @@ fn read(text: &str, pattern: &str, zone: &str) -> Result<History, String> {
 }
 
 fn dialect(pattern: &str, zone: &str) -> Dialect {
-    let mut dialect = Dialect::default();
-    dialect.zone = (!zone.is_empty()).then(|| zone.parse().unwrap());
+    let mut dialect = Dialect {
+        zone: (!zone.is_empty()).then(|| zone.parse().unwrap()),
+        ..Dialect::default()
+    };
     let profile = format!("[[rule]]\nmatch = '{pattern}'\nop = 'acquire'");
     dialect.profile = (!pattern.is_empty()).then(|| Profile::parse("p", &profile).unwrap());
     dialect
@@ -383,13 +385,13 @@ fn beside_another_file_an_unclear_zone_needs_that_of_its_own() {
             dialect
                 .file_zones
                 .extend(zone.parse().map(|it| ("a".to_owned(), it)));
-            let mut reader = Reader::with_dialect(None, dialect);
+            let mut reader = Reader::new(None, dialect);
             let result = files
                 .iter()
                 .try_for_each(|it| reader.read(it.0, it.1.as_bytes()));
             if is_read {
                 result.unwrap();
-                let history = reader.finish();
+                let history = reader.finish().unwrap();
                 assert_eq!([0, 1].map(|it| history.event(it).start), [TEN; 2]);
             } else {
                 assert!(result.unwrap_err().to_string().contains("a:1"));

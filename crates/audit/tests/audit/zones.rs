@@ -17,7 +17,7 @@ fn read(a: Log<'_>, b: Log<'_>, zones: [Option<&str>; 2]) -> History {
     dialect
         .file_zones
         .extend(of_b.map(|it| ("b.log".to_owned(), it)));
-    let mut reader = Reader::with_dialect(None, dialect);
+    let mut reader = Reader::new(None, dialect);
     for (name, log) in [("a.log", a), ("b.log", b)] {
         let lines = log
             .iter()
@@ -26,7 +26,7 @@ fn read(a: Log<'_>, b: Log<'_>, zones: [Option<&str>; 2]) -> History {
             .read(name, String::from_iter(lines).as_bytes())
             .unwrap();
     }
-    reader.finish()
+    reader.finish().unwrap()
 }
 
 #[test]
@@ -111,8 +111,10 @@ fn a_replica_that_follows_a_leader_for_an_hour_after_its_last_line_needs_the_zon
 #[test]
 fn a_named_zone_has_summer_time() {
     let read = |text: &str| {
-        let mut dialect = Dialect::default();
-        dialect.zone = Some("Europe/Berlin".parse().unwrap());
+        let dialect = Dialect {
+            zone: Some("Europe/Berlin".parse().unwrap()),
+            ..Dialect::default()
+        };
         read_with(text, dialect)
     };
     let span = |history: &History| history.event(1).start - history.event(0).start;

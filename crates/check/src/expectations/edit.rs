@@ -89,7 +89,7 @@ impl Document {
             Vec::from_iter(new.iter().map(pair))
         };
         let is_inline = self.is_inline(table) || self.is_inline(node);
-        let Some(last) = entries(table).last() else {
+        let Some(last) = table.entries().last() else {
             let span = table.place.span();
             if is_inline {
                 let (at, entries) = (span.start + 1, pairs("", 0).join(", "));
@@ -140,7 +140,9 @@ impl Document {
 
     /// Inserts `format` before the first key or table.
     pub(super) fn declare_format(&self, number: u16) -> Edit {
-        let first = entries(&self.0)
+        let first = self
+            .0
+            .entries()
             .first()
             .map_or(0, |it| it.key_place.span().start);
         let at = first - self.start_of_line(first).len();
@@ -177,7 +179,7 @@ impl Document {
 
     /// The width to which the table pads its keys, or 0.
     fn key_width(&self, table: &Node) -> usize {
-        let padded = entries(table).iter().rev().find_map(|entry| {
+        let padded = table.entries().iter().rev().find_map(|entry| {
             let key = &self.text()[entry.key_place.span().start..entry.node.place.span().start];
             let (key, _) = key.rsplit_once('=')?;
             key.ends_with("  ").then(|| key.chars().count() - 1)
@@ -205,10 +207,6 @@ impl Document {
     }
 }
 
-fn entries(node: &Node) -> &[Entry] {
-    node.table().map_or(&[], |it| &it.entries)
-}
-
 /// The end of the last value or header in a table, at any depth.
 fn end_of_entries(table: &Node) -> usize {
     let end = |it: &Entry| {
@@ -216,7 +214,7 @@ fn end_of_entries(table: &Node) -> usize {
         let ends = items.chain([&it.node]).map(end_of_entries);
         ends.fold(it.node.place.span().end, usize::max)
     };
-    entries(table).iter().map(end).fold(0, usize::max)
+    table.entries().iter().map(end).fold(0, usize::max)
 }
 
 #[cfg(test)]

@@ -4,9 +4,9 @@
 
 use std::ops::Range;
 
+use fencepost_document::SpecError;
 use fencepost_document::collections::OrderBy;
 use fencepost_document::help::{Change, Suggestion};
-use fencepost_document::{SpecError, suggested_changes};
 use fencepost_language::syntax::tokens;
 
 use crate::analysis::Analysis;
@@ -30,7 +30,8 @@ pub(super) fn of_error(analysis: &Analysis, error: &SpecError) -> Vec<Fix> {
         span,
         error,
     };
-    suggested_changes(error)
+    error
+        .suggested_changes()
         .iter()
         .map(|it| site.fix(it))
         .collect()

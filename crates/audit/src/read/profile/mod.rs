@@ -138,15 +138,7 @@ impl Profile {
     ///
     /// # Errors
     /// If the file cannot be read, or is no valid profile.
-    pub fn load(path: &Path) -> Result<Profile, Error> {
-        Ok(Profile::load_with_diagnostic(path)?)
-    }
-
-    /// As [`Profile::load`], with an error that shows an excerpt of the file.
-    ///
-    /// # Errors
-    /// As [`Profile::load`].
-    pub fn load_with_diagnostic(path: &Path) -> Result<Profile, SpecError> {
+    pub fn load(path: &Path) -> Result<Profile, SpecError> {
         if let Some(profile) = builtin::PROFILES
             .iter()
             .find(|it| path == Path::new(it.name()))
