@@ -102,7 +102,7 @@ impl Explore {
         if check.was_interrupted() {
             // After Ctrl-C, report partial results and do not serve.
             let options = ReportOptions::plain(invocation());
-            emit_report(|| text::report(&[check], &options).as_str().into())?;
+            emit_report(|| text::models(&[check], &options, false).as_str().into())?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let path = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));

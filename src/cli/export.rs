@@ -1,20 +1,20 @@
 //! `fencepost export`: writes a model as Promela.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use fencepost_check::{Query, Request};
+use fencepost_check::{Conclusion, Query, Request};
 use fencepost_document::collections::OrderBy;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
-use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
 use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit, emit_stderr};
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
 
@@ -72,15 +72,19 @@ enum Format {
 impl Export {
     pub(super) fn run(&self) -> CliResult {
         let file = one_model("export", &self.model)?;
-        if let Some(out) = &self.out {
-            check_file(out, Path::new(&file.origin))?;
-        }
-        let text = self.text(&file)?;
+        let inputs = Inputs::of_models(&[&file.origin], &self.model_args.overrides()?);
+        inputs.check_reports(&self.out)?;
+        let query = self.query(&file)?;
+        let text = self.text(&file, &query)?;
         match &self.out {
             Some(out) => write::replace(&[(out.clone(), text)])?,
             None => emit(&text)?,
         }
-        Ok(0)
+        if query.model.omissions.is_empty() {
+            Ok(0)
+        } else {
+            Ok(Conclusion::Unknown.exit_code())
+        }
     }
 
     /// The one search to export.
@@ -123,9 +127,9 @@ impl Export {
         Ok(query)
     }
 
-    fn text(&self, file: &ModelFile) -> Result<String, CliError> {
+    fn text(&self, file: &ModelFile, query: &Query) -> Result<String, CliError> {
         let Format::Promela = self.format;
-        let query = self.query(file)?;
+
         let mut program = Program::clone(&query.model.program);
         if self.exact_notices {
             program = program.without_merged_notices().unwrap_or(program);
@@ -150,14 +154,4 @@ impl Export {
         };
         fencepost_promela::promela(&program, asked.into(), &head).map_err(CliError::invalid)
     }
-}
-
-fn check_file(out: &Path, model: &Path) -> Result<(), CliError> {
-    if place(out) == place(model) {
-        return Err(CliError::invalid(format!(
-            "--out {} would overwrite the model; give it another name",
-            write::shown(out)
-        )));
-    }
-    write::check_file(out)
 }

@@ -3,7 +3,7 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_check::plan::arguments::fencing_rules;
-use fencepost_document::{Location, SourceText};
+use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
     CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,

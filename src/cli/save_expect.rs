@@ -60,8 +60,8 @@ pub(super) fn save(
         return Ok(Conclusion::Unknown);
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
-    for model in checks.chunk_by(|one, next| one.plan().origin == next.plan().origin) {
-        let origin = &model[0].plan().origin;
+    for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
+        let origin = &model[0].plan.origin;
         let Some(recording) = recordings.iter().find(|it| it.file.origin == *origin) else {
             continue;
         };
@@ -131,7 +131,7 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     let is_left = |row: &&PropertyResult| row.status == Status::Unknown;
     let empty = checks
         .iter()
-        .filter_map(|it| Some((it.plan(), Conclusion::Fails, it.empty_check()?.to_owned())));
+        .filter_map(|it| Some((&*it.plan, Conclusion::Fails, it.empty_check()?.to_owned())));
     let unknown = rows().filter(is_left);
     let unknown = unknown.map(|it| (&*it.plan, it.status.conclusion(), verdict::sentence(it)));
     let left = Vec::from_iter(empty.chain(unknown));

@@ -1,6 +1,5 @@
 //! What format 5 requires, what the report advises, and what only warns in an older file.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Conclusion, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;

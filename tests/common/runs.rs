@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use fencepost_catalogue as catalogue;
-use fencepost_check::prelude::*;
 use fencepost_check::{
     Backend, CheckResult, Mode, Options, Request, Search, Session, Status, WantedFixes,
 };

@@ -46,13 +46,13 @@ mod time;
 mod unit;
 mod zone;
 
-pub use check::{Options, check, check_with_terms};
+pub use check::{Options, check};
 pub use error::Error;
 pub use event::{Event, Op, Outcome};
 pub use history::History;
 pub use place::Place;
 pub use property::Property;
-pub use read::{Alias, Dialect, Profile, Reader, Restart};
+pub use read::{Alias, Content, Dialect, Profile, Reader, Restart};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
 pub use time::{FOREVER, Nanos, show as show_duration};

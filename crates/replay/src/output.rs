@@ -4,7 +4,7 @@
 
 use std::io::Write;
 
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 
 const MODEL_WIDTH: usize = 46;
 

@@ -1,8 +1,8 @@
 //! Reads files into a history, and tells their formats apart by content.
 
 mod clojure;
+mod compression;
 mod dialect;
-mod encoding;
 mod entries;
 mod events;
 mod fields;
@@ -19,7 +19,7 @@ mod unclear_zones;
 mod unwrap;
 
 use std::borrow::Cow;
-use std::io::{BufRead, Read};
+use std::io::BufRead;
 
 use crate::error::Error;
 use crate::history::History;
@@ -33,6 +33,7 @@ use lines::Lines;
 pub use profile::{Profile, Restart};
 use syntax::Values;
 
+/// Files that were joined have one in the middle.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// What is wrong with a line, and its number.
@@ -47,16 +48,44 @@ pub struct Reader {
     files: usize,
     /// The file, if it is a Jepsen history.
     jepsen: Option<String>,
+    /// Whether it only looks for the first line about a lock.
+    is_probing: bool,
+}
+
+/// What a file has that an audit reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// Events with an `op`.
+    Events,
+    /// The operations of a Jepsen test.
+    Jepsen,
+    /// Lines that a built-in profile reads.
+    Log,
+}
+
+impl Content {
+    /// `None` if no line is about a lock. Indented lines and markup do not count, because reports quote logs in them.
+    pub fn of(input: impl BufRead) -> Option<Content> {
+        let mut reader = Reader {
+            is_probing: true,
+            ..Reader::default()
+        };
+        let input = input::text(input).ok()?;
+        // A file with a bad line, or with times that need an option, is still a history.
+        let _ = reader.read_text("", input);
+        if reader.jepsen.is_some() {
+            Some(Content::Jepsen)
+        } else if reader.events.import.has_lines() {
+            Some(Content::Log)
+        } else {
+            reader.events.has_lines().then_some(Content::Events)
+        }
+    }
 }
 
 impl Reader {
     /// Without a unit, plain numbers are milliseconds, or nanoseconds in a Jepsen history.
-    pub fn new(unit: Option<Unit>) -> Reader {
-        Reader::with_dialect(unit, Dialect::default())
-    }
-
-    /// The same, for files with their own names, unit of leases, or zone.
-    pub fn with_dialect(unit: Option<Unit>, dialect: Dialect) -> Reader {
+    pub fn new(unit: Option<Unit>, dialect: Dialect) -> Reader {
         let mut events = Events::default();
         events.history.unit = unit.unwrap_or_default();
         events.history.ttl_unit = dialect.ttl_unit;
@@ -70,32 +99,14 @@ impl Reader {
         }
     }
 
-    /// Adds the events of a file.
-    ///
-    /// # Errors
-    /// At the first line that cannot be read, if no line is a lock event, or if a Jepsen history is combined with
-    /// another file.
-    pub fn read(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
-        self.read_part(name, input)?;
-        self.require_events()
-    }
-
-    /// Checks the files of [`Reader::read_part`] that have no lock event. Beside the logs of a library, they only get a warning.
-    ///
-    /// # Errors
-    /// If there is such a file, and no profile has read another.
-    pub fn require_events(&mut self) -> Result<(), Error> {
-        self.events.require_events()
-    }
-
-    /// As [`Reader::read`], but the file may have no lock event, like many rotated logs. Call [`Reader::require_events`] after the last.
+    /// Adds the events of a file. It may have none, like many rotated logs.
     ///
     /// # Errors
     /// At the first line that cannot be read, or if a Jepsen history is combined with another file.
-    pub fn read_part(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
+    pub fn read(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
         self.files += 1;
         self.events.history.begin_file(name);
-        let input = encoding::decoded(input, &mut self.events.history.memory);
+        let input = input::text(input);
         let input = input.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
         let default_zone = self.dialect.zone;
         self.dialect.zone = self.dialect.file_zones.get(name).copied().or(default_zone);
@@ -117,8 +128,12 @@ impl Reader {
     }
 
     /// The history of all files.
-    pub fn finish(self) -> History {
-        self.events.finish(self.unit.is_some(), &self.dialect)
+    ///
+    /// # Errors
+    /// If a file has no lock event. Beside the logs of a library, it only gets a warning.
+    pub fn finish(mut self) -> Result<History, Error> {
+        self.events.require_events()?;
+        Ok(self.events.finish(self.unit.is_some(), &self.dialect))
     }
 
     /// JSON Lines, logfmt and free text are streamed. A line before the first event can begin another format, which is read into
@@ -130,16 +145,13 @@ impl Reader {
             .read(&mut input, &mut bytes, &mut self.events.history.memory)
             .map_err(|it| (lines.count, it))?
         {
-            let decoded =
-                str::from_utf8(&bytes).map_or_else(|_| self.lossy(&bytes).into(), Cow::Borrowed);
-            let buffer = unwrap::without_colours(&decoded);
+            let buffer = self.plain(&bytes);
             let text = buffer.trim_start_matches(BYTE_ORDER_MARK).trim();
-            if text.is_empty() {
-                continue;
+            if self.is_probing && self.events.has_lines() {
+                break;
             }
-            if line == 1 && !buffer.ends_with('\n') && text.contains('\r') {
-                // This is the whole file, and its lines end with a carriage return alone.
-                return self.read_text(name, buffer.replace('\r', "\n").as_bytes());
+            if text.is_empty() || self.is_probing && buffer.starts_with([' ', '<', ':']) {
+                continue;
             }
             let is_undecided = !self.events.has_lines();
             if is_first && syntax::begins_document(text) {
@@ -174,23 +186,29 @@ impl Reader {
     fn read_rest(
         &mut self,
         first: &str,
-        mut input: impl Read,
-        line: u32,
+        mut input: impl BufRead,
+        mut line: u32,
     ) -> Result<String, BadLine> {
-        let mut bytes = Vec::from(first.trim_start_matches(BYTE_ORDER_MARK));
-        input::rest(&mut input, &mut bytes, &mut self.events.history.memory)
-            .map_err(|it| (line, it))?;
-        let text = String::from_utf8(bytes).unwrap_or_else(|it| self.lossy(it.as_bytes()));
-        Ok(match unwrap::without_colours(&text) {
-            Cow::Owned(plain) => plain,
-            Cow::Borrowed(_) => text,
-        })
+        let mut text = first.trim_start_matches(BYTE_ORDER_MARK).to_owned();
+        let mut bytes = Vec::new();
+        loop {
+            line = line.saturating_add(1);
+            let memory = &mut self.events.history.memory;
+            let room = memory.require(text.len().saturating_mul(4));
+            room.and_then(|()| input::line(&mut input, &mut bytes, memory))
+                .map_err(|why| (line, why))?;
+            if bytes.is_empty() {
+                return Ok(text);
+            }
+            text += &self.plain(&bytes);
+        }
     }
 
-    /// Bytes that are not UTF-8 are an error only in the fields of an event.
-    fn lossy(&mut self, bytes: &[u8]) -> String {
-        self.events.is_lossy = true;
-        String::from_utf8_lossy(bytes).into_owned()
+    /// The text of a line without its colours.
+    fn plain<'a>(&mut self, line: &'a [u8]) -> Cow<'a, str> {
+        let text = input::as_str(line);
+        self.events.is_lossy |= !text.is_ascii() && text.contains(char::REPLACEMENT_CHARACTER);
+        unwrap::without_colours(text)
     }
 
     fn read_document(&mut self, name: &str, text: &str, line: u32) -> Result<(), BadLine> {

@@ -1,7 +1,6 @@
 //! Edits the `expect` tables in the text of a model file, and leaves every other byte as it is.
 //!
-//! A library that prints the whole document again would change its line endings, and reject the no-break spaces that
-//! the loader accepts.
+//! A library that prints the whole document again would reject the no-break spaces that the loader accepts.
 
 use std::ops::Range;
 
@@ -56,7 +55,7 @@ impl Document {
             end = self.after_spaces(end + 1);
         }
         let span = if text[..before].ends_with('\n') && end == self.line_end(end) {
-            text[..before - 1].trim_end_matches('\r').len()..end
+            before - 1..end
         } else if text[..before].ends_with(',') && !has_comma {
             before - 1..value
         } else {
@@ -90,7 +89,7 @@ impl Document {
             Vec::from_iter(new.iter().map(pair))
         };
         let is_inline = self.is_inline(table) || self.is_inline(node);
-        let Some(last) = entries(table).last() else {
+        let Some(last) = table.entries().last() else {
             let span = table.place.span();
             if is_inline {
                 let (at, entries) = (span.start + 1, pairs("", 0).join(", "));
@@ -139,27 +138,17 @@ impl Document {
         Edit(end..end, format!("{gap}[[variant]]\nname = \"{name}\"\n"))
     }
 
-    /// Inserts `format` before the first key or table.
-    pub(super) fn declare_format(&self, number: u16) -> Edit {
-        let first = entries(&self.0)
-            .first()
-            .map_or(0, |it| it.key_place.span().start);
-        let at = first - self.start_of_line(first).len();
-        Edit(at..at, format!("format = {number}\n"))
-    }
-
-    /// Makes edits that do not overlap, and parses the text again. Their newlines become those of the file.
+    /// Makes edits that do not overlap, and parses the text again.
     pub(super) fn with(
         &self,
         edits: impl IntoIterator<Item = Edit>,
     ) -> Result<Document, SpecError> {
         let mut edits = Vec::from_iter(edits);
         edits.order_by(|it| it.0.start);
-        let is_crlf = self.text()[self.line_end(0)..].starts_with('\r');
         let (mut text, mut end) = (String::new(), 0);
         for Edit(span, new) in edits {
             text += &self.text()[end..span.start];
-            text += &new.replace('\n', if is_crlf { "\r\n" } else { "\n" });
+            text += &new;
             end = span.end;
         }
         Document::new(text + &self.text()[end..])
@@ -179,7 +168,7 @@ impl Document {
 
     /// The width to which the table pads its keys, or 0.
     fn key_width(&self, table: &Node) -> usize {
-        let padded = entries(table).iter().rev().find_map(|entry| {
+        let padded = table.entries().iter().rev().find_map(|entry| {
             let key = &self.text()[entry.key_place.span().start..entry.node.place.span().start];
             let (key, _) = key.rsplit_once('=')?;
             key.ends_with("  ").then(|| key.chars().count() - 1)
@@ -195,20 +184,16 @@ impl Document {
             .unwrap_or_default()
     }
 
-    /// Where the line of this offset ends, before its carriage return.
+    /// Where the line of this offset ends.
     fn line_end(&self, offset: usize) -> usize {
         let rest = &self.text()[offset..];
-        offset + rest.find(['\r', '\n']).unwrap_or(rest.len())
+        offset + rest.find('\n').unwrap_or(rest.len())
     }
 
     fn after_spaces(&self, offset: usize) -> usize {
-        let is_space = |it: char| it.is_whitespace() && !matches!(it, '\r' | '\n');
+        let is_space = |it: char| it.is_whitespace() && it != '\n';
         self.text().len() - self.text()[offset..].trim_start_matches(is_space).len()
     }
-}
-
-fn entries(node: &Node) -> &[Entry] {
-    node.table().map_or(&[], |it| &it.entries)
 }
 
 /// The end of the last value or header in a table, at any depth.
@@ -218,26 +203,27 @@ fn end_of_entries(table: &Node) -> usize {
         let ends = items.chain([&it.node]).map(end_of_entries);
         ends.fold(it.node.place.span().end, usize::max)
     };
-    entries(table).iter().map(end).fold(0, usize::max)
+    table.entries().iter().map(end).fold(0, usize::max)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Edits the first variant, with both kinds of line ending.
+    /// Edits the first variant.
     #[track_caller]
     fn assert_edit(before: &str, edit: impl Fn(&Document) -> Option<Edit>, after: &str) {
-        for newline in ["\n", "\r\n"] {
-            let file = |text: &str| match text.starts_with("variant") {
-                true => text.replace('\n', newline),
-                false => format!("[[variant]]\nname = 'v'\n{text}").replace('\n', newline),
-            };
-            let document = Document::new(file(before)).unwrap();
-            let document = document.with(document.add_table(0)).unwrap();
-            let document = document.with(edit(&document)).unwrap();
-            assert_eq!(document.text(), file(after));
-        }
+        let file = |text: &str| {
+            if text.starts_with("variant") {
+                text.to_owned()
+            } else {
+                format!("[[variant]]\nname = 'v'\n{text}")
+            }
+        };
+        let document = Document::new(file(before)).unwrap();
+        let document = document.with(document.add_table(0)).unwrap();
+        let document = document.with(edit(&document)).unwrap();
+        assert_eq!(document.text(), file(after));
     }
 
     #[test]

@@ -13,7 +13,7 @@ mod stateright;
 mod variants;
 
 use fencepost_loader::Fencing;
-use fencepost_report::address;
+use fencepost_report::counterexample::address;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckSet, Property};
 

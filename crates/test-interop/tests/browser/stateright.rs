@@ -2,9 +2,8 @@
 
 use std::sync::atomic::AtomicBool;
 
-use fencepost_check::prelude::*;
 use fencepost_explore::{Server, Stateright};
-use fencepost_report::address::stateright_address;
+use fencepost_report::counterexample::address::stateright_address;
 use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;
