@@ -124,7 +124,7 @@ impl Test {
         let result = options.and_then(|mut options| {
             options.ends_at_failure_without_fault = self.save_expect.is_none();
             let mut progress = Progress::new(options.could_fork());
-            fencepost_harness::run_with_updates(&options, &stop, &mut |it| progress.show(it))
+            fencepost_harness::run(&options, &stop, &mut |update| progress.show(update))
         });
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;

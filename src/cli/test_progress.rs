@@ -43,23 +43,22 @@ impl Progress {
         match update {
             Update::Progress(it) => self.show_progress(it),
             Update::Activity(it) => self.activity = it,
-            Update::UnconfirmedFailure { name, schedule, .. } => {
+            Update::UnconfirmedFailure { name, schedule } => {
                 self.print(&format!(
                     "note: found {name}, in the schedule {schedule}; not yet confirmed"
                 ));
                 self.unconfirmed.insert(name);
             }
-            Update::Failure { name, schedule, .. } => {
+            Update::Failure { name, schedule } => {
                 self.print(&format!(
                     "note: confirmed {name}, in the schedule {schedule}"
                 ));
                 self.unconfirmed.remove(&name);
             }
-            Update::Dismissal { name, reason, .. } => {
+            Update::Dismissal { name, reason } => {
                 self.print(&format!("note: {name} is not confirmed: {reason}"));
                 self.unconfirmed.remove(&name);
             }
-            _ => {}
         }
     }
 

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 /// One system call, whether or not it succeeds. Paths are absolute.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum FileUse {
     /// It reads the metadata of a file or a directory.
     Inspect(PathBuf),

@@ -21,7 +21,7 @@ fn step(row: Row) -> Step {
         Action::Hold => Kind::Hold,
         Action::Drop => Kind::Drop,
         Action::Violation => Kind::Violation,
-        _ => Kind::Plain,
+        Action::Call | Action::Other => Kind::Plain,
     };
     let mut step = Step::new(kind, row.text);
     step.time = row.time;

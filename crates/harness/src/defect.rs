@@ -278,7 +278,6 @@ impl fmt::Display for Defect {
 
 /// What the reports say about a defect.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct DefectText {
     /// As in `late-grant`.
     pub name: String,

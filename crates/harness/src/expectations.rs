@@ -15,11 +15,12 @@ use crate::defect::Defect;
 use crate::error::Result;
 use crate::fault_kind::Kind;
 use crate::names::{name_of, named};
-use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::Schedule;
 
 const WHAT: &str = "the expectations file";
+/// The newest `format`. The number only lets an older program refuse a newer file, and changes no meaning.
+pub(crate) const FORMAT: u8 = 6;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Expected {
@@ -30,23 +31,19 @@ pub(crate) enum Expected {
 }
 
 /// Each expectation has the line that states it.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Expectations {
     pub(crate) properties: BTreeMap<Property, (Expected, usize)>,
     /// All defects that would fail the test, if the file lists them.
     pub(crate) defects: Option<(BTreeSet<Defect>, usize)>,
 }
 
-pub(crate) fn read(path: &Path, properties: &[Property]) -> Result<(Policy, Expectations)> {
+pub(crate) fn read(path: &Path, properties: &[Property]) -> Result<Expectations> {
     let text = fencepost_document::read::long_text(path, WHAT)?;
     parse(&path.display().to_string(), &text, properties)
 }
 
-pub(crate) fn parse(
-    path: &str,
-    text: &str,
-    properties: &[Property],
-) -> Result<(Policy, Expectations)> {
+pub(crate) fn parse(path: &str, text: &str, properties: &[Property]) -> Result<Expectations> {
     let root = toml::parse(&SourceText::file(path, text))?;
     let names = ["format", "defects"]
         .into_iter()
@@ -56,9 +53,9 @@ pub(crate) fn parse(
     let Some(fields) = errors.fields("", WHAT, &root, &keys) else {
         return Err(errors.sorted().into());
     };
-    let policy = fields
-        .optional("format")
-        .map_or(Ok(Policy::OLDEST), |it| policy(&it))?;
+    if let Some(format) = fields.optional("format") {
+        check_format(&format)?;
+    }
     let line = |value: &Field<'_>| value.node.place.line_and_column().0;
     let properties = properties.iter().copied().filter_map(|property| {
         let value = fields.optional(property.name())?;
@@ -68,9 +65,9 @@ pub(crate) fn parse(
         properties: properties.into_map(),
         defects: fields
             .optional("defects")
-            .and_then(|it| Some((errors.take(defects(&it, policy))?, line(&it)))),
+            .and_then(|value| Some((errors.take(defects(&value))?, line(&value)))),
     };
-    let result = errors.unless(|| (policy, expectations));
+    let result = errors.unless(|| expectations);
     result.map_err(|errors| Vec::from_iter(errors.into_iter().map(with_defect_hint)).into())
 }
 
@@ -82,7 +79,7 @@ pub fn is_expectations(root: &Node) -> bool {
             node: &entry.node,
         };
         match &*entry.key {
-            "format" => policy(&value).is_ok(),
+            "format" => check_format(&value).is_ok(),
             "defects" => entry.node.list().is_some(),
             _ => expected(&value).is_ok(),
         }
@@ -101,21 +98,20 @@ fn with_defect_hint(error: SpecError) -> SpecError {
     error.help(help)
 }
 
-fn policy(format: &Field<'_>) -> Result<Policy, SpecError> {
-    let number = format.node.whole().and_then(|it| it.try_into().ok());
-    number.and_then(Policy::of_format).ok_or_else(|| {
-        let title = format!(
-            "this version reads `{}` and older",
-            Policy::CURRENT.format_line()
-        );
-        SpecError::at(&format.node.place, title, "").help(["a newer file needs a newer Fencepost"])
-    })
+fn check_format(format: &Field<'_>) -> Result<(), SpecError> {
+    let known = 1..=FORMAT.into();
+    if format
+        .node
+        .whole()
+        .is_some_and(|number| known.contains(&number))
+    {
+        return Ok(());
+    }
+    let title = format!("this version reads `format = {FORMAT}` and older");
+    Err(SpecError::at(&format.node.place, title, "").help(["a newer file needs a newer Fencepost"]))
 }
 
-fn defects(value: &Field<'_>, policy: Policy) -> Result<BTreeSet<Defect>, SpecError> {
-    if !policy.knows_defects() {
-        return Err(value.error("needs `format = 3` or later"));
-    }
+fn defects(value: &Field<'_>) -> Result<BTreeSet<Defect>, SpecError> {
     let items = value.list(r#"names, as in ["late-grant", "hung-renewal"]"#)?;
     let defect = |item| parse_item::<Defect, _>(item, |it| named(it, "a defect"));
     items.iter().map(defect).collect()
@@ -166,18 +162,17 @@ fn parse_item<Name: ValueEnum, T>(
 mod tests {
     use super::*;
 
-    fn parse(path: &str, text: &str) -> Result<(Policy, Expectations)> {
+    fn parse(path: &str, text: &str) -> Result<Expectations> {
         super::parse(path, text, &Vec::from_iter(Property::all()))
     }
 
     #[test]
     fn each_expectation_keeps_its_line() {
-        let (policy, read) = parse(
+        let read = parse(
             "e.toml",
             "stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]",
         )
         .unwrap();
-        assert_eq!(policy, Policy::OLDEST);
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
         assert_eq!(
             read.properties[&Property::StuckLock],
@@ -196,18 +191,16 @@ mod tests {
             ("\nlate-grant = 'violated'", r#"defects = ["late-grant"]"#),
             ("\nstuck-lock = 'not-found'", "did you mean `not found`?"),
             ("\nstuck-lock = ['pause+crahs']", "did you mean `crash`?"),
-            (
-                "format = 3\ndefects = ['late-grnt']",
-                "did you mean `late-grant`?",
-            ),
+            ("\ndefects = ['late-grnt']", "did you mean `late-grant`?"),
             ("\nstuck-lock = \"proved\"", "not found"),
             ("\nstuck-lock = []", "kinds of fault"),
             ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
             ("\nstuck-lock", "="),
-            ("\ndefects = []", "needs `format = 3`"),
-            ("format = 3\ndefects = [\"late\"]", "is not a defect"),
-            ("format = 3\ndefects = \"late-grant\"", "a list of names"),
+            ("\ndefects = [\"late\"]", "is not a defect"),
+            ("\ndefects = \"late-grant\"", "a list of names"),
             ("\nformat = 7", "newer Fencepost"),
+            ("\nformat = 0", "reads `format = 6` and older"),
+            ("\nformat = 'new'", "reads `format = 6` and older"),
         ] {
             let error = parse("e.toml", text).unwrap_err().to_string();
             assert!(

@@ -65,7 +65,6 @@ pub(crate) fn with_answer(request: &str, answer: &str) -> String {
 
 /// What a line of a timeline shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Action {
     /// A request and its answer.
     Call,
@@ -261,13 +260,8 @@ pub(crate) struct Traits {
     pub(crate) stops_alone: bool,
     /// Whether it holds equally long whatever its work, which a worker without a support file may.
     pub(crate) ignores_work: bool,
-    /// Whether every worker has a support file that reports errors, and so has agreed to the rules of a working lock.
+    /// Whether every worker has a support file that reports errors.
     pub(crate) reports_errors: bool,
-    /// Whether the support file or the application file is new enough to have agreed to the rules of
-    /// recovery.
-    pub(crate) promises_recovery: bool,
-    /// Whether the support file knows the properties of [format 6](Property::needs_format_6).
-    pub(crate) has_format_6: bool,
     /// Whether A can run two threads that contend.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
@@ -372,7 +366,6 @@ pub(crate) enum Ambiguity {
     LateHandover,
     EarlyStop,
     IgnoredRenewal,
-    AddedWorker,
 }
 
 /// What runs show besides violations. Each measurement is the longest.
@@ -415,12 +408,10 @@ pub struct Progress {
 
 /// News of a running test.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Update {
     /// Sent several times a second.
     Progress(Progress),
     /// The first confirmed failure of a defect, property or check. The report may show a shorter schedule.
-    #[non_exhaustive]
     Failure {
         /// What has failed.
         name: String,
@@ -428,7 +419,6 @@ pub enum Update {
         schedule: String,
     },
     /// One run has a new failure. [`Update::Failure`] or [`Update::Dismissal`] follows, unless the test ends first.
-    #[non_exhaustive]
     UnconfirmedFailure {
         /// What has failed.
         name: String,
@@ -436,7 +426,6 @@ pub enum Update {
         schedule: String,
     },
     /// An unconfirmed failure does not count.
-    #[non_exhaustive]
     Dismissal {
         /// What had failed.
         name: String,
@@ -491,8 +480,6 @@ pub(crate) struct Findings {
     pub(crate) gave_up: Vec<(usize, Schedule)>,
     /// The kinds of server with traffic that was not decoded, each with the first such schedule.
     pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
-    /// Whether a fault could have ended at an event that is newer than the expectations file.
-    pub(crate) has_untried_ends: bool,
     /// The number of schedules in which a worker has begun an added round.
     pub(crate) added_rounds: usize,
     /// The schedules in which a worker had no round after the faults, each with what prevented it.

@@ -20,7 +20,6 @@ mod ignored_requests;
 mod names;
 mod options;
 mod partition;
-mod policy;
 mod property;
 mod report;
 #[cfg(virtual_time)]
@@ -31,6 +30,8 @@ mod schedule;
 pub mod server;
 mod server_file;
 mod server_kind;
+#[cfg(test)]
+mod stored_files;
 #[cfg(virtual_time)]
 mod subject;
 mod time;
@@ -51,7 +52,9 @@ pub use report::{Case, Report, Status};
 pub use runtime::Runtime;
 pub use server_file::SERVER_TEMPLATE;
 
-/// Runs a test. Setting `stop` ends it early, with the findings so far. No process outlives the call.
+/// Runs a test, and calls `show` with its progress and with each failure when it is found.
+///
+/// Setting `stop` ends it early, with the findings so far. No process outlives the call.
 ///
 /// # Errors
 /// If the options or the expectations are invalid, a server does not start, or a worker breaks its contract.
@@ -59,32 +62,12 @@ pub use server_file::SERVER_TEMPLATE;
 pub fn run(
     options: &Options,
     stop: &Arc<AtomicBool>,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Report> {
-    run_with_updates(options, stop, &mut |update| {
-        if let Update::Progress(it) = update {
-            progress(it);
-        }
-    })
-}
-
-/// Like [`run`], but also tells of each failure when it is found.
-///
-/// # Errors
-/// As for [`run`].
-pub fn run_with_updates(
-    options: &Options,
-    stop: &Arc<AtomicBool>,
     show: &mut dyn FnMut(Update),
 ) -> Result<Report> {
     options.validate()?;
     let mut options = options.clone();
     if let Some(file) = &options.expect {
-        let (policy, expectations) = expectations::read(file, &options.properties())?;
-        options.expectations = expectations;
-        options.policy = options
-            .application
-            .map_or(policy, |_| policy.of_application());
+        options.expectations = expectations::read(file, &options.properties())?;
     }
     let findings = test(&mut options, stop, show)?;
     Report { options, findings }.unless_aborted()

@@ -19,7 +19,6 @@ use crate::fault_kind::Kind;
 use crate::fork::{FORK_ADVICE, ForkedCommand};
 use crate::names::{MOST_WORKERS, name_of};
 use crate::partition::Partition;
-use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::Schedule;
 use crate::server_file::ServerFile;
@@ -226,11 +225,9 @@ pub struct Options {
     #[arg(skip)]
     pub(crate) application: Option<&'static Application>,
 
-    /// The content and the format of the file that `expect` names.
+    /// The content of the file that `expect` names.
     #[arg(skip)]
     pub(crate) expectations: Expectations,
-    #[arg(skip = Policy::CURRENT)]
-    pub(crate) policy: Policy,
 
     /// Pass only if the findings are those that this TOML file lists
     #[arg(long, value_name = "FILE")]
@@ -528,9 +525,7 @@ impl Options {
 
     /// Whether a search lets the statements of a PostgreSQL server overlap.
     pub(crate) fn overlaps_statements(&self, is_first_server: bool) -> bool {
-        !(is_first_server && self.replicas > 0)
-            && self.policy.tries(Kind::Overlap)
-            && self.yields() > 0
+        !(is_first_server && self.replicas > 0) && self.yields() > 0
     }
 
     /// Whether a few schedules get one more worker than the workloads have.
@@ -538,8 +533,7 @@ impl Options {
         let is_number_stated = self.workers.is_some()
             || self.schedule.is_some()
             || self.workload.iter().any(|it| it.0.len() > 1);
-        self.policy.adds_worker()
-            && !is_number_stated
+        !is_number_stated
             && self.most_workers() < MOST_WORKERS
             && self.faults > 0
             && (self.tries(Kind::Crash) || self.tries(Kind::Cancel))
@@ -573,21 +567,15 @@ impl Options {
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
-        // `--replicas` asks for failovers.
-        let is_default = !kind.breaks_server()
-            && self.has_servers_for(kind)
-            && (self.policy.tries(kind) || kind.promotes_replica())
-            && self.supports(kind);
+        let is_default = !kind.breaks_server() && self.has_servers_for(kind) && self.supports(kind);
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 
     pub(crate) fn yields(&self) -> u8 {
         self.yields.unwrap_or(if self.application.is_some() {
             APPLICATION_YIELDS
-        } else if self.policy.tries_yields() {
-            DEFAULT_YIELDS
         } else {
-            0
+            DEFAULT_YIELDS
         })
     }
 
@@ -605,7 +593,7 @@ impl Options {
 
     /// Whether some schedules get a second round.
     pub(crate) fn adds_round(&self) -> bool {
-        self.policy.adds_round() && self.rounds.is_none()
+        self.rounds.is_none()
     }
 
     pub(crate) fn budget(&self) -> usize {

@@ -91,21 +91,6 @@ impl Property {
         }
     }
 
-    /// Whether it states what a working lock does. The contract of `hold` and `drop` alone does not demand that.
-    pub(crate) fn needs_support_file(self) -> bool {
-        (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
-    }
-
-    /// Whether it came with format 6 of the expectations and the support files.
-    pub(crate) fn needs_format_6(self) -> bool {
-        (Property::UseAfterFault..=Property::RenewalMargin).contains(&self)
-    }
-
-    /// Whether its violation is a warning with a file that is older than the property.
-    pub(crate) fn warns_older_files(self) -> bool {
-        self > Property::WaitingCost && !matches!(self, Property::Check(_))
-    }
-
     /// Whether its violation damages the data.
     pub(crate) fn is_effect(self) -> bool {
         matches!(

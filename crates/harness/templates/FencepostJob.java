@@ -62,8 +62,6 @@ class FencepostJob implements Cloneable {
         spawn(this::obey);
         say("accept shutdown");
         say("fencepost reports errors");
-        say("fencepost promises recovery");
-        say("fencepost format 6");
         takeTurns(useLock);
         if (secondThread != null) {
             secondThread.join();

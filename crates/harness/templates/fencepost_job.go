@@ -67,8 +67,6 @@ func (job *Job) Serve(useLock func(context.Context) error) {
 	go job.obey()
 	job.say("accept shutdown")
 	job.say("fencepost reports errors")
-	job.say("fencepost promises recovery")
-	job.say("fencepost format 6")
 	job.takeTurns(useLock)
 	job.secondThread.Wait()
 	// A service lives on, and so does whatever its library has left running.

@@ -55,8 +55,6 @@ export class Job {
     commands.on("data", (command) => this.#obey(String(command)));
     this.#say("accept shutdown");
     this.#say("fencepost reports errors");
-    this.#say("fencepost promises recovery");
-    this.#say("fencepost format 6");
     await this.#takeTurns(useLock);
     await this.#secondTask;
     // A service lives on, and so does whatever its library has left running.

@@ -49,8 +49,6 @@ class Job:
         threading.Thread(target=self._obey, daemon=True).start()
         self._say("accept shutdown")
         self._say("fencepost reports errors")
-        self._say("fencepost promises recovery")
-        self._say("fencepost format 6")
         self._take_turns(use_lock)
         if self._second_thread:
             self._second_thread.join()

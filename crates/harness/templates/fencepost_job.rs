@@ -115,8 +115,6 @@ impl Job {
         thread::spawn(move || job.obey(commands));
         println!("accept shutdown");
         println!("fencepost reports errors");
-        println!("fencepost promises recovery");
-        println!("fencepost format 6");
         Ok(())
     }
 

@@ -16,7 +16,7 @@ use crate::time::Millis;
 
 const WHAT: &str = "the application file";
 const KEYS: &[Key] = &[
-    key("format", "3"),
+    key("format", ""),
     key("run", r#""python3 job.py""#),
     key("lease", r#""30s""#),
     key("every", r#""60s""#),
@@ -54,20 +54,17 @@ impl Application {
         let Some(fields) = errors.fields("", WHAT, &root, KEYS) else {
             return Err(errors.sorted().into());
         };
-        let format = errors.take(fields.required("format"));
-        if let Some(format) = &format
+        // The number only lets an older program refuse a newer file, and changes no meaning.
+        if let Some(format) = fields.optional("format")
             && !matches!(format.node.whole(), Some(1..=3))
         {
             let help = "a newer application file needs a newer Fencepost";
             return Err(format.must_be("1, 2 or 3").help([help]).into());
         }
-        let format = format.and_then(|it| it.node.whole());
         let [lease, every] =
             ["lease", "every"].map(|it| errors.take(fields.required(it).and_then(duration)));
         let mut application = Application {
             path: shown,
-            promises_recovery: format >= Some(2),
-            is_strict: format >= Some(3),
             directory: std::path::absolute(path)?.with_file_name(""),
             run: errors
                 .take(fields.required("run").and_then(command))

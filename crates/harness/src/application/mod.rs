@@ -21,10 +21,6 @@ pub(crate) const DURATIONS: RangeInclusive<Millis> = 100..=86_400_000;
 pub(crate) struct Application {
     /// As given on the command line.
     pub(crate) path: String,
-    /// Whether its format makes a copy that does not recover a failure.
-    pub(crate) promises_recovery: bool,
-    /// Whether its format also rules out an exit without a fault, and a pass with a commit that could not be delayed.
-    pub(crate) is_strict: bool,
     /// Where its commands run.
     pub(crate) directory: PathBuf,
     pub(crate) run: String,

@@ -135,7 +135,7 @@ fn recovery_setting(recovery: Millis) -> String {
 }
 
 /// The cause and the usual repair.
-pub(super) fn diagnosis(example: &Example) -> String {
+fn diagnosis(example: &Example) -> String {
     let Some(failure) = &example.failure else {
         return String::new();
     };

@@ -15,7 +15,6 @@ const RESET: &str = "Reset the lock object after a failed request too, and set u
 
 /// One finding, in sentences.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Diagnosis {
     /// The defect, or else the property or check.
     pub name: String,

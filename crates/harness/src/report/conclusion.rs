@@ -64,16 +64,11 @@ impl Report {
             .undecided_summary()
             .filter(|_| self.status() == Status::Failed);
         let undecided = joined(undecided.map(|it| format!(" Also {it}.")), "");
-        let warned = rules.warned_examples().into_iter();
-        let warned = warned.flat_map(|it| it.violation.defects()).into_set();
-        let mut notes = rules.defects_with(Standing::Note);
-        notes.retain(|it| !warned.contains(it));
         format!(
-            "{}{undecided}{part}{}{}{}{uncontested}{stopped}{refused}{}",
+            "{}{undecided}{part}{}{}{uncontested}{stopped}{refused}{}",
             self.outcome(),
-            labelled("Warning", warned),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
-            labelled("Notes", notes),
+            labelled("Notes", rules.defects_with(Standing::Note)),
             self.slow_recovery(),
         )
     }

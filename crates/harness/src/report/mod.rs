@@ -24,9 +24,9 @@ use std::collections::BTreeSet;
 use self::rules::Rules;
 use self::verdict::{Verdict, kinds};
 use self::wording::{count, joined};
+use crate::expectations::FORMAT;
 use crate::findings::{Example, Findings};
 use crate::options::Options;
-use crate::policy::Policy;
 use crate::property::Property;
 
 /// Whether a property, or the whole test, passes. The worst comes last.
@@ -62,10 +62,6 @@ pub struct Case {
     pub verdict: &'static str,
     /// One line.
     pub summary: String,
-    /// The timeline of its first finding, or nothing.
-    pub details: String,
-    /// The command that repeats that finding.
-    pub command: Option<String>,
     /// The line of the expectations file that names the property. Without such a file, that of an application's check.
     pub line: Option<usize>,
 }
@@ -101,7 +97,6 @@ impl Report {
     pub fn cases(&self) -> Vec<Case> {
         let case = |property: Property| {
             let (status, summary) = self.judge(property);
-            let example = self.shown_example(property);
             let line = match property {
                 Property::Check(check) if self.options.expect.is_none() => Some(check.line),
                 _ => self
@@ -116,8 +111,6 @@ impl Report {
                 status,
                 verdict: self.verdict(property).name(),
                 summary,
-                details: example.map(text::details).unwrap_or_default(),
-                command: example.map(|it| self.options.repeat_command(&it.schedule)),
                 line,
             }
         };
@@ -136,8 +129,6 @@ impl Report {
             status: Status::Failed,
             verdict: Verdict::Violated.name(),
             summary: warnings.filter(|it| !it.is_empty())?.join(" "),
-            details: String::new(),
-            command: None,
             line: None,
         })
     }
@@ -159,8 +150,6 @@ impl Report {
             status,
             verdict: verdict.name(),
             summary: summary.to_owned(),
-            details: String::new(),
-            command: None,
             line: Some(*line),
         })
     }
@@ -175,13 +164,11 @@ impl Report {
 
     /// An expectations file that lists the findings, unless the search was stopped or is only a part.
     pub fn expectations(&self) -> Option<String> {
-        let mut header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n".to_owned();
-        let policy = self.options.policy;
-        if policy != Policy::OLDEST {
-            header += &(policy.format_line() + "\n");
-        }
+        let mut header = format!(
+            "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\nformat = {FORMAT}\n"
+        );
         let rules = self.rules();
-        if policy.knows_defects() && self.options.application.is_none() {
+        if self.options.application.is_none() {
             header += &format!("defects = {}\n", toml_list(rules.deciding_defects()));
         }
         let decides = |property: &Property| {
@@ -202,14 +189,7 @@ impl Report {
     }
 
     fn properties(&self) -> impl Iterator<Item = Property> {
-        // A released application file has one case for each check, until a copy does not recover.
-        self.options.properties().into_iter().filter(|it| {
-            let rules = self.rules();
-            !matches!(it, Property::CopyRecovery | Property::CopyExit)
-                || rules.enforces(*it)
-                || rules.is_expected(*it)
-                || !self.examples_of(*it).is_empty()
-        })
+        self.options.properties().into_iter()
     }
 
     fn rules(&self) -> Rules<'_> {

@@ -24,10 +24,6 @@ fn advice(ambiguity: Ambiguity) -> &'static str {
         Ambiguity::IgnoredRenewal => {
             "These renewals get no faults, so a broken lock can pass. Narrow `ignored-requests` or `ignored-patterns`"
         }
-        Ambiguity::AddedWorker => {
-            "The search has added the last of these workers, and one without the current support file may be \
-             written for fewer. State their number with --workers: if it includes that worker, this counts"
-        }
     }
 }
 

@@ -10,7 +10,6 @@ use crate::names::worker_name;
 
 /// One row of a timeline.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Row {
     /// Such as "0.600 s"; empty for a remark.
     pub time: String,

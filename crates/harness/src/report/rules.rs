@@ -35,7 +35,7 @@ impl Standing {
 #[derive(Clone, Copy)]
 pub(crate) struct Rules<'a> {
     options: &'a Options,
-    pub(crate) findings: &'a Findings,
+    findings: &'a Findings,
 }
 
 impl<'a> Rules<'a> {
@@ -66,70 +66,15 @@ impl<'a> Rules<'a> {
     /// Whether it fails a test that does not expect it.
     pub(super) fn decides(self, class: &Class) -> bool {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);
-        let policy = options.policy;
-        let has_one_server = options.nodes == 1 && options.replicas == 0;
-        match (property, policy.cause(class, traits)) {
+        match (property, class.cause) {
             (_, Cause::Lease) => property.is_effect() && !options.accepts_lease(),
             _ if self.is_accepted(class) => false,
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
                 !traits.has_tokens || traits.writers.is_empty()
             }
-            (_, Cause::Server) if has_one_server && !policy.counts_data_loss() => {
-                property.is_effect()
-            }
-            _ => self.enforces(property),
+            _ => true,
         }
-    }
-
-    /// Whether both the expectations file and the workers' contract know the property.
-    pub(super) fn enforces(self, property: Property) -> bool {
-        let (traits, is_known) = (&self.findings.traits, self.options.policy.knows(property));
-        match property.warns_older_files() {
-            true => is_known && self.is_promised(property) || self.options.deny_warnings,
-            false => is_known && (traits.reports_errors || !property.needs_support_file()),
-        }
-    }
-
-    pub(super) fn is_strict(self) -> bool {
-        self.options.application.is_some_and(|it| it.is_strict)
-    }
-
-    /// Whether the support file or the application file knows this property.
-    pub(super) fn is_promised(self, property: Property) -> bool {
-        match property {
-            Property::CopyExit => self.is_strict(),
-            _ if property.needs_format_6() => self.findings.traits.has_format_6,
-            _ => self.findings.traits.promises_recovery,
-        }
-    }
-
-    /// The simplest example of each finding that only the age of a file keeps from failing.
-    pub(super) fn warned_examples(self) -> Vec<&'a Example> {
-        let mut examples = self.examples(|it| {
-            it.property.warns_older_files()
-                && !self.enforces(it.property)
-                && !self.is_accepted(it)
-                && !self.is_expected(it.property)
-        });
-        let mut seen = BTreeSet::new();
-        examples.retain(|it| seen.insert(it.violation.class()));
-        examples
-    }
-
-    pub(super) fn is_expected(self, property: Property) -> bool {
-        self.options.expectations.properties.contains_key(&property)
-    }
-
-    /// The violated properties that are notes because the workers do not report errors.
-    pub(super) fn unenforced_departures(self) -> BTreeSet<Property> {
-        let classes = self.findings.examples.keys().filter(|it| {
-            !self.findings.traits.reports_errors
-                && it.property.needs_support_file()
-                && !self.is_accepted(it)
-                && !self.is_expected(it.property)
-        });
-        classes.map(|it| it.property).into_set()
     }
 
     fn is_accepted(self, class: &Class) -> bool {
@@ -170,11 +115,10 @@ impl<'a> Rules<'a> {
             listed.map(|it| self.unaccepted(&class).all(|defect| it.0.contains(&defect)));
         let expected = self.options.expectations.properties.get(&class.property);
         match expected.map(|it| &it.0) {
-            _ if self.options.policy.predates(example) => false,
             _ if is_listed == Some(false) && self.decides(&class) => true,
             Some(Expected::NotFound) => true,
             Some(Expected::Violated) => false,
-            Some(Expected::ViolatedBy(kinds)) => !self.options.policy.lists(kinds, example),
+            Some(Expected::ViolatedBy(kinds)) => !kinds.contains(&example.schedule.kinds()),
             None => self.decides(&class) && (is_listed.is_none() || class.defects.is_empty()),
         }
     }

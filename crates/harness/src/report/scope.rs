@@ -7,8 +7,6 @@ use super::{Report, Status};
 use crate::fault_kind::Kind;
 use crate::findings::Lifetime;
 use crate::names::{name_of, worker_name};
-use crate::policy::Policy;
-use crate::property::Property;
 use crate::server_kind::ServerKind;
 
 fn alternatives(texts: &[String]) -> String {
@@ -130,91 +128,6 @@ impl Report {
         kinds.map(with_reason).collect()
     }
 
-    /// What the test would have done without the expectations file's older format.
-    fn old_file_warning(&self) -> Option<String> {
-        let (options, policy) = (&self.options, self.options.policy);
-        let mut current = options.clone();
-        current.policy = Policy::CURRENT;
-        let kinds = Kind::faults()
-            .filter(|it| options.faults > 0 && current.tries(*it) && !options.tries(*it));
-        let schedules = [
-            (current.yields() > options.yields(), "other orders"),
-            (
-                options.rounds() > 1 && !policy.varies_rests(),
-                "other rests",
-            ),
-            (
-                self.findings.has_untried_ends,
-                "some early ends of faults (a broken fence can pass)",
-            ),
-            (!policy.adds_worker(), "the schedules with an added worker"),
-            (
-                !policy.tries_timeouts() && options.supports(Kind::Overlap),
-                "the overlaps and some timeouts of SQL statements",
-            ),
-            (
-                current.adds_round() && !options.adds_round(),
-                "the schedules with two rounds",
-            ),
-        ];
-        let schedules = schedules
-            .into_iter()
-            .filter(|(is_omitted, _)| *is_omitted)
-            .map(|(_, name)| name.to_owned());
-        let notes = options
-            .properties()
-            .into_iter()
-            .filter(|it| !policy.knows(*it))
-            .map(Property::name);
-        let omitted = joined(kinds.map(|it| name_of(&it)).chain(schedules), ", ");
-        let omitted = match omitted.as_str() {
-            "" => omitted,
-            names => format!("the search omits {names}, and "),
-        };
-        let (format, notes) = (Policy::CURRENT.format_line(), joined(notes, ", "));
-        policy.omits_schedules().then(|| {
-            format!(
-                "Warning: the expectations file has no `{format}`, so {omitted}these \
-                 properties are only notes: {notes}. Set that format, or run with --save-expect instead."
-            )
-        })
-    }
-
-    fn old_contract_warning(&self) -> Option<String> {
-        let properties = self.rules().unenforced_departures();
-        let first = properties.first()?.name();
-        let names = joined(properties.iter().map(|it| it.name()), ", ");
-        Some(format!(
-            "Warning: the lock violates {names}. That may be its design, and is tolerated for a worker with no \
-             support file or an older one. To fail on it, call `serve` of the file that `fencepost new --worker` \
-             writes in an empty directory, or use --expect with a line such as `{first} = \"not found\"`."
-        ))
-    }
-
-    fn newer_rule_warnings(&self) -> impl Iterator<Item = String> {
-        let upgrade = |property| match self.options.application {
-            _ if self.rules().is_promised(property) => format!(
-                "set `{}` in the expectations file",
-                Policy::CURRENT.format_line()
-            ),
-            Some(application) => format!("set `format = 3` in {}", application.path),
-            None => {
-                "use the support file that `fencepost new --worker` writes in an empty directory"
-                    .to_owned()
-            }
-        };
-        let examples = self.rules().warned_examples().into_iter();
-        examples.map(move |it| {
-            format!(
-                "Warning: {} leads to {names}: {}. If that is by design, use --accept {names}. To fail on it, use --deny-warnings, or {upgrade}.",
-                it.schedule,
-                it.violation.message,
-                names = joined(it.violation.defects(), ","),
-                upgrade = upgrade(it.violation.property)
-            )
-        })
-    }
-
     pub(super) fn warnings(&self) -> Vec<String> {
         let findings = &self.findings;
         let subject = self.options.application.map_or("worker", |_| "program");
@@ -248,20 +161,11 @@ impl Report {
         let early_end = self.early_end().filter(|_| findings.was_stopped);
         let early_end = early_end.map(|it| format!("Warning: {it}."));
         let mut warnings = match self.options.application {
-            Some(_) => Vec::from_iter(
-                self.refusal_warning()
-                    .into_iter()
-                    .chain(self.old_file_warning()),
-            ),
+            Some(_) => Vec::from_iter(self.refusal_warning()),
             None => self.worker_warnings(),
         };
-        warnings.splice(..0, self.newer_rule_warnings());
         let loose_matches = findings.loose_match_warning.clone();
-        let undelayed = self
-            .undelayed_commit()
-            .filter(|_| !self.rules().is_strict())
-            .map(|it| format!("Warning: {it}."));
-        let shared = [undelayed, diverged, loose_matches, stopped, early_end];
+        let shared = [diverged, loose_matches, stopped, early_end];
         warnings.extend(shared.into_iter().flatten().chain(undecoded));
         warnings
     }
@@ -302,12 +206,10 @@ impl Report {
             )
         });
         [
-            self.old_contract_warning(),
             added_worker,
             releases,
             drops_late,
             exits,
-            self.old_file_warning(),
             self.ignored_acquisition_warning(),
         ]
         .into_iter()

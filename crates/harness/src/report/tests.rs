@@ -59,7 +59,7 @@ fn report(options: &str, examples: &[&str]) -> Report {
 
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
-    (report.options.policy, report.options.expectations) =
+    report.options.expectations =
         crate::expectations::parse("e.toml", file, &report.options.properties()).unwrap();
     report
 }
@@ -129,13 +129,13 @@ fn expectations_show_what_is_new_and_what_is_gone() {
     );
     let same_symptom = ["delay hung-renewal", "delay refused-renewal"];
     assert_eq!(expecting(&saved, &same_symptom).status(), Status::Failed);
-    let released = "format = 2\nbelief-overlap = ['delay']";
-    assert_eq!(expecting(released, &same_symptom).status(), Status::Passed);
+    let without_defects = expecting("belief-overlap = ['delay']", &same_symptom);
+    assert_eq!(without_defects.status(), Status::Passed);
 }
 
 #[test]
 fn a_listed_defect_needs_no_line_for_its_properties() {
-    let file = "format = 3\ndefects = ['hung-renewal']";
+    let file = "defects = ['hung-renewal']";
     assert_eq!(
         expecting(file, &["slow hung-renewal"]).status(),
         Status::Passed
@@ -198,22 +198,57 @@ fn every_property_and_fault_is_explained() {
 }
 
 #[test]
-fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
-    let mut report = expecting("format = 2", &[]);
-    report.options.replicas = 1;
-    assert!(report.options.tries(crate::fault_kind::Kind::LagFailover));
-    let warnings = report.warnings().concat();
-    assert!(
-        warnings.contains("omits error-reply, cancel, shutdown, "),
-        "{warnings}"
-    );
-    assert!(!warnings.contains("failover"), "{warnings}");
-    assert!(!expecting("format = 5", &[]).text().contains("omits"));
+fn the_format_of_an_expectations_file_changes_no_report() {
+    let lines = "defects = ['hung-renewal']\nbelief-overlap = ['delay']";
+    for (examples, status) in [
+        (&["delay hung-renewal"][..], Status::Passed),
+        (&["delay hung-renewal", "delay late-grant"], Status::Failed),
+        (&["delay hung-renewal", "cancel"], Status::Failed),
+    ] {
+        let plain = expecting(lines, examples);
+        assert_eq!(plain.status(), status, "{examples:?}");
+        for format in 1..=FORMAT {
+            let report = expecting(&format!("{lines}\nformat = {format}"), examples);
+            assert_eq!(report.json(), plain.json(), "{format}");
+            assert_eq!(report.expectations(), plain.expectations(), "{format}");
+        }
+    }
+}
+
+#[test]
+fn a_property_without_a_line_is_judged_as_without_a_file() {
+    for file in ["", "format = 1", "format = 3\ndefects = []"] {
+        assert_eq!(expecting(file, &[]).status(), Status::Passed, "{file}");
+        for property in Property::all() {
+            for (text, cause, fails) in [
+                ("pause", Cause::Library, true),
+                ("pause", Cause::Unknown, true),
+                ("restart-empty", Cause::Server, true),
+                ("pause", Cause::Lease, property.is_effect()),
+                ("pause fatal-exit", Cause::Library, true),
+                ("pause no-release", Cause::Library, false),
+            ] {
+                let mut example = example(text);
+                (example.violation.property, example.violation.cause) = (property, cause);
+                for mut report in [report("", &[]), expecting(file, &[])] {
+                    report.findings.examples.insert(
+                        example.violation.class(),
+                        [(example.schedule.kinds(), example.clone())].into(),
+                    );
+                    assert_eq!(
+                        report.status().exit_code(),
+                        u8::from(fails),
+                        "{file}: {property:?}, {text}, {cause:?}"
+                    );
+                }
+            }
+        }
+    }
 }
 
 #[test]
 fn a_property_counts_only_the_schedules_that_have_judged_it() {
-    let mut report = expecting("format = 5\nworker-exit = 'not found'", &[]);
+    let mut report = expecting("worker-exit = 'not found'", &[]);
     report.findings.unjudged = [
         (Property::WorkerExit, (10, "why")),
         (Property::IdleLock, (1, "why")),
@@ -230,15 +265,15 @@ fn a_property_counts_only_the_schedules_that_have_judged_it() {
 }
 
 #[test]
-fn a_workers_commit_that_has_not_waited_only_warns() {
+fn a_commit_that_has_not_waited_prevents_a_pass() {
     for why in [UndelayedCommit::Asynchronous, UndelayedCommit::Unlogged] {
         let mut report = report("", &[]);
         report.findings.undelayed_commit = Some((why, example("delay-commit").schedule));
-        assert_eq!(report.status(), Status::Passed);
+        let text = report.text();
+        assert_eq!(report.status(), Status::Unknown);
         assert!(
-            report
-                .text()
-                .contains("Warning: PostgreSQL could not delay a commit")
+            text.starts_with("Unknown: PostgreSQL could not delay a commit"),
+            "{text}"
         );
     }
 }
@@ -256,32 +291,19 @@ fn a_stopped_search_names_the_busy_wait_that_took_its_time() {
 }
 
 #[test]
-fn a_departure_from_a_working_lock_decides_only_with_a_support_file_or_an_expectation() {
+fn a_violation_decides_with_and_without_a_support_file() {
     let mut example = example("yield abandoned-work");
     example.violation.property = Property::UnfinishedWork;
     let class = example.violation.class();
-    for (file, reports_errors, decides) in [
-        ("format = 5", true, true),
-        ("format = 5", false, false),
-        ("format = 3", true, false),
-        ("format = 5\nunfinished-work = 'not found'", false, true),
-    ] {
-        let mut report = expecting(file, &[]);
+    for reports_errors in [true, false] {
+        let mut report = report("", &[]);
         report.findings.traits.reports_errors = reports_errors;
-        report
-            .findings
-            .unconfirmed
-            .extend([(class.clone(), example.schedule.clone())]);
-        assert_eq!(report.status() == Status::Unknown, decides, "{file}");
+        report.findings.unconfirmed = [(class.clone(), example.schedule.clone())].into();
+        assert_eq!(report.status(), Status::Unknown);
         report.findings.examples.insert(
             class.clone(),
             [(example.schedule.kinds(), example.clone())].into(),
         );
-        assert_eq!(report.status().exit_code(), u8::from(decides), "{file}");
-        assert_eq!(
-            report.warnings().concat().contains("unfinished-work"),
-            !decides,
-            "{file}"
-        );
+        assert_eq!(report.status(), Status::Failed);
     }
 }

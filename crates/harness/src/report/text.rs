@@ -42,16 +42,6 @@ pub(super) fn heading(examples: &[&Example]) -> String {
     format!("{names} in {}", examples[0].schedule)
 }
 
-/// One finding, for a CI system.
-pub(super) fn details(example: &Example) -> String {
-    let repairs = example
-        .violation
-        .defects()
-        .into_iter()
-        .filter_map(|it| Some(field("Repair:", example.repair(Some(it))?)));
-    titled_timeline(example) + &joined(repairs, "") + &super::application::diagnosis(example)
-}
-
 impl Report {
     /// The report for people.
     pub fn text(&self) -> String {
@@ -129,9 +119,6 @@ impl Report {
         let (defect, first) = (found.defect, found.shown[0]);
         let remark = match found.standing {
             Standing::Failed => String::new(),
-            Standing::Note if first.violation.property.warns_older_files() => {
-                " (warning)".to_owned()
-            }
             other => format!(" ({})", other.name()),
         };
         let is_in_block = omitted.names.contains(&defect.to_string());

@@ -65,10 +65,7 @@ impl Report {
         }
         let unconfirmed = findings.unconfirmed.iter().find_map(|(class, schedule)| {
             let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
-            let is_known = findings
-                .examples
-                .keys()
-                .any(|it| self.options.policy.is_same(it, class));
+            let is_known = findings.examples.contains_key(class);
             (class.property == property && matters && !is_known).then_some(schedule)
         });
         let unconfirmed =
@@ -77,7 +74,7 @@ impl Report {
             .or_else(|| self.early_end())
             .or_else(|| self.divergence())
             .or_else(|| self.unconfirmed_lease(property))
-            .or_else(|| self.undelayed_commit().filter(|_| self.rules().is_strict()))
+            .or_else(|| self.undelayed_commit())
     }
 
     /// An excuse that rests on an expiry which no probe has confirmed.
@@ -94,8 +91,8 @@ impl Report {
         })
     }
 
-    /// A commit that has not waited. It prevents a pass only of a strict application file, and otherwise warns.
-    pub(super) fn undelayed_commit(&self) -> Option<String> {
+    /// A commit that has not waited, although its schedule delays it.
+    fn undelayed_commit(&self) -> Option<String> {
         let (why, schedule) = self.findings.undelayed_commit.as_ref()?;
         let advice = match why {
             UndelayedCommit::Asynchronous => {
@@ -193,7 +190,6 @@ impl Report {
             return (Status::Failed, format!("violated with {kinds}{remark}"));
         }
         let expected = self.options.expectations.properties.get(&property);
-        let is_note = expected.is_none() && !self.rules().enforces(property);
         let missing = self.missing(property);
         let schedules = count(self.judged_schedules(property), "schedule");
         match (self.verdict(property), self.doubt(property), missing) {
@@ -202,11 +198,6 @@ impl Report {
                 format!("has an expectation, but is not asked: {reason}"),
             ),
             (Verdict::NotAsked(reason), ..) => (Status::Passed, format!("not asked: {reason}")),
-            // A note that did not recur cannot decide more than one that did.
-            (Verdict::Unknown(reason), ..) if is_note && self.is_complete() => (
-                Status::Passed,
-                format!("unknown, which does not fail the test: {reason}"),
-            ),
             (Verdict::Unknown(reason), ..) | (_, Some(reason), _) => {
                 (Status::Unknown, format!("unknown: {reason}"))
             }

@@ -49,11 +49,6 @@ impl Request {
         self.messages.iter().any(|it| it.can_be_rejected)
     }
 
-    pub(crate) fn can_only_time_out(&self) -> bool {
-        let mut messages = self.messages.iter();
-        messages.all(|it| it.can_only_time_out || !it.can_be_rejected)
-    }
-
     pub(crate) fn subscribes(&self) -> bool {
         self.messages.iter().any(|it| !it.channels.is_empty())
     }

@@ -78,8 +78,6 @@ impl FaultPoint {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Conditions {
     pub(crate) can_be_rejected: bool,
-    /// Whether that is only by the timeout of an SQL statement that cannot conflict with another.
-    pub(crate) can_only_time_out: bool,
     /// Whether it may write and commit, on a server that can delay the commit.
     pub(crate) can_delay_commit: bool,
     /// The command that its worker would obey.
@@ -390,9 +388,6 @@ pub(crate) struct Conduct {
     pub(crate) rest: Millis,
     /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,
-    /// Whether that file has agreed to the rules of recovery.
-    pub(crate) promises_recovery: bool,
-    pub(crate) has_format_6: bool,
     pub(crate) errors: Vec<ReportedError>,
     /// A line that it has printed on standard error.
     pub(crate) logged_error: Option<String>,

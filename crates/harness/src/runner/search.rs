@@ -151,8 +151,8 @@ impl<S: Subject> Search<'_, '_, S> {
 
     /// Returns the outcomes of the first trials, or of all.
     fn try_all(&mut self, trials: &[Trial]) -> Result<Vec<Outcome>> {
-        let (mut outcomes, end) = self.run_batch(trials);
-        outcomes.iter_mut().for_each(|it| self.count(it));
+        let (outcomes, end) = self.run_batch(trials);
+        outcomes.iter().for_each(|outcome| self.count(outcome));
         let confirmed = self.confirm_new_violations(&outcomes);
         end?;
         if confirmed == Err(Error::Interrupted) {
@@ -223,7 +223,7 @@ impl<S: Subject> Search<'_, '_, S> {
         is_over
     }
 
-    fn count(&mut self, outcome: &mut Outcome) {
+    fn count(&mut self, outcome: &Outcome) {
         self.subject.guard_run(outcome, self.findings);
         let findings = &mut *self.findings;
         let (record, schedule) = (&outcome.record, &outcome.trial.schedule);
@@ -266,7 +266,7 @@ impl<S: Subject> Search<'_, '_, S> {
         if outcomes.is_empty() {
             return Err(Error::Interrupted);
         }
-        for mut outcome in outcomes {
+        for outcome in outcomes {
             let record = &outcome.record;
             let is_applied = |fault: &&Fault| record.applied.iter().any(|it| it.fault == **fault);
             if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
@@ -279,7 +279,7 @@ impl<S: Subject> Search<'_, '_, S> {
                     Schedule::without_faults(schedule.workload.clone())
                 )));
             }
-            self.count(&mut outcome);
+            self.count(&outcome);
             self.keep_shortest(outcome.examples());
             self.findings.single_run = Some(SingleRun {
                 timeline: outcome.record.steps,
@@ -328,12 +328,7 @@ impl<S: Subject> Search<'_, '_, S> {
                 let mut longer = self.subject.plan_longer_runs(outcome);
                 longer.retain(|trial| self.partition.has_schedule(&trial.schedule));
                 queue.extend(longer);
-                let mut extensions = self.subject.plan_extensions(outcome, has_room);
-                extensions.retain(|(point, kind, _)| {
-                    let is_timeout =
-                        *kind == Kind::ErrorReply && point.conditions.can_only_time_out;
-                    !is_timeout || self.pool.settings.policy.tries_timeouts()
-                });
+                let extensions = self.subject.plan_extensions(outcome, has_room);
                 for mut trial in outcome.extensions(extensions) {
                     if !self.partition.has_schedule(&trial.schedule) {
                         let kinds = trial.schedule.faults.iter().map(|it| it.kind);
@@ -353,18 +348,15 @@ impl<S: Subject> Search<'_, '_, S> {
 
     /// Whether the violation would add a kind of fault to the report, or shorten an example.
     fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
-        let class = violation.class();
-        let known = &self.findings.examples;
-        let mut alike = known
-            .iter()
-            .filter(|it| self.pool.settings.policy.is_same(it.0, &class))
-            .flat_map(|it| it.1.values());
+        let Some(known) = self.findings.examples.get(&violation.class()) else {
+            return true;
+        };
         let is_explained = |example: &Example| match example.schedule.faults[..] {
             [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
             _ => false,
         };
-        let same_kinds = known.get(&class).and_then(|it| it.get(&schedule.kinds()));
-        !alike.any(is_explained)
+        let same_kinds = known.get(&schedule.kinds());
+        !known.values().any(is_explained)
             && same_kinds.is_none_or(|it| {
                 length(schedule, violation.steps) < length(&it.schedule, it.violation.steps)
             })

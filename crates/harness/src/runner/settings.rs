@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::partition::Partition;
-use crate::policy::Policy;
 use crate::schedule::Schedule;
 use crate::server::nodes::Layout;
 use crate::time::Millis;
@@ -24,7 +23,6 @@ pub(crate) struct Settings {
     pub(crate) ends_without_fault: bool,
     /// An example is not shrunk to fewer.
     pub(crate) fewest_workers: usize,
-    pub(crate) policy: Policy,
     pub(crate) threads: usize,
     pub(crate) timeout: Option<Duration>,
 }

@@ -16,7 +16,7 @@ pub(crate) trait Subject: Clone + Send + Sync + 'static {
     fn calibrate(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()>;
 
     /// Notes why a run may be no evidence, before it is counted.
-    fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings);
+    fn guard_run(&self, outcome: &Outcome, findings: &mut Findings);
 
     /// Looks for what could have hidden a failure, after a test that has found none.
     fn guard_pass(&self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()>;

@@ -9,7 +9,6 @@ use super::record::{FaultPoint, Record};
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
 use crate::findings::{Class, Example, Observations, Violation};
-use crate::policy::Policy;
 use crate::schedule::Schedule;
 
 /// Schedules run in this order.
@@ -69,9 +68,9 @@ impl Trial {
     }
 
     /// Whether the violation needs the last fault.
-    pub(crate) fn is_new(&self, violation: &Violation, policy: Policy) -> bool {
+    pub(crate) fn is_new(&self, violation: &Violation) -> bool {
         let class = violation.class();
-        !self.inherited.iter().any(|it| policy.explains(it, &class))
+        !self.inherited.iter().any(|known| known.explains(&class))
     }
 }
 

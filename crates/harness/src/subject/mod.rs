@@ -30,9 +30,7 @@ pub(crate) fn test(
         return search(settings(options, &subject), subject, stop, show);
     };
     // A longer recovery lengthens the pauses too, so all parts of a search must have the same.
-    let is_open = options.stated_recovery().is_none()
-        && options.policy.lengthens_recovery()
-        && !options.is_part();
+    let is_open = options.stated_recovery().is_none() && !options.is_part();
     let (began, mut restarts, mut reason) = (Instant::now(), 0, None);
     let mut can_import_late = true;
     loop {
@@ -68,7 +66,6 @@ fn settings(options: &Options, subject: &impl Subject) -> Settings {
         ends_at_failure: options.fail_fast,
         ends_without_fault: false,
         fewest_workers: options.permits() + 1,
-        policy: options.policy,
         threads: options.schedule.as_ref().map_or(options.threads(), |_| 1),
         timeout: options.timeout,
     }

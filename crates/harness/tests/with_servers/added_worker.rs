@@ -3,7 +3,7 @@
 use fencepost_harness::Status;
 
 use super::reported::compare;
-use crate::common::{json, library_directory, run, supported, worker};
+use crate::common::{json, library_directory, supported, with_habits};
 
 const CRASHES: &str = "--workload short --kinds crash";
 
@@ -25,18 +25,21 @@ fn a_defect_that_needs_two_waiters_fails_and_its_fix_passes() {
 
 #[test]
 #[ignore = "needs Redis and Python"]
-fn a_stated_number_of_workers_or_an_older_file_adds_none() {
+fn only_a_stated_number_of_workers_adds_none() {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, "format = 3").unwrap();
-    for option in [
-        "--workers 2",
-        &format!("--expect {}", file.path().display()),
+    for (option, status) in [
+        ("--workers 2", Status::Passed),
+        (
+            &format!("--expect {}", file.path().display()),
+            Status::Failed,
+        ),
     ] {
         let report = supported(
             &format!("{CRASHES} {option}"),
             "reported/takeover_race.py buggy",
         );
-        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        assert_eq!(report.status(), status, "{}", report.text());
     }
 }
 
@@ -83,22 +86,15 @@ fn a_worker_that_shares_an_identity_as_c_gets_a_warning() {
 
 #[test]
 #[ignore = "needs Redis and Python"]
-fn with_a_released_support_file_only_a_stated_third_worker_fails() {
-    let directory = tempfile::tempdir().unwrap();
-    let [script, support] = ["worker.py", "fencepost_job.py"].map(|it| directory.path().join(it));
-    std::fs::copy(worker("reported/two_owners.py"), &script).unwrap();
-    std::fs::copy(worker("../released/format-3/fencepost_job.py"), support).unwrap();
-    let command = ["python3", script.to_str().unwrap(), "b", "sends-name"];
-
-    let added = run(&format!("--fork {CRASHES}"), &command).unwrap();
-    assert_eq!(added.status(), Status::Passed, "{}", added.text());
-    let warnings = json(&added)["warnings"].to_string();
-    assert!(warnings.contains("written for fewer"), "{warnings}");
-
-    let stated = run(
-        &format!("--fork {CRASHES} --workers 3 --yields 0"),
-        &command,
-    )
-    .unwrap();
-    assert_eq!(stated.status(), Status::Failed, "{}", stated.text());
+fn an_added_worker_fails_the_test_without_a_support_file_too() {
+    let options = "--fork --accept lease --workload short --kinds crash";
+    let added = with_habits(options, "c-barges-in").unwrap();
+    assert_eq!(added.status(), Status::Failed, "{}", added.text());
+    assert!(
+        added.text().contains("short,short,short"),
+        "{}",
+        added.text()
+    );
+    let stated = with_habits(&format!("{options} --workers 2"), "c-barges-in").unwrap();
+    assert_eq!(stated.status(), Status::Passed, "{}", stated.text());
 }

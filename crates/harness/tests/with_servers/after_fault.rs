@@ -1,19 +1,17 @@
-//! The round after a fault and the rules of renewals, with current and released files.
+//! The round after a fault and the rules of renewals.
 
 use fencepost_harness::{Report, Status};
 
-use super::recovery::{CURRENT, assert_verdict, test_script};
+use super::recovery::{assert_verdict, test_script};
 use crate::common::{json, test_each, verdict};
 
-const RELEASED: &str = "../released/format-5";
-
-fn test(support: &str, options: &str, defect: &str) -> Report {
-    test_script("renewing.py", support, options, defect)
+fn test(options: &str, defect: &str) -> Report {
+    test_script("renewing.py", options, defect)
 }
 
 test_each! {
     #[ignore = "needs Redis and Python"]
-    a_search_names_the_defect_and_older_files_warn:
+    a_search_names_the_defect:
     keeps_flag("short --kinds lose-reply", "assumed-grant", "no request of it has reached"),
     keeps_mutex("short --kinds lose-reply", "stalled-waiter", "a release is in progress"),
     loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
@@ -26,20 +24,15 @@ test_each! {
     has_no_margin("long --faults 0", "missed-renewal", "waits 2 s before a renewal"),
 }
 
-fn a_search_names_the_defect_and_older_files_warn(
-    defect: &str,
-    bounds: &str,
-    name: &str,
-    cause: &str,
-) {
+fn a_search_names_the_defect(defect: &str, bounds: &str, name: &str, cause: &str) {
     let defect = defect.replace('_', "-");
     let search = format!("--workers 2 --yields 0 --workload {bounds}");
     assert_verdict(
-        &test(CURRENT, &format!("{search} --deny-warnings"), ""),
+        &test(&format!("{search} --deny-warnings"), ""),
         Status::Passed,
         "Passed",
     );
-    let report = test(CURRENT, &search, &defect);
+    let report = test(&search, &defect);
     assert_verdict(&report, Status::Failed, &format!("Failed: {name}"));
     assert!(
         report.diagnoses()[0].cause.contains(cause),
@@ -51,16 +44,11 @@ fn a_search_names_the_defect_and_older_files_warn(
         "--schedule {}",
         json(&report)["defects"][0]["schedule"].as_str().unwrap()
     );
-    let file = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&file, "format = 5\ndefects = []").unwrap();
-    let older = format!("{search} --expect {}", file.path().display());
-    for (support, options) in [(RELEASED, &repeat), (CURRENT, &older)] {
-        assert_verdict(
-            &test(support, options, &defect),
-            Status::Passed,
-            &format!("Warning: {name}"),
-        );
-    }
+    assert_verdict(
+        &test(&repeat, &defect),
+        Status::Failed,
+        &format!("Failed: {name}"),
+    );
 }
 
 #[test]
@@ -68,21 +56,18 @@ fn a_search_names_the_defect_and_older_files_warn(
 fn a_fault_does_not_excuse_the_last_of_the_stated_rounds() {
     let options = "--rounds 3 --schedule short,short/A:2:restart";
     assert_verdict(
-        &test(CURRENT, options, "loads-script-once"),
+        &test(options, "loads-script-once"),
         Status::Failed,
         "Failed: failed-release",
     );
-    assert_eq!(
-        verdict(&test(CURRENT, options, ""), "use-after-fault"),
-        "not found"
-    );
+    assert_eq!(verdict(&test(options, ""), "use-after-fault"), "not found");
 }
 
 #[test]
 #[ignore = "needs Redis and Python"]
 fn a_worker_for_one_round_gets_none_after_a_fault() {
     let options = "--workers 2 --yields 0 --workload short --kinds reset --accept failed-reuse";
-    let report = test_script("recovery.py", CURRENT, options, "raises-at-reuse");
+    let report = test_script("recovery.py", options, "raises-at-reuse");
     assert_verdict(&report, Status::Passed, "Accepted: failed-reuse.");
     assert_eq!(verdict(&report, "use-after-fault"), "not asked");
     let scope = report.scope();
@@ -101,7 +86,7 @@ fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
         ("short --rounds 1", Some("a fixed number of rounds")),
     ] {
         let options = format!("--workers 2 --yields 0 --kinds error-reply --workload {bounds}");
-        let scope = test(CURRENT, &options, "").scope();
+        let scope = test(&options, "").scope();
         let mut sentences = scope.split(". ");
         let sentence = sentences.find(|text| text.starts_with("No round followed the fault"));
         let named = sentence.and_then(|text| text.split(" with ").nth(1));
@@ -115,7 +100,7 @@ fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
 fn a_resting_worker_is_no_waiter() {
     for fault in ["delay", "delay-reply", "partition"] {
         let options = format!("--schedule short,short/A:5:{fault}/again");
-        let report = test(CURRENT, &options, "listens");
+        let report = test(&options, "listens");
         assert_eq!(
             verdict(&report, "use-after-fault"),
             "not found",

@@ -21,7 +21,7 @@ pub(super) fn job(habits: &str, check: &str) -> String {
         "redis"
     };
     format!(
-        "format = 1\nrun = 'PYTHONPATH={libraries} python3 {} {habits}'\nlease = '30s'\nevery = '1m'\n\
+        "run = 'PYTHONPATH={libraries} python3 {} {habits}'\nlease = '30s'\nevery = '1m'\n\
          [servers]\nLOCK_URL = '{lock}'\nDATA_URL = 'redis'\nMAIL_URL = 'http'\n[checks.mailed]\n{check}\n",
         worker("job.py")
     )
@@ -179,7 +179,7 @@ fn a_pass_needs_evidence() {
 /// A shell script that must count to 1, with `$get` and `$count` for its requests.
 pub(super) fn script(setup: &str, lines: &str) -> String {
     format!(
-        "format = 1\nlease = '5s'\nevery = '10s'\nsetup = '{setup}'\nrun = '''\n\
+        "lease = '5s'\nevery = '10s'\nsetup = '{setup}'\nrun = '''\n\
          redis=\"redis-cli -u $REDIS_URL\"; get=\"$redis GET n\"; count=\"$redis INCR n\"\n{lines}'''\n\
          servers.REDIS_URL = 'redis'\nchecks.once = {{ run = 'redis-cli -u $REDIS_URL GET n', expect = '1' }}"
     )
@@ -398,7 +398,7 @@ fn each_kind_of_server_is_reached_through_its_variables() {
         ),
     ] {
         let file = format!(
-            "format = 1\nlease = '10s'\nevery = '5s'\nsetup = 'sleep 2; date +%s > $FENCEPOST_DIR/time'\n\
+            "lease = '10s'\nevery = '5s'\nsetup = 'sleep 2; date +%s > $FENCEPOST_DIR/time'\n\
              run = '''date +%s >> $FENCEPOST_DIR/starts; {write} '''\n\
              [servers]\nS_URL = '{server}'\n[checks.done]\nrun = '''{read} | grep -q done; cd $FENCEPOST_DIR; cat time starts | sort -nc'''"
         );
@@ -464,7 +464,6 @@ fn a_longer_recovery_does_not_hide_a_lease_that_is_stated_too_short() {
 #[ignore = "needs PostgreSQL"]
 fn a_write_outside_a_transaction_does_not_repeat_one_inside() {
     let file = r#"
-        format = 1
         lease = "1s"
         every = "10s"
         setup = "psql -c 'CREATE TABLE account AS SELECT 0 AS debit, 0 AS credit'"

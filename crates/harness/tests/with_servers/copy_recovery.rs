@@ -4,7 +4,6 @@ use fencepost_harness::{Report, Status};
 
 use crate::common::{json, run_application, verdict, worker};
 
-/// `keys` has at least the format.
 fn test(options: &str, keys: &str, program: &str) -> Report {
     let text = format!(
         "{keys}\nrun = 'python3 {} {program}'\nlease = '10s'\nevery = '10s'\nsetup = 'redis-cli -u $REDIS_URL SADD todo 1'\n\
@@ -56,30 +55,27 @@ fn a_copy_that_does_not_recover_fails_although_the_checks_hold() {
             "subscribes-again",
         ),
     ] {
-        let report = test(options, "format = 2", buggy);
+        let report = test(options, "", buggy);
         assert_first_line(&report, &format!("Failed: {defect}."), "");
         let cause = &report.diagnoses()[0].cause;
         assert!(cause.contains(evidence), "{cause}");
         let options = format!("{options} --deny-warnings");
-        assert_first_line(&test(&options, "format = 2", fixed), "Passed", "");
+        assert_first_line(&test(&options, "", fixed), "Passed", "");
     }
 }
 
 #[test]
 #[ignore = "needs Redis and Python"]
-fn a_released_file_only_gets_a_warning() {
-    for (options, keys, start, end) in [
-        ("", "format = 1", "Passed", "Warning: stalled-copy."),
-        ("--deny-warnings", "format = 1", "Failed: stalled-copy.", ""),
-        (
-            "--deny-warnings --accept stalled-copy",
-            "format = 2",
-            "Passed",
-            "Accepted: stalled-copy.",
-        ),
-    ] {
-        let options = format!("--schedule A:1:refuse {options}");
-        assert_first_line(&test(&options, keys, "gives-up"), start, end);
+fn a_stalled_copy_fails_in_any_format_unless_it_is_accepted() {
+    let options = "--schedule A:1:refuse --deny-warnings --accept stalled-copy";
+    assert_first_line(
+        &test(options, "", "gives-up"),
+        "Passed",
+        "Accepted: stalled-copy.",
+    );
+    for keys in ["", "format = 1"] {
+        let report = test("--schedule A:1:refuse", keys, "gives-up");
+        assert_first_line(&report, "Failed: stalled-copy.", "");
     }
 }
 
@@ -91,7 +87,7 @@ fn a_copy_may_back_off_lose_to_its_rival_or_run_out_of_work() {
         ("--kinds pause,crash", "exits-if-taken"),
         ("--schedule A:1:lose-reply --recovery 1m", "drains-backlog"),
     ] {
-        let report = test(options, "format = 2", program);
+        let report = test(options, "", program);
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
     }
 }
@@ -103,8 +99,7 @@ fn a_copy_must_not_die_without_a_fault() {
     for (options, format, program, start, end) in [
         ("", 3, exits, failed, ""),
         ("", 3, "dies-at-conflict", failed, ""),
-        ("", 2, exits, "Passed", "Warning: unexpected-exit."),
-        ("--deny-warnings", 2, exits, failed, ""),
+        ("", 2, exits, failed, ""),
         (
             "--accept unexpected-exit",
             3,
@@ -142,7 +137,7 @@ fn a_property_holds_only_where_it_was_judged() {
         ("A:3:crash", "upgrades-once", ["not asked", "not asked"]),
         ("A:1:clock-jump", "retries", ["not asked", "not asked"]),
     ] {
-        let report = test(&format!("--schedule {schedule}"), "format = 3", program);
+        let report = test(&format!("--schedule {schedule}"), "", program);
         let verdicts = ["copy-recovery", "copy-exit"].map(|it| verdict(&report, it));
         assert_eq!(verdicts, expected, "{}", report.text());
     }
@@ -152,22 +147,14 @@ fn a_property_holds_only_where_it_was_judged() {
 #[ignore = "needs Redis and Python"]
 fn an_outage_strikes_all_copies() {
     let options = "--kinds outage --yields 0 --accept stalled-copy";
-    assert_first_line(
-        &test(options, "format = 2", "gives-up"),
-        "Failed: done.",
-        "",
-    );
-    assert_first_line(
-        &test(options, "format = 2", "retries"),
-        "Passed",
-        "schedules.",
-    );
+    assert_first_line(&test(options, "", "gives-up"), "Failed: done.", "");
+    assert_first_line(&test(options, "", "retries"), "Passed", "schedules.");
 }
 
 #[test]
 #[ignore = "needs Redis and Python"]
 fn a_slow_recovery_is_measured_and_gets_its_time() {
-    let report = test("--kinds crash --yields 0", "format = 2", "sweeps-rarely");
+    let report = test("--kinds crash --yields 0", "", "sweeps-rarely");
     assert_first_line(&report, "Passed", "");
     assert!(
         report
@@ -178,11 +165,7 @@ fn a_slow_recovery_is_measured_and_gets_its_time() {
     );
     assert_eq!(json(&report)["application"]["pause_ms"], 180_000);
 
-    let report = test(
-        "--schedule A:2:crash",
-        "format = 2\nrecovery = '1m'",
-        "sweeps-rarely",
-    );
+    let report = test("--schedule A:2:crash", "recovery = '1m'", "sweeps-rarely");
     assert_first_line(&report, "Failed: done.", "");
     let diagnosis = &report.diagnoses()[0];
     assert!(
@@ -201,7 +184,7 @@ fn a_slow_recovery_is_measured_and_gets_its_time() {
 #[test]
 #[ignore = "needs Redis and Python"]
 fn any_write_can_complete_a_recovery() {
-    let report = test("--schedule A:2:crash", "format = 2", "locks-for-long");
+    let report = test("--schedule A:2:crash", "", "locks-for-long");
     assert_first_line(&report, "Passed", "");
     assert!(report.result().contains("need 50 s"), "{}", report.text());
 }
@@ -210,7 +193,7 @@ fn any_write_can_complete_a_recovery() {
 #[ignore = "needs Redis and Python"]
 fn evidence_that_expires_is_no_recovery() {
     assert_first_line(
-        &test("--schedule none", "format = 2", "raises-alarm"),
+        &test("--schedule none", "", "raises-alarm"),
         "Failed: no-alarm.",
         "",
     );

@@ -36,7 +36,7 @@ fn run(options: &str, text: &str, files: &[(&str, &str)]) -> (Report, TempDir) {
 /// Returns the report, and how often each of those two was imported.
 fn test(options: &str, command: &str, library: &str) -> (Report, [usize; 2]) {
     let text = format!(
-        "format = 2\nrun = 'PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=site-packages {command} 1'\nlease = '5s'\nevery = '10s'\n\
+        "run = 'PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=site-packages {command} 1'\nlease = '5s'\nevery = '10s'\n\
          servers.REDIS_URL = 'redis'\nchecks.done = {{ query = 'GET n', expect = '1' }}"
     );
     let files = [
@@ -91,7 +91,7 @@ fn a_late_import_that_sends_a_request_or_starts_a_thread_runs_in_each_process() 
 
 /// The library reads a setting when it is imported, and only a slow reply shows that.
 fn status_with(setting: &str, library: &str) -> Status {
-    let text = "format = 2\nrun = 'PYTHONPATH=site-packages python3 job.py'\nlease = '3s'\nevery = '5s'\n\
+    let text = "run = 'PYTHONPATH=site-packages python3 job.py'\nlease = '3s'\nevery = '5s'\n\
                 servers.REDIS_URL = 'redis'\nchecks.once = { query = 'GET n', expect = '1' }";
     let job = r#"
 import os, socket

@@ -5,13 +5,13 @@ use std::os::unix::fs::PermissionsExt;
 use fencepost_harness::Status;
 
 use super::features::with_servers_in;
-use super::recovery::{CURRENT, assert_verdict, test_script};
+use super::recovery::{assert_verdict, test_script};
 use crate::common::{library_directory, run, verdict, worker};
 
-/// The arguments that run a worker with the current support file.
+/// The arguments that run a worker with the support file.
 fn with_support(script: &str, arguments: &str) -> Vec<String> {
     let libraries = library_directory("psycopg2-binary-2.9.13");
-    let path = format!("PYTHONPATH={}:{libraries}", worker(CURRENT));
+    let path = format!("PYTHONPATH={}:{libraries}", worker("../../templates"));
     let words = ["env", &path, "python3", "-B", &worker(script)].map(str::to_owned);
     let arguments = arguments.split_whitespace().map(str::to_owned);
     words.into_iter().chain(arguments).collect()
@@ -51,7 +51,7 @@ fn a_release_that_never_works_again_after_a_restart_is_a_finding() {
         ("at-once", Status::Passed, "Passed"),
         ("next-time", Status::Passed, "Passed"),
     ] {
-        let report = test_script("release_connection.py", CURRENT, options, reopened);
+        let report = test_script("release_connection.py", options, reopened);
         assert_verdict(&report, status, words);
     }
 }

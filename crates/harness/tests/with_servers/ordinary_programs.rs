@@ -9,7 +9,7 @@ use crate::common::{json, library_directory, run_application as run, test_each, 
 fn application(servers: &str, setup: &str, command: &str, expect: &str) -> String {
     let libraries = ["redis-8.2.1", "psycopg2-binary-2.9.13"].map(library_directory);
     format!(
-        "format = 1\nlease = '5m'\nevery = '1h'\nrecovery = '10m'\nservers = {{ {servers} }}\nsetup = ''' {setup} '''\n\
+        "lease = '5m'\nevery = '1h'\nrecovery = '10m'\nservers = {{ {servers} }}\nsetup = ''' {setup} '''\n\
          run = '''export PYTHONPATH={}; {command} '''\n\
          checks.result = {{ run = 'sort -u $FENCEPOST_DIR/result', expect = '{expect}' }}",
         libraries.join(":")
@@ -82,7 +82,7 @@ fn an_error_keeps_the_findings_so_far() {
     assert_eq!(report.expectations(), None);
 
     let expected = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&expected, "format = 4\nonce = 'violated'").unwrap();
+    std::fs::write(&expected, "once = 'violated'").unwrap();
     let result = run(
         &format!("{options} --expect {}", expected.path().display()),
         &file,

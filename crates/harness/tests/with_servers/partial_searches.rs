@@ -40,7 +40,7 @@ fn the_first_failure_is_the_same_for_any_number_of_threads() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn an_expected_or_accepted_finding_does_not_end_the_search() {
-    let (_file, expect) = expectations("format = 5\nmailed = ['pause']");
+    let (_file, expect) = expectations("mailed = ['pause']");
     let report = test(&format!("--fail-fast {expect}"), "", ONCE);
     assert!(
         report.text().contains("New:  mailed with crash"),
@@ -58,7 +58,7 @@ fn an_expected_or_accepted_finding_does_not_end_the_search() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_failure_without_a_fault_ends_the_search_unless_it_has_expectations() {
-    let (_file, expect) = expectations("format = 5");
+    let (_file, expect) = expectations("");
     for (options, is_stopped) in [("", true), (&expect[..], false)] {
         let (_directory, mut options) = application(
             &format!("--fork --kinds crash {options}"),
@@ -67,12 +67,11 @@ fn a_failure_without_a_fault_ends_the_search_unless_it_has_expectations() {
         .unwrap();
         options.ends_at_failure_without_fault = true;
         let mut shown = Vec::new();
-        let report =
-            fencepost_harness::run_with_updates(&options, &Arc::default(), &mut |update| {
-                if let Update::Failure { name, schedule, .. } = update {
-                    shown.push(format!("{name} {schedule}"));
-                }
-            });
+        let report = fencepost_harness::run(&options, &Arc::default(), &mut |update| {
+            if let Update::Failure { name, schedule, .. } = update {
+                shown.push(format!("{name} {schedule}"));
+            }
+        });
         assert_eq!(json(&report.unwrap())["schedules"]["stopped"], is_stopped);
         assert_eq!(shown, ["mailed none"]);
     }
@@ -113,7 +112,7 @@ fn the_parts_of_a_search_have_all_of_its_schedules_and_findings() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_part_fails_neither_on_a_missing_finding_nor_on_a_missing_kind_of_fault() {
-    let (_file, expect) = expectations("format = 5\nmailed = ['crash']");
+    let (_file, expect) = expectations("mailed = ['crash']");
     let report = test(
         &format!("--kinds crash --partition 90/90 {expect}"),
         "",
@@ -132,7 +131,7 @@ fn a_part_fails_neither_on_a_missing_finding_nor_on_a_missing_kind_of_fault() {
 fn run_until(options: &str, file: &str, last: &str) -> (Report, Vec<&'static str>) {
     let (_directory, options) = application(options, file).unwrap();
     let (stop, mut news) = (Arc::new(AtomicBool::new(false)), Vec::new());
-    let report = fencepost_harness::run_with_updates(&options, &stop, &mut |update| {
+    let report = fencepost_harness::run(&options, &stop, &mut |update| {
         news.push(match update {
             Update::UnconfirmedFailure { .. } => "found",
             Update::Failure { .. } => "confirmed",

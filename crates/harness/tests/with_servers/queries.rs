@@ -12,7 +12,7 @@ const REDIS: (&str, &str) = ("redis", "redis-cli -u $S_URL HSET 'a b' c d");
 
 fn test((server, run): (&str, &str), query: &str, expect: &str) -> Result<Report> {
     let text = format!(
-        "format = 2\nlease = '5s'\nevery = '10s'\nrecovery = '10s'\nrun = {run:?}\nservers.S_URL = '{server}'\n\
+        "lease = '5s'\nevery = '10s'\nrecovery = '10s'\nrun = {run:?}\nservers.S_URL = '{server}'\n\
          checks.done = {{ query = {query:?}, expect = {expect:?} }}"
     );
     run_application("--schedule none", &text)

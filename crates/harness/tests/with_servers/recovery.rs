@@ -1,20 +1,18 @@
-//! What a worker does after a fault and at its second use, with the current support file and with a released one.
+//! What a worker does after a fault and at its second use.
 
 use fencepost_harness::{Report, Status};
 
 use crate::common::{json, run, test_each, with_habits, worker};
 
-pub(crate) const CURRENT: &str = "../../templates";
-const RELEASED: &str = "../released/format-4";
 const WITHOUT_FAULTS: &str = "--workload short --faults 0 --yields 0";
 
-fn test(support: &str, options: &str, defects: &str) -> Report {
-    test_script("recovery.py", support, options, defects)
+fn test(options: &str, defects: &str) -> Report {
+    test_script("recovery.py", options, defects)
 }
 
-pub(crate) fn test_script(script: &str, support: &str, options: &str, defects: &str) -> Report {
+pub(crate) fn test_script(script: &str, options: &str, defects: &str) -> Report {
     let directory = tempfile::tempdir().unwrap();
-    for (from, name) in [(".", script), (support, "fencepost_job.py")] {
+    for (from, name) in [(".", script), ("../../templates", "fencepost_job.py")] {
         std::fs::copy(
             worker(&format!("{from}/{name}")),
             directory.path().join(name),
@@ -40,25 +38,23 @@ pub(crate) fn assert_verdict(report: &Report, status: Status, words: &str) {
 
 test_each! {
     #[ignore = "needs Redis and Python"]
-    a_defect_fails_or_warns_and_its_fix_passes:
+    a_defect_fails_and_its_fix_passes:
     exits_at_loss("--schedule short,short/A:3:pause", "fatal-exit"),
     exits_waiting("--schedule short,short/B:1:lose-request", "fatal-exit"),
     oversleeps("--schedule short,short/B:2:delay-until-drop", "needless-wait"),
     raises_at_reuse(super::WITHOUT_FAULTS, "failed-reuse"),
 }
 
-fn a_defect_fails_or_warns_and_its_fix_passes(defect: &str, options: &str, name: &str) {
+fn a_defect_fails_and_its_fix_passes(defect: &str, options: &str, name: &str) {
     let (defect, strict) = (
         defect.replace('_', "-"),
         format!("{options} --deny-warnings"),
     );
-    let (failed, warned) = (format!("Failed: {name}."), format!("Warning: {name}."));
-    assert_verdict(&test(CURRENT, options, &defect), Status::Failed, &failed);
-    assert_verdict(&test(RELEASED, options, &defect), Status::Passed, &warned);
-    assert_verdict(&test(RELEASED, &strict, &defect), Status::Failed, &failed);
-    let accepted = test(CURRENT, &format!("{strict} --accept {name}"), &defect);
+    let failed = format!("Failed: {name}.");
+    assert_verdict(&test(options, &defect), Status::Failed, &failed);
+    let accepted = test(&format!("{strict} --accept {name}"), &defect);
     assert_verdict(&accepted, Status::Passed, &format!("Accepted: {name}."));
-    assert_verdict(&test(CURRENT, &strict, ""), Status::Passed, "Passed");
+    assert_verdict(&test(&strict, ""), Status::Passed, "Passed");
 }
 
 #[test]
@@ -69,40 +65,29 @@ fn whatever_only_the_second_round_shows_is_one_finding_that_can_be_repeated() {
         ("remembers-grant", "was not granted"),
         ("floods-at-reuse", "more than 4 MiB"),
     ] {
-        let report = test(RELEASED, WITHOUT_FAULTS, defects);
-        assert_verdict(&report, Status::Passed, "Warning: failed-reuse.");
+        let report = test(WITHOUT_FAULTS, defects);
+        assert_verdict(&report, Status::Failed, "Failed: failed-reuse.");
+        let cause = &report.diagnoses()[0].cause;
+        assert!(cause.contains(message), "{cause}");
         let json = json(&report);
-        assert!(
-            json["warnings"][0].as_str().unwrap().contains(message),
-            "{}",
-            report.text()
-        );
         let schedule = json["defects"][0]["schedule"].as_str().unwrap();
-        let repeated = test(CURRENT, &format!("--schedule {schedule}"), defects);
+        let repeated = test(&format!("--schedule {schedule}"), defects);
         assert_verdict(&repeated, Status::Failed, "Failed: failed-reuse.");
     }
 }
 
 #[test]
 #[ignore = "needs Redis and Python"]
-fn a_stated_number_of_rounds_or_an_older_file_adds_none() {
+fn only_a_stated_number_of_rounds_adds_none() {
+    let test = |option: &str| test(&format!("{WITHOUT_FAULTS} {option}"), "raises-at-reuse");
+    let stated = test("--rounds 1 --deny-warnings");
+    assert_verdict(&stated, Status::Passed, "Passed");
+    assert!(bounds(&stated).contains("; 1 round;"), "{}", stated.text());
+
     let file = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&file, "format = 4").unwrap();
-    let older = format!("--expect {}", file.path().display());
-    for (option, warning) in [
-        ("--rounds 1", "[]"),
-        (&older, "omits the schedules with two rounds"),
-    ] {
-        let report = test(
-            CURRENT,
-            &format!("{WITHOUT_FAULTS} {option}"),
-            "raises-at-reuse",
-        );
-        assert_verdict(&report, Status::Passed, "Passed");
-        assert!(bounds(&report).contains("; 1 round;"), "{}", report.text());
-        let warnings = json(&report)["warnings"].to_string();
-        assert!(warnings.contains(warning), "{warnings}");
-    }
+    std::fs::write(&file, "format = 4\ndefects = []").unwrap();
+    let expected = test(&format!("--expect {}", file.path().display()));
+    assert_verdict(&expected, Status::Failed, "New: failed-reuse.");
 }
 
 /// The whole text, without its line breaks.
@@ -113,7 +98,7 @@ fn bounds(report: &Report) -> String {
 #[test]
 #[ignore = "needs Redis and Python"]
 fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
-    let scope = bounds(&test(CURRENT, WITHOUT_FAULTS, ""));
+    let scope = bounds(&test(WITHOUT_FAULTS, ""));
     assert!(scope.contains("1 round, and 2 in 1 schedule"), "{scope}");
     let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
     assert_verdict(&ignoring, Status::Passed, "Passed: nothing was found.");

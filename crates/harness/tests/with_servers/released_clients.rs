@@ -31,32 +31,26 @@ fn released_server_files_show_a_lost_update() {
 
 #[test]
 #[ignore = "needs Redis, Node and pinned libraries"]
-fn released_node_workers_run_with_their_own_and_the_current_support_file() {
-    for release in [
-        "../released/format-3",
-        "../released/format-4",
-        "../released/format-5",
-        "../released/format-6",
-    ] {
-        for support in [release, "../../templates"] {
-            // Node looks for packages in the directories above the script.
-            let directory = tempfile::tempdir_in(library_directory("node")).unwrap();
-            for (from, name) in [(release, "worker.mjs"), (support, "fencepost_job.mjs")] {
-                fs::copy(
-                    worker(&format!("{from}/{name}")),
-                    directory.path().join(name),
-                )
-                .unwrap();
-            }
-            let script = directory.path().join("worker.mjs");
-            let command = ["node", script.to_str().unwrap()];
-            let report = run("--schedule short,short/A:3:pause", &command).unwrap();
-            assert_eq!(
-                failures(&report),
-                "stale-overwrite lost-update",
-                "{}",
-                report.text()
-            );
+fn the_released_node_worker_runs_with_its_own_and_the_current_support_file() {
+    let release = "../released/format-6";
+    for support in [release, "../../templates"] {
+        // Node looks for packages in the directories above the script.
+        let directory = tempfile::tempdir_in(library_directory("node")).unwrap();
+        for (from, name) in [(release, "worker.mjs"), (support, "fencepost_job.mjs")] {
+            fs::copy(
+                worker(&format!("{from}/{name}")),
+                directory.path().join(name),
+            )
+            .unwrap();
         }
+        let script = directory.path().join("worker.mjs");
+        let command = ["node", script.to_str().unwrap()];
+        let report = run("--schedule short,short/A:3:pause", &command).unwrap();
+        assert_eq!(
+            failures(&report),
+            "stale-overwrite lost-update",
+            "{}",
+            report.text()
+        );
     }
 }

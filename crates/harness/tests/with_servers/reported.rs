@@ -5,6 +5,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use fencepost_harness::Update;
+
 use crate::common::{json, library_directory, parse, python, run, verdict, worker};
 
 /// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
@@ -13,8 +15,10 @@ pub(super) fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, s
         let command: Vec<_> = command.iter().map(String::as_str).collect();
         let options = parse(&format!("--accept lease {options}"), &command);
         let stop = Arc::new(AtomicBool::new(false));
-        let report = fencepost_harness::run(&options, &stop, &mut |progress| {
-            stop.fetch_or(progress.done >= schedules, Ordering::Relaxed);
+        let report = fencepost_harness::run(&options, &stop, &mut |update| {
+            if let Update::Progress(progress) = update {
+                stop.fetch_or(progress.done >= schedules, Ordering::Relaxed);
+            }
         });
         let text = report.unwrap().text();
         assert_eq!(

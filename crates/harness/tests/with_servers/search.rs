@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_harness::Status;
+use fencepost_harness::{Status, Update};
 
 use crate::common::{failures, findings, json, parse, run, seeded, supported, verdict, worker};
 
@@ -189,9 +189,11 @@ fn a_stopped_search_keeps_all_finished_schedules() {
         &["python3", &worker("seeded.py"), "no-expiry"],
     );
     let (stop, mut done) = (Arc::new(AtomicBool::new(false)), 0);
-    let report = fencepost_harness::run(&options, &stop, &mut |progress| {
-        done = progress.done;
-        stop.store(done >= 4, Ordering::Relaxed);
+    let report = fencepost_harness::run(&options, &stop, &mut |update| {
+        if let Update::Progress(progress) = update {
+            done = progress.done;
+            stop.store(done >= 4, Ordering::Relaxed);
+        }
     })
     .unwrap();
     assert_eq!(json(&report)["schedules"]["stopped"], true);

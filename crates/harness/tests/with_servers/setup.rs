@@ -18,7 +18,7 @@ fn share_of_new_runs(setup: &str, run: &str, check: &str) -> f64 {
         "cat $FENCEPOST_DIR/mark >>marks; ln -sfn $(cat $FENCEPOST_DIR/mark) link; {check}"
     );
     let text = format!(
-        "format = 2\nlease = '5s'\nevery = '10s'\nsetup = {:?}\nrun = {run:?}\n\
+        "lease = '5s'\nevery = '10s'\nsetup = {:?}\nrun = {run:?}\n\
          servers = {{ REDIS_URL = 'redis', DATABASE_URL = 'postgres' }}\nchecks.done.run = {check:?}",
         format!("{MARK}; {setup}")
     );

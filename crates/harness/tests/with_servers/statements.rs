@@ -8,20 +8,10 @@ use crate::common::{findings, json, run_application};
 const INSERT: &str =
     "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs) ON CONFLICT DO NOTHING";
 
-fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report {
-    test_in_format(2, options, schema, statements, query)
-}
-
 /// The program ignores the errors of its statements. The query must give 1.
-fn test_in_format(
-    format: u32,
-    options: &str,
-    schema: &str,
-    statements: &[&str],
-    query: &str,
-) -> Report {
+fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report {
     let text = format!(
-        "format = {format}\nrun = {run}\nlease = '10s'\nevery = '10s'\nsetup = {setup}\n\
+        "run = {run}\nlease = '10s'\nevery = '10s'\nsetup = {setup}\n\
          [servers]\nDATABASE_URL = 'postgres'\n[checks.once]\nrun = {check}\nexpect = '1'\n",
         run = Value::from(
             shlex::try_join(
@@ -130,7 +120,7 @@ fn names_and_comments_do_not_change_the_schedules() {
 
 #[test]
 #[ignore = "needs PostgreSQL"]
-fn a_function_can_time_out_unless_the_expectations_are_older() {
+fn a_function_can_time_out() {
     let schema = "CREATE TABLE runs (id int); CREATE TABLE failures (id int); \
                   CREATE FUNCTION mark() RETURNS void LANGUAGE sql AS $$ INSERT INTO runs VALUES (1) $$";
     let statements = [
@@ -138,14 +128,8 @@ fn a_function_can_time_out_unless_the_expectations_are_older() {
         "INSERT INTO failures SELECT 1 WHERE NOT EXISTS (SELECT FROM runs)",
     ];
     let query = "SELECT sign(count(*)) - (SELECT count(*) FROM failures) FROM runs";
-    let directory = tempfile::tempdir().unwrap();
-    for (format, status) in [(5, Status::Failed), (4, Status::Passed)] {
-        let file = directory.path().join("expectations.toml");
-        std::fs::write(&file, format!("format = {format}")).unwrap();
-        let options = format!("--kinds error-reply --yields 0 --expect {}", file.display());
-        let report = test(&options, schema, &statements, query);
-        assert_eq!(report.status(), status, "{}", report.text());
-    }
+    let report = test("--kinds error-reply --yields 0", schema, &statements, query);
+    assert_eq!(report.status(), Status::Failed, "{}", report.text());
 }
 
 #[test]
@@ -202,24 +186,20 @@ fn a_race_is_found_whatever_synchronous_commit_is() {
 fn a_commit_that_does_not_wait_is_reported_if_it_could_hide_a_race() {
     let asynchronous = format!("SET LOCAL synchronous_commit = off; {INSERT}");
     let rollback = "BEGIN; INSERT INTO runs VALUES (1); ROLLBACK";
-    for (format, table, first, status, is_reported) in [
-        (2, "TABLE", asynchronous.as_str(), Status::Passed, true),
-        (3, "TABLE", &asynchronous, Status::Unknown, true),
-        (1, "UNLOGGED TABLE", INSERT, Status::Passed, true),
-        (3, "UNLOGGED TABLE", INSERT, Status::Unknown, true),
+    for (table, first, status, is_reported) in [
+        ("TABLE", asynchronous.as_str(), Status::Unknown, true),
+        ("UNLOGGED TABLE", INSERT, Status::Unknown, true),
         (
-            3,
             "TABLE",
             "SELECT pg_advisory_unlock_all()",
             Status::Passed,
             false,
         ),
-        (3, "TABLE", "NOTIFY jobs", Status::Passed, false),
-        (3, "TABLE", rollback, Status::Passed, false),
+        ("TABLE", "NOTIFY jobs", Status::Passed, false),
+        ("TABLE", rollback, Status::Passed, false),
     ] {
         let schema = format!("CREATE {table} runs (id int)");
-        let report = test_in_format(
-            format,
+        let report = test(
             "--schedule A:2:overlap",
             &schema,
             &[first, INSERT],

@@ -101,22 +101,12 @@ fn a_fence_on_writes_loses_an_update_however_the_holder_reads() {
 
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
-fn an_expectations_file_of_format_2_keeps_its_schedules_with_a_warning() {
+fn an_expectations_file_of_any_format_gets_the_schedules_that_break_a_fence() {
     let file = tempfile::NamedTempFile::new().unwrap();
-    for (format, expected) in [(2, ""), (3, "lost-update")] {
-        std::fs::write(
-            &file,
-            format!("format = {format}\nlost-update = 'not found'"),
-        )
-        .unwrap();
+    for format in ["", "format = 2"] {
+        std::fs::write(&file, format!("{format}\nlost-update = 'not found'")).unwrap();
         let options = format!("{PAUSES} --expect {}", file.path().display());
         let report = test("write_fence", "script", &options);
-        assert_eq!(failures(&report), expected, "{}", report.text());
-        assert_eq!(
-            json(&report)["warnings"]
-                .to_string()
-                .contains("a broken fence"),
-            format == 2
-        );
+        assert_eq!(failures(&report), "lost-update", "{}", report.text());
     }
 }

@@ -1,8 +1,9 @@
 //! What a working lock does without a fault: reported departures beside their fixes, and legitimate designs.
 
-use fencepost_harness::Report;
+use fencepost_harness::{Report, Status};
 use serde_json::json;
 
+use super::recovery::test_script;
 use crate::common::{json, library_directory, python, run, supported};
 
 const PASSED: &str = "Passed: nothing was found.";
@@ -256,5 +257,25 @@ fn a_server_file_hides_neither_a_renewal_nor_a_release_that_extends() {
         assert_starts(&report, line);
         let warnings = json(&report)["warnings"].to_string();
         assert_eq!(warnings.contains("renewals get no"), warns, "{warnings}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_design_that_resembles_a_defect_needs_the_option_that_the_report_names() {
+    for (design, work, defect) in [
+        ("maximum-time", "long", "abandoned-work"),
+        ("minimum-time", "short", "failed-release"),
+        ("large-pool", "long", "leaked-connection"),
+    ] {
+        let test = |option: &str| {
+            let options = format!("--schedule {work},short {option}");
+            test_script("similar_designs.py", &options, design)
+        };
+        let (report, option) = (test(""), format!("--accept {defect}"));
+        assert_eq!(report.status(), Status::Failed, "{}", report.text());
+        assert!(report.text().contains(&option), "{}", report.text());
+        let accepted = test(&option);
+        assert_eq!(accepted.status(), Status::Passed, "{}", accepted.text());
     }
 }

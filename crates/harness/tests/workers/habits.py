@@ -36,6 +36,8 @@ if "data-db1" in on:
 if "probe" in on:
     lock("SET", "health", 1, "PX", 1)
 while lock("SET", "job", name, "NX", "PX", lease) != "+OK":
+    if "c-barges-in" in on and name == "C":
+        break
     time.sleep(0.3)
 if "label" in on:  # Says who works, for a dashboard.
     lock("SET", "current-worker", name, "PX", lease)

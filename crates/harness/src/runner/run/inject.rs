@@ -34,7 +34,6 @@ impl<D: Driver> Run<'_, D> {
         };
         Conditions {
             can_be_rejected: node != STORE && request.can_be_rejected(),
-            can_only_time_out: request.can_only_time_out(),
             can_delay_commit: node != STORE
                 && request.effect() >= Effect::Write
                 && self.lane.nodes[node].can_delay_commit(),

@@ -150,7 +150,6 @@ impl Subject for ApplicationTest {
     }
 
     fn calibrate(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
-        findings.traits.promises_recovery = self.application.promises_recovery;
         (*self, findings.server) = pool.run(self, |test, lane| {
             let servers = Vec::from_iter(lane.nodes.iter().map(Node::version)).join(", ");
             Ok((calibration::calibrate(test, lane)?, servers))
@@ -168,7 +167,7 @@ impl Subject for ApplicationTest {
         second_copy::require(self, pool, first_write.as_slice())
     }
 
-    fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
+    fn guard_run(&self, outcome: &Outcome, findings: &mut Findings) {
         findings.refused.extend(&outcome.record.refused);
         let schedule = &outcome.trial.schedule;
         self.note_unjudged(schedule, &outcome.record, findings);
@@ -222,7 +221,7 @@ impl Subject for ApplicationTest {
         };
         let (mut record, mut violations) =
             run(lane).map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
-        violations.retain(|it| trial.is_new(it, self.options.policy));
+        violations.retain(|violation| trial.is_new(violation));
         if self.has_passing_check(&record) {
             record.triggers = plan::early_ends(&record);
         }

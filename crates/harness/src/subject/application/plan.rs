@@ -209,7 +209,6 @@ impl ApplicationTest {
             Priority::Other
         };
         let orders = [Kind::Yield, Kind::Overlap].into_iter();
-        let orders = orders.filter(|it| *it == Kind::Yield || self.options.policy.tries(*it));
         let all =
             orders.flat_map(|kind| overtaken.iter().map(move |it| (it.point, kind, priority)));
         all.filter(|(point, kind, _)| point.admits(*kind)).collect()

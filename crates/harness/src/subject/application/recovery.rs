@@ -183,10 +183,7 @@ impl ApplicationTest {
                 || violations
                     .iter()
                     .any(|it| it.defects().contains(&suspected))
-                || !trial.is_new(
-                    &violation(suspected, copy, record, String::new()),
-                    self.options.policy,
-                );
+                || !trial.is_new(&violation(suspected, copy, record, String::new()));
             has_known_loop |= is_known && deviation.has_failed;
             if !is_known
                 && let Some((defect, message)) = self.conduct_alone(lane, schedule, copy)?

@@ -1,7 +1,7 @@
 //! The schedule without faults in which each worker uses its lock object a second time.
 //!
 //! A worker may be written for one round, so whatever only the second shows is a finding of its own, which can be
-//! accepted, and which is a warning under an older contract.
+//! accepted.
 
 use fencepost_document::collections::IntoTree;
 
@@ -72,7 +72,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     let new = outcome
         .violations
         .iter()
-        .filter(|new| !new.property.needs_format_6() && is_new_failure(new, &once.violations));
+        .filter(|new| !keeps_its_name(new) && is_new_failure(new, &once.violations));
     let new = new.map(|it| {
         let worker = it.evidence.first().map(|it| it.worker);
         failed_reuse(record, worker, &it.message, it.steps)
@@ -82,9 +82,17 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     let classes = once.violations.iter().map(Violation::class).into_set();
     outcome
         .violations
-        .retain(|found| found.property.needs_format_6() || classes.contains(&found.class()));
+        .retain(|found| keeps_its_name(found) || classes.contains(&found.class()));
     outcome.violations.extend(first);
     Ok(outcome)
+}
+
+/// Whether its rule has shown a cause other than the second use: a fault, or the way in which the holder renews.
+fn keeps_its_name(violation: &Violation) -> bool {
+    matches!(
+        violation.property,
+        Property::UseAfterFault | Property::GrowingLease | Property::RenewalMargin
+    )
 }
 
 /// A lock that is broken in one round can violate further properties in two, so a new failure needs a new defect.
@@ -132,12 +140,7 @@ pub(super) fn unfinished(record: &Record) -> Violation {
 }
 
 /// Without a `worker`, it is blamed on the first that has held.
-pub(super) fn failed_reuse(
-    record: &Record,
-    worker: Option<usize>,
-    message: &str,
-    steps: usize,
-) -> Violation {
+fn failed_reuse(record: &Record, worker: Option<usize>, message: &str, steps: usize) -> Violation {
     let first_holder = record.holds.first().map_or(0, |it| it.worker);
     Violation {
         property: Property::SecondUse,

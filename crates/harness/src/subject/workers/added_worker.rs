@@ -6,10 +6,9 @@ use super::setup::Setup;
 use super::{Workers, contract};
 use crate::error::Result;
 use crate::fault_kind::Kind;
-use crate::findings::{Action, Ambiguity};
+use crate::findings::Action;
 use crate::names::worker_name;
 use crate::options::Options;
-use crate::report::rules::Rules;
 use crate::runner::lane::Lane;
 use crate::runner::record::{FaultPoint, Record};
 use crate::runner::trial::{Outcome, Priority, Trial};
@@ -127,7 +126,7 @@ impl AddedWorker {
                 });
                 for point in races.take(RACING_REQUESTS) {
                     further.push((*point, Kind::Yield));
-                    if options.policy.tries(Kind::Overlap) && point.admits(Kind::Overlap) {
+                    if point.admits(Kind::Overlap) {
                         further.push((*point, Kind::Overlap));
                     }
                 }
@@ -135,27 +134,6 @@ impl AddedWorker {
             _ => {}
         }
         further
-    }
-}
-
-/// Turns what an added worker shows into a warning, unless the workers have the current support file.
-/// The older contract promised their number, and no run can prove that a worker does not rely on it.
-pub(super) fn warn_under_old_contract(outcome: &mut Outcome, rules: Rules<'_>) {
-    if outcome.trial.priority != Priority::AddedWorker || rules.findings.traits.reports_errors {
-        return;
-    }
-    let failure = outcome.examples().into_iter().find_map(|(class, it)| {
-        (rules.fails(&it) && !rules.findings.examples.contains_key(&class))
-            .then_some(it.violation.message)
-    });
-    outcome.violations.clear();
-    let early_end = outcome.record.early_end.take();
-    if let Some(text) = failure.or(early_end.map(|_| "the workers never come to rest".to_owned())) {
-        let example = (outcome.trial.schedule.clone(), text);
-        outcome
-            .observations
-            .ambiguities
-            .insert(Ambiguity::AddedWorker, example);
     }
 }
 

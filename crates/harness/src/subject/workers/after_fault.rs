@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::Workers;
-use super::added_round::{failed_reuse, is_failure, is_new_failure, unfinished};
+use super::added_round::{is_failure, is_new_failure, unfinished};
 use super::judge::{Judge, Settings, breaks_connection, keep_first};
 use super::setup::Setup;
 use crate::error::Result;
@@ -194,38 +194,9 @@ impl Workers {
             found.retain(|violation| !can_follow_from_error(violation));
         }
 
-        let mut found = Vec::from_iter(
-            found
-                .into_iter()
-                .map(|violation| self.after_fault(violation, record)),
-        );
+        let mut found = Vec::from_iter(found.into_iter().map(after_fault));
         keep_first(&mut found);
         Ok(found)
-    }
-
-    /// A violation that fits no defect keeps its property. Files before format 6 know no such
-    /// round, so there it becomes `failed-reuse`, which only warns.
-    fn after_fault(&self, mut violation: Violation, record: &Record) -> Violation {
-        let is_known =
-            self.traits.has_format_6 && self.options.policy.knows(Property::UseAfterFault);
-        if violation.defects().is_empty() && !is_known {
-            let worker = record
-                .faults()
-                .next_back()
-                .map(|applied| applied.fault.worker);
-            violation = failed_reuse(record, worker, &violation.message, violation.steps);
-        }
-        if !violation.defects().is_empty() {
-            violation.property = Property::UseAfterFault;
-        }
-        Violation {
-            cause: Cause::Library,
-            message: format!(
-                "in a round after the fault has ended, {}",
-                violation.message
-            ),
-            ..violation
-        }
     }
 
     /// Runs a schedule that ends with `/again`.
@@ -254,7 +225,7 @@ impl Workers {
             }
         }
         if record.early_end.take().is_some() {
-            violations.push(self.after_fault(unfinished(&record), &record));
+            violations.push(after_fault(unfinished(&record)));
         }
         record.triggers.clear();
         // A search has judged the first round already.
@@ -280,11 +251,30 @@ impl Workers {
     }
 }
 
+/// Attributes a violation to the round after a fault. One that fits no defect keeps its property.
+fn after_fault(mut violation: Violation) -> Violation {
+    if !violation.defects().is_empty() {
+        violation.property = Property::UseAfterFault;
+    }
+    Violation {
+        cause: Cause::Library,
+        message: format!(
+            "in a round after the fault has ended, {}",
+            violation.message
+        ),
+        ..violation
+    }
+}
+
 /// Whether one failed request would explain it.
 fn can_follow_from_error(violation: &Violation) -> bool {
-    violation.property.needs_support_file()
-        || matches!(
-            violation.property,
-            Property::WorkDone | Property::UnreleasedLock
-        )
+    matches!(
+        violation.property,
+        Property::WorkDone
+            | Property::UnreleasedLock
+            | Property::UnexpectedError
+            | Property::UnfinishedWork
+            | Property::SlowHandover
+            | Property::WaitingCost
+    )
 }

@@ -37,8 +37,6 @@ struct SoloRun {
     stops_alone: bool,
     ignores_work: bool,
     reports_errors: bool,
-    promises_recovery: bool,
-    has_format_6: bool,
     accepts_threads: bool,
     usual_exchanges: Vec<Pattern>,
     heartbeats: Vec<Pattern>,
@@ -123,8 +121,6 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         stops_alone,
         has_threads,
         reports_errors: solos.iter().all(|it| it.reports_errors),
-        promises_recovery: solos.iter().all(|it| it.promises_recovery),
-        has_format_6: solos.iter().all(|solo| solo.has_format_6),
         renewals: solos
             .iter()
             .flat_map(|solo| solo.renewals.clone())
@@ -220,7 +216,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         hold.until
             .is_some_and(|drop| it.at.time > drop.time + workers.options.lease)
     });
-    if candidates.is_empty() && is_leaking && workers.options.policy.watches_leaked_key() {
+    if candidates.is_empty() && is_leaking {
         let expires = |key: &&Vec<u8>| {
             lane.nodes[1]
                 .keys
@@ -264,8 +260,6 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         stops_alone: longest.is_some(),
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
         reports_errors: short.workers[worker].reports_errors,
-        promises_recovery: short.workers[worker].promises_recovery,
-        has_format_6: short.workers[worker].has_format_6,
         renewals: renewals(&short, &endless, workers.options.lease),
         accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),

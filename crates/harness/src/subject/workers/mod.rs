@@ -96,7 +96,7 @@ impl Workers {
         if !unseen.is_empty() {
             observations.without_rival.insert(Property::UseAfterFault);
         }
-        violations.retain(|it| trial.is_new(it, options.policy));
+        violations.retain(|violation| trial.is_new(violation));
         // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
         let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
         if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
@@ -106,7 +106,7 @@ impl Workers {
             control.faults.retain(|it| !is_clock(it.kind));
             let control = self.examine(lane, Trial::of(control))?;
             blame_clock(&mut violations, &record, fault, &control.violations);
-            violations.retain(|it| trial.is_new(it, options.policy));
+            violations.retain(|violation| trial.is_new(violation));
         }
         Ok(Outcome {
             trial,
@@ -144,13 +144,9 @@ impl Subject for Workers {
         Ok(())
     }
 
-    fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
-        added_worker::warn_under_old_contract(outcome, Rules::new(&self.options, findings));
+    fn guard_run(&self, outcome: &Outcome, findings: &mut Findings) {
         self.note_missing_round(outcome, findings);
-        let (record, schedule) = (&mut outcome.record, &outcome.trial.schedule);
-        let (ends, policy) = (record.triggers.len(), self.options.policy);
-        record.triggers.retain(|it| policy.tries_end(*it));
-        findings.has_untried_ends |= record.triggers.len() < ends;
+        let (record, schedule) = (&outcome.record, &outcome.trial.schedule);
         let has_added_round = schedule.adds_round() && added_round::was_begun(record);
         findings.added_rounds += usize::from(has_added_round);
         // A worker that gives up after a fault of its own is like one that crashes.

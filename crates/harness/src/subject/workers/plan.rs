@@ -14,7 +14,7 @@ use crate::workload::Work;
 impl Workers {
     pub(super) fn roots(&self) -> Vec<Trial> {
         let workloads = self.options.workloads();
-        let varies_rest = self.options.rounds() > 1 && self.options.policy.varies_rests();
+        let varies_rest = self.options.rounds() > 1;
         let rests = workloads
             .iter()
             .filter(|_| varies_rest)
@@ -65,8 +65,7 @@ impl Workers {
             .iter()
             .filter(|_| self.can_yield(&trial.schedule));
         // An overlap is the only change of order in its schedule.
-        let can_overlap =
-            self.options.policy.tries(Kind::Overlap) && !trial.schedule.has(Kind::is_order);
+        let can_overlap = !trial.schedule.has(Kind::is_order);
         let overlaps = races
             .clone()
             .filter(|it| can_overlap && it.admits(Kind::Overlap));

@@ -9,12 +9,11 @@ TAKE = "return (redis.call('GET', 'job') or ARGV[1]) == ARGV[1] and redis.call('
 FREE = "return redis.call('GET', 'job') == ARGV[1] and redis.call('DEL', 'job')"
 job = Job()
 owner = {"A": "a", "B": "b"}.get(job.name, sys.argv[1])
-label = job.name if "sends-name" in sys.argv else ""
 
 
 def use_lock():
     asked = time.monotonic()
-    if call_redis(job.ports[0], "EVAL", TAKE, 0, owner, job.lease_ms, label):
+    if call_redis(job.ports[0], "EVAL", TAKE, 0, owner, job.lease_ms):
         job.run(until=asked + 0.9 * job.lease_seconds)
         call_redis(job.ports[0], "EVAL", FREE, 0, owner)
 

@@ -93,8 +93,6 @@ impl Run<'_, Rounds<'_>> {
             }
             ["accept", "threads"] => conduct.accepts_threads = true,
             ["fencepost", "reports", "errors"] => conduct.reports_errors = true,
-            ["fencepost", "promises", "recovery"] => conduct.promises_recovery = true,
-            ["fencepost", "format", "6"] => conduct.has_format_6 = true,
             ["fencepost", "error", kind, ref text @ ..] => {
                 if let Ok(kind) = named(kind, "a kind of error") {
                     self.read_error(worker, is_second, kind, shortened(&text.join(" ")));
