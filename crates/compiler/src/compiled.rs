@@ -2,10 +2,9 @@
 //!
 //! Group `i` is command `i`. Apart from the findings, which only grow, a compiled program is immutable.
 
-use std::borrow::Cow;
 use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{Program, ThreadId};
 use fencepost_semantics::fairness::IDLE_HANDLERS_BIT;
@@ -13,9 +12,9 @@ use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::interpreter::signal::Activity;
 use fencepost_semantics::next_state::{
-    AcceptanceCondition, Checks, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
+    Checks, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
 };
-use fencepost_semantics::property::{Property, PropertySet, carrier, marks, response_conditions};
+use fencepost_semantics::property::{CheckSet, marks, response_conditions};
 
 use crate::ir::{Analysis, Evaluator, Findings, Procedure, Query, System, ThreadStatus, unite};
 use crate::{Coverage, Options, dead_slots, lower, symmetry, tick};
@@ -30,8 +29,6 @@ pub struct Compiled {
     urgent_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
     checks: Checks,
-    /// The exact and the relaxed conditions, for the released methods.
-    released_loops: OnceLock<[Vec<AcceptanceCondition<Property>>; 2]>,
     /// The status slot and the fact of each instance of a response without a deadline.
     pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<u8>>,
@@ -47,7 +44,7 @@ pub struct Compiled {
 /// As [`Compiled::new`].
 pub fn without_dead_slots(
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     options: Options,
 ) -> Result<Compiled, String> {
     let mut system = lower(program, asked, options)?;
@@ -56,19 +53,13 @@ pub fn without_dead_slots(
 }
 
 impl Compiled {
-    fn released_loops(&self) -> &[Vec<AcceptanceCondition<Property>>; 2] {
-        let both = [&self.checks.acceptance, &self.checks.relaxed];
-        self.released_loops
-            .get_or_init(|| both.map(|it| carrier::loops(it)))
-    }
-
     /// Compiles a program together with the monitors of some properties.
     ///
     /// # Errors
     /// If the program has no finite state vector, for example because a duration has no bound.
     pub fn new(
         program: &Arc<Program>,
-        asked: PropertySet,
+        asked: CheckSet,
         options: Options,
     ) -> Result<Compiled, String> {
         lower(program, asked, options).map(Compiled::of)
@@ -128,7 +119,6 @@ impl Compiled {
                 acceptance,
                 relaxed,
             },
-            released_loops: OnceLock::new(),
             pending,
             system,
         }
@@ -154,12 +144,8 @@ impl Compiled {
 
     /// The properties whose subject has not occurred so far.
     #[must_use]
-    pub fn without_subject(&self) -> PropertySet {
-        self.system
-            .monitors
-            .subjects()
-            .absent(self.like_clients())
-            .into()
+    pub fn without_subject(&self) -> CheckSet {
+        self.system.monitors.subjects().absent(self.like_clients())
     }
 
     /// The bounds that have been reached so far.
@@ -345,12 +331,8 @@ impl NextState for Compiled {
         }
     }
 
-    fn violated(&self) -> Option<(u16, Vec<Property>)> {
-        let (slot, safety) = self.system.violated.as_ref()?;
-        Some((
-            *slot,
-            safety.iter().copied().filter_map(carrier::of).collect(),
-        ))
+    fn violated(&self) -> Option<u16> {
+        self.system.violated.as_ref().map(|(slot, _)| *slot)
     }
 
     fn facts(&self, state: &Slots) -> u64 {
@@ -410,16 +392,8 @@ impl NextState for Compiled {
         reads
     }
 
-    fn checks(&self) -> Cow<'_, Checks> {
-        Cow::Borrowed(&self.checks)
-    }
-
-    fn loops(&self) -> &[AcceptanceCondition<Property>] {
-        &self.released_loops()[0]
-    }
-
-    fn relaxed_loops(&self) -> &[AcceptanceCondition<Property>] {
-        &self.released_loops()[1]
+    fn checks(&self) -> &Checks {
+        &self.checks
     }
 
     fn like_clients(&self) -> &[Vec<u8>] {
@@ -440,10 +414,6 @@ impl NextState for Compiled {
 
     fn lists(&self) -> &[Range<u16>] {
         &self.lists
-    }
-
-    fn asked(&self) -> PropertySet {
-        self.system.asked.into()
     }
 
     fn subject(&self) -> String {

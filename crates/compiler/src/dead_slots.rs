@@ -11,7 +11,6 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::actions::has_actions;
 use fencepost_semantics::next_state::{Group, Owner, SlotType};
 use fencepost_semantics::property::CheckId;
 
@@ -28,7 +27,7 @@ struct Reset {
 }
 
 pub(crate) fn reset(system: &mut System) {
-    if has_actions(&system.program) && !system.asked.iter().any(CheckId::is_liveness) {
+    if system.program.has_actions() && !system.asked.iter().any(CheckId::is_liveness) {
         for reset in resets(system) {
             reset.apply(system);
         }

@@ -11,13 +11,13 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{NextState, Slots};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_semantics::space::{InterpretedSpace, SlotSpace, StateSpace};
 
 use crate::{Compiled, Options};
 
 /// Every property.
-pub fn all() -> PropertySet {
+pub fn all() -> CheckSet {
     Property::ALL.into_iter().collect()
 }
 
@@ -25,7 +25,7 @@ pub fn all() -> PropertySet {
 /// Like a search, it restarts with finer counters if ranks are inexact.
 pub fn lockstep(
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     options: Options,
     max_states: usize,
 ) -> Result<usize, String> {
@@ -45,7 +45,7 @@ pub fn lockstep(
 fn compare(
     compiled: &Compiled,
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     max_states: usize,
 ) -> Result<usize, String> {
     let lowered = SlotSpace { rules: compiled };

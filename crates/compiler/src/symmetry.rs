@@ -30,7 +30,7 @@ use fencepost_language::program::{
     Program, Service, ServiceId, Type,
 };
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::{Monitors, PropertySet};
+use fencepost_semantics::property::{CheckSet, Monitors};
 
 use crate::inspect::{affects_others, code_has_expr, count_literals, has_expr, has_type, lines};
 use crate::layout::Layout;
@@ -38,7 +38,7 @@ use crate::layout::Layout;
 /// The clients and servers that a compiled model without properties would permute. This is much faster than compiling it.
 #[must_use]
 pub fn interchangeable(program: &Program) -> Interchangeable {
-    let monitors = Monitors::new(program, PropertySet::EMPTY);
+    let monitors = Monitors::new(program, CheckSet::EMPTY);
     let Ok(Layout { unpermuted, .. }) = Layout::new(program, &monitors, 0) else {
         return Interchangeable::default();
     };

@@ -12,7 +12,7 @@ use fencepost_semantics::coverage_bits::CoverageBits;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::TransitionLabel;
-use fencepost_semantics::property::{CheckSet, note_cutoffs};
+use fencepost_semantics::property::CheckSet;
 
 use super::code::{Address, Alternatives, Code, Instruction};
 use super::term::{Term, Variables};
@@ -396,7 +396,7 @@ impl<'a> Evaluator<'a, '_> {
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
                 self.path.kind.marks |= output.marks;
-                self.violate(output.violated.checks());
+                self.violate(output.violated);
                 output
                     .cutoffs()
                     .for_each(|it| self.findings.cutoffs.note(it));
@@ -412,8 +412,6 @@ impl<'a> Evaluator<'a, '_> {
     }
 
     fn run_monitors(&mut self, observation: &Observation, is_new: bool) {
-        let (monitors, cutoffs) = (&self.system.monitors, &self.findings.cutoffs);
-        note_cutoffs(monitors, self.monitor_state(), observation, cutoffs);
         let verdict = self
             .system
             .monitors
@@ -422,7 +420,7 @@ impl<'a> Evaluator<'a, '_> {
         if verdict.is_full {
             self.findings.cutoffs.note(Cutoff::Jobs);
         }
-        self.violate(verdict.violated.checks());
+        self.violate(verdict.violated);
     }
 
     fn violate(&mut self, violated: CheckSet) {

@@ -11,22 +11,6 @@ use crate::program::{
     Call, ClientKind, Code, DataId, Instruction, LossKind, Machine, Program, ServiceId,
 };
 
-/// Applies the rule of formats up to 7: a lost call fails at once on the instant network, and
-/// otherwise exactly at its timeout.
-pub fn fix_failure_times(program: &mut Program) {
-    program.properties.annotations.has_fixed_failure_times = true;
-}
-
-/// Applies the rule of formats up to 7: only a write that fails at a mark is failing work.
-pub fn ignore_refusals(program: &mut Program) {
-    program.properties.annotations.ignores_refusals = true;
-}
-
-/// Applies the rule of formats up to 8: work on one value excuses failing work on another.
-pub fn pool_values(program: &mut Program) {
-    program.properties.annotations.pools_values = true;
-}
-
 /// The groups of a lock's values for which calls must not all fail: all together, and
 /// each by itself. Values with the same operations stay together, as the rows of a table do,
 /// because a call is refused as a whole.
@@ -39,7 +23,7 @@ pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> 
             .or_default()
             .push(data);
     }
-    if groups.len() < 2 || program.annotations().pools_values {
+    if groups.len() < 2 {
         groups.clear();
     }
     [values].into_iter().chain(groups.into_values()).collect()
@@ -95,12 +79,6 @@ pub fn writing_operations(
         .collect()
 }
 
-/// Whether a leader's failing calls violate `work-done` even if they keep it from its mark.
-#[must_use]
-pub fn counts_refusals(program: &Program) -> bool {
-    !program.annotations().ignores_refusals
-}
-
 /// Whether a leader whose reads are all refused violates `work-done`.
 #[must_use]
 pub fn counts_refused_reads(program: &Program) -> bool {
@@ -109,19 +87,17 @@ pub fn counts_refused_reads(program: &Program) -> bool {
         .iter()
         .flat_map(|service| &service.operations);
     let refuses = |line: &Instruction| matches!(line, Instruction::Refuse | Instruction::NoAnswer);
-    counts_refusals(program)
-        && operations.any(|operation| {
-            let lines = &program.codes[usize::from(operation.code)].lines;
-            !operation.can_read.is_empty() && lines.iter().any(refuses)
-        })
+    operations.any(|operation| {
+        let lines = &program.codes[usize::from(operation.code)].lines;
+        !operation.can_read.is_empty() && lines.iter().any(refuses)
+    })
 }
 
 /// Whether a thread's call can be lost, and the search then chooses when it fails.
 #[must_use]
 pub fn fails_at_any_time(program: &Program, call: &Call) -> bool {
     let lines = &program.codes[usize::from(program.callee(call).code)].lines;
-    !program.annotations().has_fixed_failure_times
-        && (call.within.is_some() || program.network.delay(call.service).is_some())
+    (call.within.is_some() || program.network.delay(call.service).is_some())
         && (can_lose_reply(program, call) || lines.contains(&Instruction::NoAnswer))
 }
 

@@ -4,13 +4,9 @@
 //! [`mod@resolve`] checks that code against the declarations of the model file and lowers it to a [`program`].
 //! [`analysis`] answers questions about a program, and [`transform`] changes it.
 
-pub mod actions;
 pub mod analysis;
 pub mod failed_calls;
-pub mod library_work;
-pub mod pace;
 pub mod program;
-pub mod released;
 pub mod resolve;
 pub mod settings;
 pub mod syntax;

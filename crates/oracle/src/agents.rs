@@ -228,12 +228,7 @@ impl<'a> Agents<'a> {
         let (history, program) = (self.history, self.history.program);
         let agents =
             || Agent::all_of(program, party.0).filter(|it| history.party(*it, lock) == party);
-        let mut assumed = program.annotations().assumed_wants.iter();
-        if agents().any(|it| self.has_attempt(it, lock, at))
-            || party.1.is_none()
-                && assumed
-                    .any(|it| it.2 == lock && program.codes_of(party.0).any(|code| code == it.0))
-        {
+        if agents().any(|it| self.has_attempt(it, lock, at)) {
             self.gets.push((at, party, lock));
             self.attempts
                 .0

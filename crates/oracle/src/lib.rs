@@ -26,7 +26,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::{CheckId, Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use grants::Grants;
 use history::History;
@@ -128,7 +128,7 @@ fn events_of(
     choices: &[Choice],
     loop_from: Option<usize>,
 ) -> Result<Vec<Event>, String> {
-    let checked = Product::new(program, PropertySet::EMPTY);
+    let checked = Product::new(program, CheckSet::EMPTY);
     let (mut node, mut entry, mut events) = (checked.initial(), None, Vec::new());
     for (at, choice) in choices.iter().enumerate() {
         if loop_from == Some(at) {

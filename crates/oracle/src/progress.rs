@@ -347,29 +347,20 @@ impl<'a> Cycle<'a> {
             })
     }
 
-    fn keeps_asking(&self, party @ (client, rival): Party, lock: LockId) -> bool {
+    fn keeps_asking(&self, party @ (client, _): Party, lock: LockId) -> bool {
         let is_awake = |agent| match agent {
             Agent::Thread(thread) => !self.is_paused(thread),
             Agent::Handler(_) => self.running().any(|it| it == client),
         };
-        let assumed = &self.history.program.annotations().assumed_wants;
         self.says_want(party, lock)
             || self
                 .attempts(client, lock)
                 .any(|it| self.history.party(it, lock) == party && is_awake(it))
-            || rival.is_none()
-                && self.suspensions(client).any(|(at, thread, pc)| {
-                    let code = self.history.program.threads[usize::from(thread)].code;
-                    assumed.contains(&(code, pc, lock)) && !self.history.believes(client, lock, at)
-                })
     }
 
     fn says_want(&self, party: Party, lock: LockId) -> bool {
-        self.signals().any(|(at, signal)| match *signal {
+        self.signals().any(|(_, signal)| match *signal {
             Signal::Wants(agent, it) => (self.history.party(agent, it), it) == (party, lock),
-            Signal::AssumedWant(c, l) => {
-                ((c, None), l) == (party, lock) && !self.history.believes(c, lock, at)
-            }
             _ => false,
         })
     }

@@ -23,9 +23,7 @@ pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
 /// The steps that acknowledge a write which lacks the previous acknowledged one.
 pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = (usize, Witness)> {
     let program = history.program;
-    let values = (0..)
-        .take(program.data.len())
-        .filter(|_| !program.annotations().assumes_unrelated_replicas);
+    let values = (0..).take(program.data.len());
     let replicated =
         values.filter(|it| matches!(program.replicas(*it)[..], [first, _, ..] if first == *it));
     replicated.flat_map(move |data| {

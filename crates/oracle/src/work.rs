@@ -16,10 +16,8 @@ impl Interval {
 }
 
 impl History<'_> {
-    /// Before format 6, work violates nothing.
     pub(super) fn intervals_of_work(&self) -> Vec<Interval> {
-        let is_enforced = self.program.annotations().work.is_enforced;
-        let workers: Vec<Worker> = workers(self.program).filter(|_| is_enforced).collect();
+        let workers: Vec<Worker> = workers(self.program).collect();
         let mut all = Vec::new();
         for at in 0..self.records.len() {
             for worker in &workers {

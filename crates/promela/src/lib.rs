@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 use fencepost_compiler::{Options, lower};
 use fencepost_language::program::Program;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 pub use header::Head;
 
@@ -45,7 +45,7 @@ impl std::error::Error for Unsupported {}
 ///
 /// # Errors
 /// If only the interpreter can run the model.
-pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<String, Unsupported> {
+pub fn promela(program: &Program, asked: CheckSet, head: &Head) -> Result<String, Unsupported> {
     if program.timing.is_some() {
         let reason =
             "it is timed, and Promela has no continuous time; export a variant without `time.step`";

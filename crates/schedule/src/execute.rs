@@ -5,7 +5,7 @@ use std::cell::OnceCell;
 use fencepost_language::program::{ClientId, Ticks};
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Product, ThreadStatus};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use crate::executor::Executor;
 use crate::obstacle::{Obstacle, Reason, SchedulePart};
@@ -26,7 +26,7 @@ const MAX_TICKS: u64 = 50_000;
 /// # Errors
 /// If the model does not allow the plan, or the run does not terminate.
 pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
-    let product = Product::new(&model.program, PropertySet::EMPTY);
+    let product = Product::new(&model.program, CheckSet::EMPTY);
     let mut executor = Executor {
         node: product.initial(),
         enabled: OnceCell::new(),

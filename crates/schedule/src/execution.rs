@@ -5,9 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
-use fencepost_semantics::property::{
-    CheckId, CheckSet, Property, PropertyId, PropertyInfo, PropertySet, carrier,
-};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId, PropertyInfo};
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
 use crate::{Obstacle, Plan, execute};
@@ -18,7 +16,7 @@ pub struct Execution {
     /// The model it ran in.
     pub model: Model,
     /// The monitored properties.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     /// The executed path.
     pub trace: Trace,
 }
@@ -72,7 +70,7 @@ impl Execution {
 
     fn replay(
         model: Model,
-        asked: PropertySet,
+        asked: CheckSet,
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Execution, Obstacle> {
@@ -91,21 +89,20 @@ impl Execution {
     /// The violated properties that the model's fencing rule guarantees. [`Execution::passed`] also covers user
     /// properties.
     #[must_use]
-    pub fn deciding_violations(&self) -> PropertySet {
-        let decides =
-            |property: &Property| self.model.decides(*property) && !self.info(*property).is_goal();
-        self.violations().iter().filter(decides).collect()
+    pub fn deciding_violations(&self) -> CheckSet {
+        self.violations().filter(|check| {
+            let property = self.info(check);
+            self.model.requires(property.id) && !property.is_goal()
+        })
     }
 
     /// The properties that the run violated, notes included.
     #[must_use]
-    pub fn violations(&self) -> PropertySet {
+    pub fn violations(&self) -> CheckSet {
         let steps = self.trace.steps.iter();
-        let in_loop: PropertySet = self
+        let in_loop = self
             .asked
-            .iter()
-            .filter(|it| self.violating_loop(*it).is_some())
-            .collect();
+            .filter(|check| self.violating_loop(check).is_some());
         steps.fold(
             in_loop.union(self.trace.initial.node.violated),
             |all, step| all.union(step.violated),
@@ -113,22 +110,18 @@ impl Execution {
     }
 
     /// The tick at which the loop starts, if it is fair and violates a liveness property.
-    fn violating_loop(&self, property: Property) -> Option<u64> {
-        let from = self.trace.loop_from.filter(|_| property.is_about_loops())?;
+    fn violating_loop(&self, property: CheckId) -> Option<u64> {
+        let from = self.trace.loop_from.filter(|_| property.is_liveness())?;
         let events = self.trace.steps.iter().map(|it| it.event.clone());
-        fencepost_oracle::witness(
-            &self.model.program,
-            self.check(property),
-            events.collect(),
-            Some(from),
-        )
-        .ok()?;
+        fencepost_oracle::witness(&self.model.program, property, events.collect(), Some(from))
+            .ok()?;
         Some(self.trace.steps[from].tick)
     }
 
     /// The ticks in which the run violated the property, in order.
     #[must_use]
-    pub fn violated_at(&self, property: Property) -> Vec<u64> {
+    pub fn violated_at(&self, property: impl Into<CheckId>) -> Vec<u64> {
+        let property = property.into();
         let steps = self.trace.steps.iter();
         let initially = self
             .trace
@@ -256,13 +249,11 @@ impl Execution {
         let mut ids = self.model.client_ids();
         ids.find(|client| self.model.client_name(*client) == name)
     }
-}
-
-/// Methods that `fencepost` does not export.
-#[easy_ext::ext(ExecutionExt)]
-pub impl Execution {
     /// The same path once for each user property, `leaked-lock` and `starvation`. Only a loop can violate a liveness property.
-    fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
+    ///
+    /// # Errors
+    /// On a run-time error in one of them.
+    pub fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
         let loop_from = self.trace.loop_from;
         let program = &self.model.program;
         let events: Vec<_> = self
@@ -281,24 +272,15 @@ pub impl Execution {
             .filter(|id| loop_from.is_some() || !id.is_liveness(program))
             .filter_map(|id| self.model.select(id))
             .map(|model| {
-                let asked = CheckSet::selected_in(&model.program).into();
+                let asked = CheckSet::selected_in(&model.program);
                 Execution::replay(model, asked, &events, loop_from)
             })
             .collect()
     }
 
-    /// The keys of the violated properties.
-    fn violated_checks(&self) -> CheckSet {
-        carrier::resolve_all(&self.model.program, self.violations())
-    }
-
-    /// The key of a member of [`Execution::asked`].
-    fn check(&self, property: Property) -> CheckId {
-        carrier::resolve(&self.model.program, property)
-    }
-
     /// The name and wording of a member of [`Execution::asked`].
-    fn info(&self, property: Property) -> PropertyInfo<'_> {
+    #[must_use]
+    pub fn info(&self, property: CheckId) -> PropertyInfo<'_> {
         PropertyInfo::of(&self.model.program, property)
     }
 }
@@ -307,7 +289,7 @@ fn applicable(
     model: &Model,
     properties: impl IntoIterator<Item = Property>,
     has_loop: bool,
-) -> PropertySet {
+) -> CheckSet {
     let applies =
         |it: &Property| (has_loop || !it.is_about_loops()) && model.not_asked(*it).is_none();
     properties.into_iter().filter(applies).collect()

@@ -210,13 +210,9 @@ impl ScheduleFile {
         check_until(&model.program, &plan, &locations, &mut errors);
         errors.unless(|| (plan, locations))
     }
-}
-
-/// Methods that `fencepost` does not export.
-#[easy_ext::ext(ScheduleFileExt)]
-pub impl ScheduleFile {
     /// The variant of the model, if the file names one.
-    fn variant(&self) -> Option<&str> {
+    #[must_use]
+    pub fn variant(&self) -> Option<&str> {
         self.variant.as_deref()
     }
 }

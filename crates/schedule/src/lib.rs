@@ -28,7 +28,7 @@ mod timeline_steps;
 
 pub use background::without_outcome;
 pub use execute::execute;
-pub use execution::{Execution, ExecutionExt};
-pub use file::{ScheduleFile, ScheduleFileExt};
+pub use execution::Execution;
+pub use file::ScheduleFile;
 pub use obstacle::{Obstacle, SchedulePart};
 pub use plan::{ClientSchedule, FreeRunning, Pause, Plan, ScheduledEvent, ScheduledStep};

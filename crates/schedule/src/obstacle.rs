@@ -7,7 +7,7 @@ use fencepost_document::wording::{counted, quoted};
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, ModelError, Product};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::{Trace, describe_event, time};
 
 /// The reason why a schedule is not a path of its model.
@@ -77,7 +77,7 @@ pub(super) enum Reason {
 
 impl Obstacle {
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
-        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let product = Product::new(&model.program, CheckSet::EMPTY);
         let ticks = Trace::replay(&product, &events[..events.len().saturating_sub(1)], None);
         Obstacle {
             client: 0,
@@ -98,7 +98,7 @@ impl Obstacle {
     }
 
     pub(super) fn last_step(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
-        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let product = Product::new(&model.program, CheckSet::EMPTY);
         let trace = Trace::replay(&product, path, None).ok()?;
         let position = trace
             .steps

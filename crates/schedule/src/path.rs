@@ -11,7 +11,7 @@ use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent, awaits_lost_call};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::event_wordings;
 use fencepost_trace::time::{instant, title};
 
@@ -143,7 +143,7 @@ pub(super) struct Walk {
 
 impl Walk {
     pub(super) fn new(model: &Model) -> Walk {
-        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let product = Product::new(&model.program, CheckSet::EMPTY);
         Walk {
             node: product.initial(),
             product,

@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use fencepost_document::duration;
 use fencepost_document::node::Value;
-use fencepost_language::pace::has_fast_steps;
 use fencepost_language::settings::Override;
 use fencepost_loader::Model;
 use fencepost_trace::escape::printable;
@@ -35,7 +34,7 @@ pub fn text(
     if !overrides.is_empty() {
         let _ = writeln!(text, "set     = {{ {} }}", settings(overrides).join(", "));
     }
-    if has_fast_steps(&model.program) {
+    if model.program.has_fast_steps() {
         text += "lockstep = false\n";
     }
     let (mut walk, end) = (Walk::new(model), trace.steps.len());

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_language::program::{ClassId, Program};
-use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet};
 use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
@@ -19,7 +19,7 @@ pub struct Task {
     /// The program to explore.
     pub program: Arc<Program>,
     /// The properties to check.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
 }
 
 /// The input of one search.
@@ -45,9 +45,6 @@ pub struct Pass {
     pub derives_promises: bool,
     /// Whether symmetry reduction may rename clients.
     pub renames_clients: bool,
-    /// Whether it follows from findings, which the peers of a [custom](Engine::is_custom) engine
-    /// lack.
-    pub is_local: bool,
     /// Whether the program needs the interpreter.
     pub is_interpreted: bool,
     /// What the caller hands to the search.
@@ -62,7 +59,7 @@ impl Pass {
     pub fn new(task: &Task) -> Pass {
         Pass {
             program: Arc::clone(&task.program),
-            asked: carrier::resolve_all(&task.program, task.asked),
+            asked: task.asked,
             until: Until::Complete,
             enough_states: None,
             urgent: Default::default(),
@@ -70,7 +67,6 @@ impl Pass {
             builds_paths: true,
             derives_promises: true,
             renames_clients: true,
-            is_local: false,
             // The compiled model does not record which of several values a snapshot is of.
             is_interpreted: task.program.timing.is_none() && task.program.has_ambiguous_snapshots(),
             hints: Hints::default(),
@@ -206,12 +202,6 @@ pub trait Engine {
     /// The processes that run the same passes, and get the same findings.
     fn cluster(&self) -> Option<&ClusterSession> {
         None
-    }
-
-    /// Whether a library user has written it. Other processes may then run the same passes without
-    /// getting their findings, so none may be skipped.
-    fn is_custom(&self) -> bool {
-        false
     }
 
     /// How many threads a timed program gets, which the zone engine searches in this one's place.

@@ -22,7 +22,7 @@ pub struct Failure {
 pub enum Cause {
     /// A run-time error of the model, such as a value out of range.
     Model,
-    /// An internal error of the checker, such as a panic. The released name is that of the interpreter in version 0.1.
+    /// An internal error of the checker, such as a panic.
     World,
     /// The workers could not be started.
     Start,

@@ -181,7 +181,7 @@ fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -
     findings.cutoffs.extend(compiled.cutoffs().met());
     if findings.limit().is_none() {
         let taken = compiled.coverage();
-        findings.without_subject = compiled.without_subject().checks();
+        findings.without_subject = compiled.without_subject();
         findings.unfenced = compiled.system().monitors.subjects().unfenced();
         findings.coverage = Some(Coverage::new(&pass.program, |code, pc| {
             let (when_true, when_false) = taken.sides(code, pc);

@@ -296,26 +296,6 @@ impl Findings {
         self.statistics = self.statistics.plus(statistics);
     }
 
-    /// The same evidence under other keys, for the adapters of released types. `None` leaves a property out.
-    #[must_use]
-    pub fn renamed(&self, key: impl Fn(CheckId) -> Option<CheckId>) -> Findings {
-        let set = |set: CheckSet| set.iter().filter_map(&key).collect();
-        let (violations, undecided) = (self.violations.iter(), self.undecided.iter());
-        Findings {
-            asked: set(self.asked),
-            violations: violations
-                .filter_map(|it| Some((key(*it.0)?, it.1.clone())))
-                .collect(),
-            unviolated: set(self.unviolated),
-            finished: set(self.finished),
-            undecided: undecided
-                .filter_map(|it| Some((key(*it.0)?, *it.1)))
-                .collect(),
-            without_subject: set(self.without_subject),
-            ..self.clone()
-        }
-    }
-
     /// The same evidence, for a search whose states and coverage another search reports.
     pub(crate) fn uncounted(self) -> Findings {
         Findings {

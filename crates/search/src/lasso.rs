@@ -39,10 +39,10 @@ pub struct Lasso {
 ///
 /// `facts` is indexed by state. `best` selects the state with the cheapest stem.
 #[must_use]
-pub fn find<Key>(
+pub fn find(
     facts: &[u64],
     edges: &[Edge],
-    condition: &AcceptanceCondition<Key>,
+    condition: &AcceptanceCondition,
     best: impl Fn(Vec<usize>) -> Option<usize>,
 ) -> Option<Lasso> {
     let component = components(facts.len(), edges.iter().map(|it| (it.from, it.to)));
@@ -67,11 +67,11 @@ pub fn find<Key>(
 }
 
 /// The components that have every required mark and meet every fairness condition.
-fn accepting_components<Key>(
+fn accepting_components(
     component: &[usize],
     inside: &[Edge],
     facts: &[u64],
-    condition: &AcceptanceCondition<Key>,
+    condition: &AcceptanceCondition,
 ) -> HashSet<usize> {
     let mut marks: HashMap<usize, Vec<u32>> = HashMap::new();
     for edge in inside {
@@ -96,11 +96,11 @@ fn accepting_components<Key>(
 }
 
 /// The cheapest path that closes the cycle after `begin` and meets every condition.
-fn close_cycle<Key>(
+fn close_cycle(
     inside: &[Edge],
     begin: &Edge,
     facts: &[u64],
-    condition: &AcceptanceCondition<Key>,
+    condition: &AcceptanceCondition,
 ) -> Vec<usize> {
     let mut leaving: HashMap<usize, Vec<&Edge>> = HashMap::new();
     for edge in inside {
@@ -120,7 +120,7 @@ fn close_cycle<Key>(
 }
 
 /// Bit set of the conditions that an edge meets.
-fn conditions_met<Key>(edge: &Edge, facts: &[u64], condition: &AcceptanceCondition<Key>) -> u64 {
+fn conditions_met(edge: &Edge, facts: &[u64], condition: &AcceptanceCondition) -> u64 {
     let each = condition.each.iter().map(|mask| edge.marks & mask != 0);
     let fair = condition
         .fair

@@ -24,7 +24,6 @@ pub mod meter;
 pub mod parallel;
 mod reductions;
 pub mod reference;
-pub mod result;
 pub mod sequential;
 pub mod size;
 pub mod stateright_bfs;
@@ -47,5 +46,5 @@ pub use hints::{Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZO
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;
-pub use verdict::{Verdict, missing_background};
+pub use verdict::Verdict;
 pub use zones::{Constraint, pause_length};

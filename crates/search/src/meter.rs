@@ -81,14 +81,6 @@ pub enum Purpose {
     FasterSteps,
     /// It has this many clients.
     Clients(usize),
-    /// It follows the rules of an older file's format.
-    OlderRules,
-    /// It has the annotations that an older file is assumed to mean.
-    AssumedAnnotations,
-    /// It shows which thread of an older file works without the lock.
-    ThreadAtWork,
-    /// The locals of an older file outlive their threads.
-    KeptLocals,
     /// It is a storage's work without the lock.
     WorkAlone,
     /// It shows what else an accepted violation covers.

@@ -116,12 +116,7 @@ fn first_violations<S: StateSpace>(
     // After an early stop, a state that was not expanded may have a cheaper path.
     let is_settled = |it: &usize| found.answered_at.is_none_or(|last| found.cost(*it) <= last);
     let cheapest = |property| {
-        let violating = |number: &usize| {
-            space
-                .violated(found.state(*number))
-                .checks()
-                .contains(property)
-        };
+        let violating = |number: &usize| space.violated(found.state(*number)).contains(property);
         let number = found.best((0..found.len()).filter(is_settled).filter(violating))?;
         let choices = path_of(&found.choices(number));
         Some((

@@ -237,7 +237,7 @@ fn explore_into<S: StateSpace>(
             }
             explored += 1;
             let before = found.states[number].clone();
-            violated = violated.union(space.violated(&before).checks());
+            violated = violated.union(space.violated(&before));
             let successors = guarded(|| space.transitions(&before), || found.choices(number))?;
             let error = guarded(
                 || model_error(space, &before, &successors),
@@ -348,7 +348,7 @@ mod tests {
     use super::*;
     use fencepost_language::program::ClassId;
     use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-    use fencepost_semantics::property::{Property, PropertySet};
+    use fencepost_semantics::property::Property;
 
     /// Counts to `end` by ones, or by twos at a cost of `fault` faults.
     struct Count {
@@ -376,15 +376,15 @@ mod tests {
             .collect()
         }
 
-        fn violated(&self, _: &u32) -> PropertySet {
-            PropertySet::EMPTY
+        fn violated(&self, _: &u32) -> CheckSet {
+            CheckSet::EMPTY
         }
 
         fn facts(&self, _: &u32) -> u64 {
             0
         }
 
-        fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
+        fn acceptance(&self) -> Vec<AcceptanceCondition> {
             Vec::new()
         }
 

@@ -26,9 +26,8 @@ pub struct Size {
 impl Size {
     /// Samples this many states. `None` if the model cannot be compiled within the limits.
     pub fn estimate(task: &Task, states: usize, limits: &Limits) -> Option<Size> {
-        let system: Arc<dyn NextState> =
-            Arc::new(compile(&task.program, task.asked.checks(), limits)?);
-        let violated = system.violated().map(|(slot, _)| usize::from(slot));
+        let system: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
+        let violated = system.violated().map(usize::from);
         let slots = system
             .slots()
             .iter()

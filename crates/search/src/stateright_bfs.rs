@@ -13,7 +13,7 @@ use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::ClassId;
 use fencepost_semantics::interpreter::{Event, Product, ProductState, is_progress, may_stop_time};
-use fencepost_semantics::property::{CheckId, CheckSet, Property, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::trap::{self, Traps};
 use stateright::{Checker, Model, Path};
 use web_time::Instant;
@@ -27,6 +27,9 @@ use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 use crate::reference::Reference;
 use crate::threads;
+
+/// stateright's name for the one property of a run.
+const CHECKED: &str = "checked";
 
 /// stateright's breadth-first search.
 #[derive(Clone, Copy, Debug)]
@@ -42,7 +45,7 @@ impl Engine for StaterightBfs {
         }
         threads::check(self.threads)?;
         let begin = Instant::now();
-        let product = Product::new(&pass.program, pass.asked.into());
+        let product = Product::new(&pass.program, pass.asked);
         let problems = Arc::new(Problems {
             traps: may_stop_time(&pass.program).then(Traps::default),
             ..Problems::default()
@@ -58,8 +61,7 @@ impl Engine for StaterightBfs {
                 stop: Some(Arc::clone(&stop)),
                 problems: Arc::clone(&problems),
                 stops_at_violation: pass.until.is_met(pass.asked, pass.safety()),
-                check: Some(property),
-                ..ExhaustiveModel::of(product.clone(), Property::ALL[0])
+                ..ExhaustiveModel::of(product.clone(), property)
             };
             let next = self.search_one(&model, &stop)?;
             if let Some(class) = problems.inexact_ranks.get() {
@@ -108,12 +110,12 @@ impl StaterightBfs {
             .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?;
         stop.is_finished.store(true, Ordering::Relaxed);
         let rebuild = || {
-            let path = checker.discovery(model.property.name());
-            path.map(|path| (model.check(), counterexample(model, path)))
+            let path = checker.discovery(CHECKED);
+            path.map(|path| (model.property, counterexample(model, path)))
         };
         let violation = stop.run(&stop.deadline().for_counterexamples(), rebuild);
         let mut findings = Findings {
-            asked: [model.check()].into_iter().collect(),
+            asked: [model.property].into_iter().collect(),
             violations: violation.flatten().into_iter().collect(),
             statistics: Statistics {
                 states: checker.unique_state_count(),
@@ -153,9 +155,7 @@ pub struct ExhaustiveModel {
     /// The product of the model and all monitors.
     pub checked: Product,
     /// The safety property to check; it must be among those monitored.
-    pub property: Property,
-    /// Set by the engine, in place of `property`.
-    check: Option<CheckId>,
+    pub property: CheckId,
     stop: Option<Arc<StopCondition>>,
     problems: Arc<Problems>,
     /// Set by the engine if it needs only the counterexample.
@@ -224,20 +224,14 @@ impl StopCondition {
 impl ExhaustiveModel {
     /// Wraps a product to check one property.
     #[must_use]
-    pub fn of(checked: Product, property: Property) -> ExhaustiveModel {
+    pub fn of(checked: Product, property: impl Into<CheckId>) -> ExhaustiveModel {
         ExhaustiveModel {
             checked,
-            property,
-            check: None,
+            property: property.into(),
             stop: None,
             problems: Arc::default(),
             stops_at_violation: false,
         }
-    }
-
-    fn check(&self) -> CheckId {
-        self.check
-            .unwrap_or_else(|| carrier::resolve(&self.checked.world.program, self.property))
     }
 
     /// The events of a node. Records a model error if time stops there.
@@ -303,8 +297,8 @@ impl Model for ExhaustiveModel {
 
     fn properties(&self) -> Vec<stateright::Property<ExhaustiveModel>> {
         let holds: fn(&ExhaustiveModel, &ProductState) -> bool =
-            |model, node| !node.violated.checks().contains(model.check());
-        let mut properties = vec![stateright::Property::always(self.property.name(), holds)];
+            |model, node| !node.violated.contains(model.property);
+        let mut properties = vec![stateright::Property::always(CHECKED, holds)];
         if !self.stops_at_violation {
             properties.push(stateright::Property::sometimes("never", |_, _| false));
         }

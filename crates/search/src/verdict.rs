@@ -52,15 +52,6 @@ impl Verdict {
     }
 }
 
-/// The cutoff that alone keeps a verdict from being a proof, if it may only ask for `background`.
-#[must_use]
-pub fn missing_background(verdict: &Verdict) -> Option<Cutoff> {
-    match verdict {
-        Verdict::Unknown(Undecided::Cutoff(it)) if it.may_lack_background() => Some(*it),
-        _ => None,
-    }
-}
-
 impl Findings {
     /// The verdict on a property of a model that has these bounds of its own.
     ///
@@ -101,10 +92,6 @@ impl Findings {
         let cutoff = cutoffs.find(|it| self.affects(*it, property));
         let cutoff = cutoff.map(Undecided::Cutoff);
         match self.undecided.get(&property).copied() {
-            // A warning must not hide another reason.
-            own @ Some(_) if matches!(cutoff, Some(Undecided::Cutoff(it)) if it.may_lack_background()) => {
-                own
-            }
             own @ (None | Some(Undecided::MergedNotices)) => cutoff.or(own),
             own => own,
         }
@@ -117,18 +104,9 @@ impl Findings {
             Cutoff::InFlightBound => {
                 property.is_liveness() || self.unreached_trigger(property).is_some()
             }
-            Cutoff::MissingWant => property.is_progress(),
-            Cutoff::InstantSection | Cutoff::EndedHold | Cutoff::OverlappingWork => {
-                is_in(&[Property::BeliefOverlap])
-            }
-            Cutoff::EndedSharedHold => {
-                let causes = [Cutoff::OverlappingWork, Cutoff::ReleaseDuringWork];
-                is_in(&[Property::BeliefOverlap])
-                    && causes.iter().any(|it| self.cutoffs.contains(it))
-            }
-            Cutoff::UndeclaredThread => is_in(&[Property::BeliefOverlap, Property::ForeignRelease]),
-            Cutoff::EndlessWork => is_in(&[Property::BeliefWithoutEnd]),
-            Cutoff::UnclearWork => is_in(&[
+            Cutoff::MissingWant | Cutoff::UnnamedMark => property.is_progress(),
+            Cutoff::InstantSection => is_in(&[Property::BeliefOverlap]),
+            Cutoff::UndeclaredThread | Cutoff::UnclearWork => is_in(&[
                 Property::BeliefOverlap,
                 Property::ForeignRelease,
                 Property::BeliefWithoutEnd,
@@ -142,9 +120,6 @@ impl Findings {
                 Property::FalseRejection,
                 Property::TokenOrder,
             ]),
-            Cutoff::LateCallback | Cutoff::ReleaseDuringWork => {
-                property == Property::ForeignRelease.into()
-            }
             Cutoff::Jobs => is_in(&[Property::DuplicateEffect]),
             Cutoff::ReplicaSnapshot | Cutoff::ReplicaRead => {
                 is_in(&[Property::LostUpdate, Property::StaleRead])
@@ -187,10 +162,6 @@ mod tests {
             let mut findings = complete();
             findings.unviolated = Property::ALL.into_iter().collect();
             findings.cutoffs.insert(cutoff);
-            if cutoff == Cutoff::EndedSharedHold {
-                assert!(findings.verdict(Property::BeliefOverlap, &[]).is_proof());
-                findings.cutoffs.insert(Cutoff::OverlappingWork);
-            }
             let unknown = Verdict::Unknown(Undecided::Cutoff(cutoff));
             let mut verdicts = Property::ALL.iter().map(|it| findings.verdict(*it, &[]));
             assert!(verdicts.any(|it| it == unknown), "{cutoff:?}");

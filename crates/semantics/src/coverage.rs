@@ -111,7 +111,7 @@ impl CheckId {
             CheckId::BuiltIn(property) => Trigger::needed_by(property),
             CheckId::LeakedLock => (Trigger::Grant, "no lock is ever granted"),
             CheckId::Starvation => (Trigger::Want, "no client ever wants the lock"),
-            // `Trigger` is released, so `Coverage::of` records the requirement of a user property as one of these.
+            // `Coverage::of` records the requirement of a user property as one of these.
             CheckId::UserSafety => (Trigger::Grant, "its condition is never tested"),
             CheckId::UserLiveness => (Trigger::Hold, "its condition is never tested"),
         }

@@ -30,7 +30,7 @@ pub type Transition = (TransitionLabel, Vec<u16>);
 pub fn each_transition(model: &dyn NextState, state: &Slots) -> Vec<Result<Transition, String>> {
     let mut all: Vec<Result<Transition, String>> = Vec::new();
     let mut before = state.to_vec();
-    if let Some((slot, _)) = model.violated() {
+    if let Some(slot) = model.violated() {
         before[usize::from(slot)] = 0; // Clear the previous transition's violations.
     }
     model.derive(&mut before);
@@ -89,7 +89,7 @@ pub fn walk(model: &dyn NextState, max_states: usize) -> Result<SearchSummary, S
         for state in &level {
             for (_, after) in transitions(model, state)? {
                 summary.transitions += 1;
-                if let Some((slot, _)) = model.violated() {
+                if let Some(slot) = model.violated() {
                     summary.violated |= after[usize::from(slot)];
                 }
                 if visited.contains(&after) {

@@ -12,10 +12,8 @@
 //! | `doubts`, `doubt` | Read and merge the compiler's speculative assumptions that have failed |
 //! | `executed`, `execute` | Read and merge code coverage. Neither runs a transition |
 
-use std::borrow::Cow;
-
 pub use crate::property::acceptance::AcceptanceCondition;
-use crate::property::{CheckId, CheckSet, Property, PropertySet, carrier};
+use crate::property::{CheckId, CheckSet};
 pub use crate::slots::{IDS_PER_POOL, Owner, Slot, SlotSet, SlotType, Slots, TickPart};
 
 /// A transition group.
@@ -98,27 +96,11 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn tick(&self, part: usize, state: &mut Slots);
     /// The label of the tick.
     fn tick_kind(&self) -> TransitionLabel;
-    /// What to check, and how a violation shows. By default, this follows from the next four methods.
-    fn checks(&self) -> Cow<'_, Checks> {
-        let keys = |safety: Vec<Property>| safety.into_iter().map(CheckId::from).collect();
-        Cow::Owned(Checks {
-            asked: self.asked().iter().collect(),
-            safety: self.violated().map(|it| keys(it.1)).unwrap_or_default(),
-            acceptance: carrier::conditions(self.loops()),
-            relaxed: carrier::conditions(self.relaxed_loops()),
-        })
-    }
-    /// The slot with one bit per property that the last transition violated, and the released form of
-    /// [`Checks::safety`]. It is cleared before each transition. `None` without safety properties.
-    fn violated(&self) -> Option<(u16, Vec<Property>)>;
-    /// The released form of [`Checks::asked`].
-    fn asked(&self) -> PropertySet;
-    /// The released form of [`Checks::acceptance`].
-    fn loops(&self) -> &[AcceptanceCondition<Property>];
-    /// The released form of [`Checks::relaxed`].
-    fn relaxed_loops(&self) -> &[AcceptanceCondition<Property>] {
-        &[]
-    }
+    /// What to check, and how a violation shows.
+    fn checks(&self) -> &Checks;
+    /// The slot with a bit for each of [`Checks::safety`] that the last transition violated. It is cleared before each
+    /// transition. `None` without safety properties.
+    fn violated(&self) -> Option<u16>;
     /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Slots) -> u64;
     /// Every slot that [`NextState::facts`] depends on.

@@ -10,7 +10,7 @@ use super::next_state::{AcceptanceCondition, NextState, TransitionLabel};
 use super::trap::{self, Traps};
 use super::{cancel, naive};
 use crate::interpreter::{Event, Product, ProductState, may_stop_time};
-use crate::property::{CheckSet, Property, PropertySet, carrier, marks};
+use crate::property::{CheckSet, marks};
 
 /// A label and a successor, or a model error.
 pub type Transition<S> = Result<(TransitionLabel, S), String>;
@@ -25,15 +25,11 @@ pub trait StateSpace {
     /// The transitions out of a state, in their order: the position of one is its *choice*.
     fn transitions(&self, state: &Self::State) -> Vec<Transition<Self::State>>;
     /// The properties that the last transition into a state has violated.
-    fn violated(&self, state: &Self::State) -> PropertySet;
+    fn violated(&self, state: &Self::State) -> CheckSet;
     /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Self::State) -> u64;
     /// The acceptance conditions of the liveness properties.
-    fn acceptance(&self) -> Vec<AcceptanceCondition> {
-        carrier::conditions(&self.loops())
-    }
-    /// The released form of [`StateSpace::acceptance`].
-    fn loops(&self) -> Vec<AcceptanceCondition<Property>>;
+    fn acceptance(&self) -> Vec<AcceptanceCondition>;
     /// A counter class for which rank normalisation proved unsound, which invalidates the search.
     fn lagged(&self) -> Option<ClassId>;
     /// The model error, if a state with these transitions lies on a cycle in which time can never pass.
@@ -111,16 +107,12 @@ impl StateSpace for InterpretedSpace {
         transitions
     }
 
-    fn violated(&self, node: &ProductState) -> PropertySet {
+    fn violated(&self, node: &ProductState) -> CheckSet {
         node.violated
     }
 
     fn facts(&self, node: &ProductState) -> u64 {
         self.checked.facts(node)
-    }
-
-    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
-        self.checked.loops()
     }
 
     fn acceptance(&self) -> Vec<AcceptanceCondition> {
@@ -174,26 +166,22 @@ impl StateSpace for SlotSpace<'_> {
         naive::each_transition(self.rules, state)
     }
 
-    fn violated(&self, state: &Vec<u16>) -> PropertySet {
+    fn violated(&self, state: &Vec<u16>) -> CheckSet {
         let bits = self
             .rules
             .violated()
-            .map_or(0, |it| state[usize::from(it.0)]);
+            .map_or(0, |slot| state[usize::from(slot)]);
         let checks = self.rules.checks();
         let set = checks
             .safety
             .iter()
             .enumerate()
             .filter(|it| bits >> it.0 & 1 == 1);
-        set.map(|it| *it.1).collect::<CheckSet>().into()
+        set.map(|it| *it.1).collect()
     }
 
     fn facts(&self, state: &Vec<u16>) -> u64 {
         self.rules.facts(state)
-    }
-
-    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
-        self.rules.loops().to_vec()
     }
 
     fn acceptance(&self) -> Vec<AcceptanceCondition> {

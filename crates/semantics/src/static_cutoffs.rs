@@ -1,5 +1,6 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
+use fencepost_language::failed_calls::timeout_in_handler;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{CrashRule, PauseRule, Program};
 
@@ -37,14 +38,22 @@ pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
             (Cutoff::UnclearHolder, program.unclear_holder().is_some()),
             (
                 Cutoff::UndeclaredThread,
-                Workers::are_read(program, asked) && !work.undeclared.is_empty(),
+                Workers::are_read(asked) && !work.undeclared.is_empty(),
             ),
             (Cutoff::UnclearWork, !work.unclear.is_empty()),
+            (
+                Cutoff::UnnamedMark,
+                asked.iter().any(CheckId::is_progress) && program.unnamed_mark().is_some(),
+            ),
+            (
+                Cutoff::HandlerTimeout,
+                timeout_in_handler(program).is_some(),
+            ),
             (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
             (Cutoff::Jobs, Property::has_untracked_jobs(program)),
             (
                 Cutoff::Progress,
-                Monitors::new(program, asked.into()).lacks_loops(),
+                Monitors::new(program, asked).lacks_loops(),
             ),
         ];
     let met = guards.into_iter().filter(|(_, is_met)| *is_met);

@@ -66,7 +66,7 @@ pub use state_text::{StateDescription, describe_node};
 
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{Event, Observation, Product};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 /// A replayed execution, with absolute times, data values and leases.
 #[derive(Clone, Debug)]
@@ -97,7 +97,7 @@ pub struct Step {
     /// The state after the event.
     pub after: Frame,
     /// The checked properties that it violates.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
     /// The grants that it started.
     pub began: Vec<Grant>,
     /// The instructions executed, in order.

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use fencepost_document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{CheckId, carrier};
+use fencepost_semantics::property::CheckId;
 
 use super::narrate::network::Delivery;
 use super::rounding::rounded;
@@ -17,7 +17,7 @@ use super::{Trace, clocks, phrase, time, timeline};
 /// The diagram, with the violation of `property` highlighted.
 #[must_use]
 pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
-    let property = carrier::resolve(trace.program(), property);
+    let property = property.into();
     let trace = &*rounded(trace);
     let mut diagram = Diagram {
         trace,

@@ -8,7 +8,7 @@ use fencepost_language::program::{
     ServiceId, ThreadId,
 };
 use fencepost_semantics::interpreter::{Event, EventKind, Observation};
-use fencepost_semantics::property::{CheckId, PropertyInfo, carrier};
+use fencepost_semantics::property::{CheckId, PropertyInfo};
 
 use super::leases::grants;
 use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time, variables};
@@ -147,10 +147,10 @@ impl Trace {
     /// The position of the first step that violates the property.
     #[must_use]
     pub fn violation(&self, property: impl Into<CheckId>) -> Option<usize> {
-        let property = carrier::resolve(self.program(), property);
+        let property = property.into();
         self.steps
             .iter()
-            .position(|step| step.violated.checks().contains(property))
+            .position(|step| step.violated.contains(property))
     }
 
     /// The number of steps up to the first violation of a safety property; otherwise all.

@@ -1,6 +1,5 @@
 //! The `when` rule, action or declared fault that an event runs.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{
     Base, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,
 };
@@ -71,7 +70,7 @@ impl<'a> Rule<'a> {
         };
         Some(if let EventKind::Serve(_) = kind {
             let it = &declared.acts[number];
-            let is_rule = !is_optional(program, it);
+            let is_rule = !it.is_optional;
             Rule {
                 kind: if is_rule {
                     RuleKind::Rule

@@ -94,7 +94,7 @@ impl StateDescription {
         };
         StateDescription {
             sections,
-            verdicts: now.node.violated.checks().iter().map(verdict).collect(),
+            verdicts: now.node.violated.iter().map(verdict).collect(),
         }
     }
 

@@ -1,6 +1,5 @@
 //! Serialisable steps, leases and observations, shared by JSON reports and JSON traces.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
 use serde::Serialize;
@@ -77,7 +76,6 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
             .map_or(String::new(), |value| trace.show(value)),
         violated: step
             .violated
-            .checks()
             .iter()
             .map(|it| trace.property_name(it))
             .collect(),
@@ -276,7 +274,7 @@ impl<'a> ObservationView<'a> {
             Observation::Acted { service, act, .. } => {
                 let service = &program.services[usize::from(*service)];
                 let act = &service.acts[usize::from(*act)];
-                let name = act.given_name().filter(|_| is_optional(program, act));
+                let name = act.given_name().filter(|_| act.is_optional);
                 about(name.unwrap_or(act.trigger()), alone("acted"))
             }
             Observation::Faulted { service, fault, .. } => {

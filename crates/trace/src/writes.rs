@@ -1,7 +1,7 @@
 //! A trace's write log: each accepted or refused write with its client, grant and values.
 
 use fencepost_semantics::interpreter::Observation;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::narrate::refusal;
 use super::{Grant, Trace, phrase, time};
@@ -26,7 +26,7 @@ pub struct Write {
     /// The reason for refusal; `None` if accepted.
     pub refused: Option<String>,
     /// The properties that it violates.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
 }
 
 impl Trace {

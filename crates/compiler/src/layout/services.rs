@@ -2,7 +2,6 @@
 //!
 //! The locks of a table of grants are numbered in slot order.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, ServerId, ServiceId, Type, Variable};
 use fencepost_semantics::next_state::Owner;
@@ -80,7 +79,7 @@ impl Allocator<'_> {
     pub(super) fn actions(&mut self) {
         for (service, declared) in (0..).zip(&self.program.services) {
             for (index, action) in (0..).zip(&declared.acts) {
-                if is_optional(self.program, action) {
+                if action.is_optional {
                     continue;
                 }
                 for instance in instances(

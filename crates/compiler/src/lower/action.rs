@@ -3,7 +3,6 @@
 //! A rule is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
 //! time Petri net, the deadline runs exactly while the condition holds. An `action` is never urgent.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{
     ClientId, CodeId, Domain, Expr as Source, InternalAction, Machine,
 };
@@ -112,10 +111,7 @@ impl<'a> Builder<'a> {
     pub(super) fn optional_action_commands(&mut self) {
         let program = self.program;
         for (service, declared) in (0..).zip(&program.services) {
-            for (index, action) in (0..)
-                .zip(&declared.acts)
-                .filter(|it| is_optional(program, it.1))
-            {
+            for (index, action) in (0..).zip(&declared.acts).filter(|it| it.1.is_optional) {
                 let shapes = self.layout.shapes(program);
                 for instance in &instances(&shapes, service, action.of_each_server, &action.binders)
                 {

@@ -3,7 +3,6 @@
 //! A link is a bounded array of messages, oldest first and without gaps. A request turns into its reply in
 //! place. Unused entries hold their initial values, and at most one message on a link is awaited.
 
-use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::{Call, Delay, Link, Sender, ServerId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, Values};
@@ -88,7 +87,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn overflow(&mut self, link: usize) {
-        match self.delay_of(link).under_way.is_some() || has_fast_steps(self.program) {
+        match self.delay_of(link).under_way.is_some() || self.program.has_fast_steps() {
             true => self.emit(Stmt::Discard(Some(Cutoff::InFlightBound))),
             false => self.fail("too many messages are in flight"),
         }

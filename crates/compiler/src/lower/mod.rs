@@ -36,7 +36,7 @@ use std::sync::Arc;
 
 use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_language::program::{ClientId, Machine, Program};
-use fencepost_semantics::property::{Monitors, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Monitors};
 
 use self::builder::{Builder, Frame, Output};
 use crate::ir::{Analysis, Evaluator, Findings, System, unite};
@@ -47,11 +47,7 @@ use crate::{Options, merge};
 ///
 /// # Errors
 /// If the program has no finite state vector, for example because a duration has no bound.
-pub fn lower(
-    program: &Arc<Program>,
-    asked: PropertySet,
-    options: Options,
-) -> Result<System, String> {
+pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Result<System, String> {
     if program.timing.is_some() {
         return Err("it sets `time.step`, and only models in ticks can be compiled".to_owned());
     }
@@ -61,7 +57,6 @@ pub fn lower(
     };
     let monitors = Monitors::new(&program, asked);
     fencepost_semantics::property::check_size(&monitors)?;
-    let asked = carrier::resolve_all(&program, asked);
     let safety: Vec<_> = asked.iter().filter(|it| !it.is_liveness()).collect();
     let layout = Layout::new(&program, &monitors, safety.len())?;
     let mut builder = Builder {

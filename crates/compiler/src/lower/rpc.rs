@@ -66,11 +66,11 @@ impl<'a> Builder<'a> {
         self.program.network.delay(call.service).is_some()
     }
 
-    /// Reports that a client issues the request at a line.
-    pub(super) fn signal_call(&mut self, scope: &Scope, pc: Pc) {
+    /// Reports that a client issues a request.
+    pub(super) fn signal_call(&mut self, scope: &Scope, call: &Call) {
         if let Some(agent) = scope.actor.agent() {
             self.follow_work_timers(agent.client(self.program));
-            self.signal_all(agent.signals_of_call(self.program, scope.code, pc));
+            self.signal(Signal::Calls(agent, call.service, call.operation));
         }
     }
 

@@ -110,8 +110,8 @@ impl<'a> Builder<'a> {
                 });
             }
             _ => {
-                if let Instruction::Call(_) | Instruction::Send(_) = line {
-                    self.signal_call(scope, pc);
+                if let Some(call) = line.request() {
+                    self.signal_call(scope, call);
                 }
                 if *line == Instruction::Step {
                     self.enter_label(

@@ -5,7 +5,6 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
-use fencepost_language::pace::{can_step_again, forgets_step};
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
@@ -72,7 +71,7 @@ impl<'a> Builder<'a> {
             let line = self.line_of(thread, location.pc);
             let equalities = [
                 vec![(self.slots_of(thread).location, index)],
-                match can_step_again(self.program, thread, Some(line)) {
+                match self.program.can_step_again(thread, Some(line)) {
                     true => self.unpaused(thread),
                     false => self.schedulable(thread),
                 },
@@ -375,7 +374,7 @@ impl<'a> Builder<'a> {
             finish(b, &replies, true);
         };
         self.branch(is_pending, resume, |b| {
-            b.signal_call(scope, point.pc);
+            b.signal_call(scope, call);
             let request = b.request(scope, call);
             if let Some(states) = states {
                 let line = b.program.callee(call).waits.then_some(point.pc);
@@ -433,7 +432,7 @@ impl<'a> Builder<'a> {
     }
 
     fn forget_step(&mut self, thread: ThreadId, line: Option<&Instruction>) {
-        if forgets_step(self.program, thread, line) {
+        if self.program.forgets_step(thread, line) {
             self.set(self.slots_of(thread).stepped, 0);
         }
     }

@@ -21,7 +21,7 @@ pub(super) fn some_states(system: &dyn NextState, max_states: usize) -> Vec<Vec<
     let mut at = 0;
     while at < states.len() && states.len() < max_states {
         for (_, mut after) in transitions(system, &states[at]).unwrap_or_default() {
-            if let Some((slot, _)) = system.violated() {
+            if let Some(slot) = system.violated() {
                 after[usize::from(slot)] = 0;
             }
             if visited.insert(after.clone()) {

@@ -9,7 +9,7 @@ use fencepost_language::program::{
     Type,
 };
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::random_model;
 use fencepost_test_support::rng::Rng;
 
@@ -83,7 +83,7 @@ fn declared(program: &Program) -> impl Iterator<Item = &'static str> {
 
 /// The events and constructs on one random walk.
 fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
-    let product = Product::new(program, PropertySet::EMPTY);
+    let product = Product::new(program, CheckSet::EMPTY);
     let (mut state, mut names) = (product.initial(), Vec::new());
     for _ in 0..40 {
         let events = product.events(&state);

@@ -68,7 +68,7 @@ fn checked_parts(program: &Arc<Program>, depth: usize) -> Result<Vec<Vec<Part>>,
 /// The parts of an action with this body, in a model whose invariant reads all of `y`.
 fn parts_of(body: &str, depth: usize) -> Vec<Part> {
     let text = format!(
-        "format = 7\nname = 'test'\nproperty.p.always = 'some k in 1..3: s.y[k] is 0'\n[service.s]\ncode = '''
+        "name = 'test'\nproperty.p.always = 'some k in 1..3: s.y[k] is 0'\n[service.s]\ncode = '''
 state
   x: 0..3 per 1..3
   y: 0..3 per 1..3

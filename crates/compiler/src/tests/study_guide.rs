@@ -2,7 +2,7 @@
 
 use fencepost_semantics::naive::{SearchSummary, walk};
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use super::study_guide;
 use crate::{Compiled, Options};
@@ -111,7 +111,7 @@ fn the_dependency_matrix_matches_its_snapshot() {
 }
 
 /// The safety properties about grants and the protected value.
-fn safety_properties() -> PropertySet {
+fn safety_properties() -> CheckSet {
     [
         Property::GrantOverlap,
         Property::DoubleGrant,

@@ -30,8 +30,7 @@ impl Program {
                 })
             })
         };
-        let assumed = self.annotations().assumed_wants.first().copied();
-        assumed.or_else(|| (0..).take(self.clients.len()).find_map(of_client))
+        (0..).take(self.clients.len()).find_map(of_client)
     }
 
     /// The requests for a lock that their thread may reach without a `want`. A request is a call that takes the lock if it

@@ -17,15 +17,11 @@ impl Program {
     /// Whether a thread's call can grant a lock, and follows a `want` for it that no `hold` or `drop` has ended.
     #[must_use]
     pub fn is_in_attempt(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
-        let (code, lines) = (
-            self.threads[usize::from(thread)].code,
-            &self.thread_code(thread).lines,
-        );
+        let lines = &self.thread_code(thread).lines;
         let ends = |line: &Instruction| matches!(line, Instruction::Hold { lock: it, .. } | Instruction::Drop(it) if *it == lock);
         let call = lines.get(usize::from(pc)).and_then(Instruction::request);
         call.is_some_and(|it| self.granted_by(self.callee(it).code).contains(&lock))
-            && (reach(lines, &|line| *line == Instruction::Want(lock), &ends)[usize::from(pc)]
-                || self.annotations().assumed_wants.contains(&(code, pc, lock)))
+            && reach(lines, &|line| *line == Instruction::Want(lock), &ends)[usize::from(pc)]
     }
 
     /// Whether an internal action, fault or `on restart` of a service creates ids.

@@ -10,36 +10,6 @@ use crate::program::site::Site;
 use crate::program::{Base, ClientId, Code, CodeId, Instruction, LockId, Pc, Program};
 
 impl Code {
-    /// The lines that every path reaches after an opening line, and before the next closing one.
-    pub(super) fn between(
-        &self,
-        opens: &dyn Fn(usize) -> bool,
-        closes: &dyn Fn(&Instruction) -> bool,
-    ) -> BTreeSet<usize> {
-        let lines = &self.lines;
-        let starts = (0..lines.len()).filter(|at| *at == 0 || closes(&lines[*at]));
-        let is_outside = reach_from(lines, starts.collect(), opens);
-        (0..lines.len()).filter(|at| !is_outside[*at]).into_set()
-    }
-
-    /// Whether it starts or stops a thread, or sets a variable that other threads can test.
-    pub(super) fn tells_threads(&self) -> bool {
-        let tells = |line: &Instruction| {
-            let sets_state = line.operands().any(|it| match it {
-                Operand::Place(place, Access::Overwrite | Access::Update) => {
-                    matches!(place.base, Base::Client(_) | Base::Node(_))
-                }
-                _ => false,
-            });
-            sets_state
-                || matches!(
-                    line,
-                    Instruction::StopThread(_) | Instruction::StartThread(_)
-                )
-        };
-        self.lines.iter().any(tells)
-    }
-
     pub(super) fn has(&self, line: Instruction) -> bool {
         self.lines.contains(&line)
     }

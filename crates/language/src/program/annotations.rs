@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::program::guesses::Guesses;
 use crate::program::site::locks_at;
 use crate::program::work::Work;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
@@ -19,46 +18,19 @@ pub struct Annotations {
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
     /// Which threads can be at work under a lock.
     pub work: Work,
-    /// In an older file, the code that looks like a job or a callback.
-    pub guesses: Guesses,
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
-    /// In an older file, whether a leader is assumed to have no work if its writes fail.
-    pub assumes_idle_leaders: bool,
-    /// In an older file, whether a belief without end is assumed to have no gaps, if there are too many holders to tell.
-    pub assumes_beliefs_without_gaps: bool,
-    /// In an older file, whether the servers of a service are assumed to keep unrelated data.
-    pub assumes_unrelated_replicas: bool,
     /// Where a thread takes its client's newest grant. A written `under` is an `Either` with one target.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
-    /// In an older file, the calls that are assumed to ask for a lock. They rule out a proof of progress.
-    pub assumed_wants: BTreeSet<(CodeId, Pc, LockId)>,
-    /// In an older file, the threads that are assumed to end in `stop`.
-    pub assumed_stops: BTreeSet<CodeId>,
-    /// Whether a liveness violation is likely to show only a missing mark. A timed search then does not try to
-    /// confirm it.
-    pub may_lack_marks: bool,
     /// See [`Program::with_kept_grants`].
     pub keeps_grants: bool,
     /// Whether a tick may pass while a handler is ready. See [`Program::at_any_pace`].
     pub has_slow_handlers: bool,
-    /// The names of the client types with `pace = "lockstep"`.
-    pub(crate) lockstep: BTreeSet<String>,
-    /// Whether the threads of the other clients can take several steps in one tick. See [`crate::pace`].
+    /// Whether the threads of the other clients can take several steps in one tick. See [`Program::without_lockstep`].
     pub(crate) has_fast_steps: bool,
-    /// See [`crate::failed_calls::fix_failure_times`].
-    pub(crate) has_fixed_failure_times: bool,
     /// See [`crate::failed_calls::forget_timeouts`].
     pub(crate) forgets_timeouts: bool,
-    /// See [`crate::failed_calls::ignore_refusals`].
-    pub(crate) ignores_refusals: bool,
-    /// See [`pool_values`](crate::failed_calls::pool_values).
-    pub(crate) pools_values: bool,
-    /// See [`library_work`](crate::library_work).
-    pub(crate) library_storage: Option<u8>,
-    /// The body of each `action`. See [`crate::actions`].
-    pub(crate) optional_actions: BTreeSet<CodeId>,
 }
 
 /// What a contender's next `hold` and `drop` mean.
@@ -113,11 +85,6 @@ impl Annotations {
     pub fn under_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.under, code, pc)
     }
-
-    /// The locks that a call is assumed to ask for.
-    pub fn assumed_wants_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
-        locks_at(&self.assumed_wants, code, pc)
-    }
 }
 
 impl Program {
@@ -166,9 +133,7 @@ impl Program {
         let (known, at) = (&self.codes[usize::from(code)], usize::from(pc));
         match known.lines.get(at) {
             Some(Instruction::WaitAny) => true,
-            Some(Instruction::Stop) => {
-                !known.spans[at].is_empty() || self.annotations().assumed_stops.contains(&code)
-            }
+            Some(Instruction::Stop) => !known.spans[at].is_empty(),
             _ => false,
         }
     }

@@ -8,7 +8,6 @@ pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
-pub mod guesses;
 pub(crate) mod index_words;
 pub mod initial_state;
 pub mod network;
@@ -91,6 +90,9 @@ pub struct Program {
     pub network: Network,
     /// The properties that the model states.
     pub properties: Properties,
+    /// The storage, if the library has appended the clients' work on it. The user has not seen that code, so reports
+    /// describe it in other words.
+    pub storage: Option<ServiceId>,
 }
 
 // A derived `clone` is inline, so each optimised crate would compile its own.
@@ -113,6 +115,7 @@ impl Clone for Program {
             timing: self.timing.clone(),
             network: self.network.clone(),
             properties: self.properties.clone(),
+            storage: self.storage,
         }
     }
 }
@@ -135,6 +138,13 @@ impl Program {
         let mut codes = kind.codes();
         let starts = Instruction::StartThread(thread);
         codes.any(|code| self.codes[usize::from(code)].lines.contains(&starts))
+    }
+
+    /// Whether some service has an `action`.
+    #[must_use]
+    pub fn has_actions(&self) -> bool {
+        let mut actions = self.services.iter().flat_map(|service| &service.acts);
+        actions.any(|action| action.is_optional)
     }
 
     /// A machine's display name, such as `lock[2]`.
@@ -215,7 +225,7 @@ pub struct Service {
     pub shared: Vec<Variable>,
     /// The operations, in the order of the text.
     pub operations: Vec<Operation>,
-    /// The internal actions: `when` rules, then [optional ones](crate::actions).
+    /// The internal actions: `when` rules, then `action`s.
     pub acts: Vec<InternalAction>,
     /// All declared faults. Disallowed ones have budget zero, so coverage can distinguish "not
     /// allowed" from "never happened".
@@ -224,13 +234,13 @@ pub struct Service {
     pub on_restart: Option<CodeId>,
 }
 
-/// All code of a service. It is no method, because the type is released.
-pub fn service_codes(service: &Service) -> impl Iterator<Item = CodeId> {
-    let operations = service.operations.iter().map(|it| it.code);
-    operations.chain(service.other_codes())
-}
-
 impl Service {
+    /// All its code.
+    pub fn codes(&self) -> impl Iterator<Item = CodeId> {
+        let operations = self.operations.iter().map(|operation| operation.code);
+        operations.chain(self.other_codes())
+    }
+
     /// The code that runs without a call: internal actions, declared faults and `on restart`.
     pub(crate) fn other_codes(&self) -> impl Iterator<Item = CodeId> {
         let actions = self.acts.iter().map(|it| it.code);
@@ -387,7 +397,7 @@ pub struct Operation {
     pub can_clear: Vec<LockId>,
 }
 
-/// A guarded action that a server takes by itself: a `when` rule or an [`action`](crate::actions).
+/// A guarded action that a server takes by itself: a `when` rule or an `action`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InternalAction {
     /// Its header text, such as `when silent[c] is over`.
@@ -396,6 +406,9 @@ pub struct InternalAction {
     pub binders: Vec<Domain>,
     /// Whether it accesses per-server state. Otherwise it runs once for the whole service.
     pub of_each_server: bool,
+    /// Whether it is an `action`, which has no deadline and no priority. It never holds up a tick, and no fairness applies
+    /// to it. A rule must run by its deadline.
+    pub is_optional: bool,
     /// The guard.
     pub condition: Expr,
     /// The maximum delay of a rule, in ticks.
@@ -470,6 +483,8 @@ pub struct ClientKind {
     pub handlers: Vec<Handler>,
     /// `pace = "any"`: its threads may be slow without counting as a fault.
     pub any_pace: bool,
+    /// `pace = "lockstep"`: each of its ready threads takes exactly one step per tick.
+    pub is_lockstep: bool,
     /// The threads' names and codes, in the order of the text.
     pub threads: Vec<ThreadKind>,
     /// The restart handler, if a copy can restart. It runs as one step before the threads.

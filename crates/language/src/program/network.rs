@@ -44,13 +44,6 @@ impl Network {
         self.delays.iter().all(Option::is_none)
     }
 
-    /// Whether the model bounds messages in flight, pruning executions with more.
-    #[must_use]
-    pub fn leaves_out(&self) -> bool {
-        let mut delays = self.delays.iter().flatten();
-        delays.any(|delay| delay.under_way.is_some())
-    }
-
     /// The index of a message's link; `None` for a real thread.
     #[must_use]
     #[inline]

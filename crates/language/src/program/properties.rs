@@ -26,8 +26,6 @@ pub struct Properties {
     pub annotations: super::annotations::Annotations,
     /// Set by [`Program::select`].
     pub selected: Option<Selection>,
-    /// When the locals that the selected property reads are reset.
-    pub(crate) local_reset: LocalReset,
     /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
     pub(crate) counter_keys: BTreeMap<ClassId, u16>,
     /// For the names of table entries in counterexamples.
@@ -265,12 +263,6 @@ impl Program {
         self.properties.selected == Some(Selection::Starvation)
     }
 
-    /// Whether the selected property is `leaked-lock`.
-    #[must_use]
-    pub fn checks_leaks(&self) -> bool {
-        self.properties.selected == Some(Selection::LeakedLock)
-    }
-
     /// The selected property, if it is a named one.
     #[must_use]
     #[inline]
@@ -279,37 +271,6 @@ impl Program {
             Selection::Named(index) => Some(&self.properties.named[index]),
             Selection::Starvation | Selection::Assertions | Selection::LeakedLock => None,
         }
-    }
-}
-
-/// When a stopped thread loses the locals that the selected property reads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum LocalReset {
-    /// As it stops, like its other locals.
-    AtStop,
-    /// When it is started again, or its client crashes.
-    #[default]
-    AtStart,
-}
-
-impl LocalReset {
-    /// The rule of a program.
-    #[must_use]
-    pub fn of(program: &Program) -> LocalReset {
-        program.properties.local_reset
-    }
-
-    /// Whether the selected property reads a local, and so may rely on [`LocalReset::AtStop`].
-    #[must_use]
-    pub fn matters(program: &Program) -> bool {
-        let is_local = |probe: &Probe| matches!(probe, Probe::Local(..));
-        let property = program.selected_property();
-        property.is_some_and(|property| property.probes().any(is_local))
-    }
-
-    /// Makes it the rule of a program.
-    pub fn apply(self, program: &mut Program) {
-        program.properties.local_reset = self;
     }
 }
 
@@ -322,7 +283,6 @@ pub fn outlives_thread(program: &Program, thread: ThreadId, local: u16) -> bool 
     program
         .selected_probes()
         .any(|it| *it == Probe::Local(thread, local))
-        && LocalReset::of(program) == LocalReset::AtStart
         && !code.lines.iter().any(times_hold)
 }
 

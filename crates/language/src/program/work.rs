@@ -9,8 +9,6 @@ use super::{CodeId, LockId, Pc};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Work {
-    /// Whether work without the lock is a violation. Before format 6 it only prevents a proof.
-    pub is_enforced: bool,
     /// The threads that are declared `background`.
     pub background: BTreeSet<CodeId>,
     /// The other threads that may run beside a hold of their client without ever being at work.

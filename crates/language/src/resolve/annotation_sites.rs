@@ -13,15 +13,12 @@ pub(super) struct Sites {
     pub under: Vec<(u16, Span)>,
     /// The threads that are declared `background`.
     pub background: Vec<CodeId>,
-    /// The body of each `action`.
-    pub optional_actions: Vec<CodeId>,
 }
 
 impl Sites {
     pub(super) fn locate(self, codes: &mut [Code]) -> Annotations {
         let mut annotations = Annotations::default();
         annotations.work.background.extend(self.background);
-        annotations.optional_actions.extend(self.optional_actions);
         for (id, code) in (0..).zip(codes) {
             let source = code.source;
             for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {

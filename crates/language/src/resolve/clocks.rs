@@ -11,9 +11,7 @@ use super::number::to_id;
 use super::types::contains_timer;
 use crate::failed_calls::fails_at_any_time;
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
-use crate::program::{
-    Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable, service_codes,
-};
+use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
 use crate::resolve::declaration::{ClockDecl, ModelDecl, Offset};
 use crate::syntax::limits;
 
@@ -203,7 +201,7 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
     for (service, known) in (0u8..).zip(&program.services) {
-        let codes: Vec<CodeId> = service_codes(known).collect();
+        let codes: Vec<CodeId> = known.codes().collect();
         let conditions = known.acts.iter().map(|act| &act.condition);
         let guards = known
             .faults

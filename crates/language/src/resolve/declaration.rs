@@ -149,6 +149,8 @@ pub struct ClientDecl {
     pub on: Option<String>,
     /// `pace = "any"`.
     pub any_pace: bool,
+    /// `pace = "lockstep"`.
+    pub is_lockstep: bool,
     /// Its code: a position in [`ModelDecl::sources`].
     pub source: u16,
 }

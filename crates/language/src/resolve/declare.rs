@@ -280,6 +280,7 @@ fn kind<'p>(
         threads,
         node: None,
         any_pace: client.any_pace,
+        is_lockstep: client.is_lockstep,
     }
 }
 

@@ -138,6 +138,7 @@ pub(super) struct KindEnv<'p> {
     pub threads: Vec<ThreadEnv<'p>>,
     pub node: Option<usize>,
     pub any_pace: bool,
+    pub is_lockstep: bool,
 }
 
 pub(super) struct ThreadEnv<'p> {

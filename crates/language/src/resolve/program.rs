@@ -103,6 +103,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
             parameter_uses,
             ..Default::default()
         },
+        storage: None,
     };
     if !report.quiet {
         remove_instant_yield_points(&mut program);
@@ -335,9 +336,14 @@ impl ProgramBuilder<'_, '_, '_> {
         };
         let within = within.as_ref();
         let end = within.map_or(condition.span.end, |within| within.span.end);
-        self.add_action(service, built, item.span.start..end, body, &|lower| {
-            lower.action_header(binders, Some(condition), within)
-        });
+        self.add_action(
+            service,
+            built,
+            item.span.start..end,
+            body,
+            false,
+            &|lower| lower.action_header(binders, Some(condition), within),
+        );
     }
 
     fn optional_action(&mut self, service: usize, built: &mut Service, action: &ast::Action) {
@@ -346,10 +352,10 @@ impl ProgramBuilder<'_, '_, '_> {
             built,
             action.header.clone(),
             &action.body,
+            true,
             &|lower| lower.action_header(&action.binders, action.condition.as_ref(), None),
         );
         self.codes[usize::from(code)].name = format!("{}: action {}", built.name, action.name.node);
-        self.env.annotations.optional_actions.push(code);
     }
 
     fn add_action(
@@ -358,6 +364,7 @@ impl ProgramBuilder<'_, '_, '_> {
         built: &mut Service,
         span: ast::Span,
         body: &ast::Block,
+        is_optional: bool,
         header: &dyn Fn(&mut Lower<'_, '_>) -> Header,
     ) -> CodeId {
         let source = self.env.services[service].text.source;
@@ -381,6 +388,7 @@ impl ProgramBuilder<'_, '_, '_> {
             name,
             binders: domains,
             of_each_server: summary::is_of_each_server(Some(&condition), routine, known),
+            is_optional,
             condition,
             within,
             code,
@@ -542,6 +550,7 @@ impl ProgramBuilder<'_, '_, '_> {
             state: known.state.iter().map(variable).collect(),
             handlers,
             any_pace: known.any_pace,
+            is_lockstep: known.is_lockstep,
             threads,
             on_restart,
         }

@@ -144,6 +144,7 @@ fn decl(
                 .collect(),
             on: None,
             any_pace: false,
+            is_lockstep: false,
             source: u16::try_from(decl.sources.len()).unwrap_or(0),
         });
         decl.sources.push(read(code));

@@ -10,7 +10,7 @@ use crate::analysis::instant_flow::{Facts, Flow};
 use crate::program::clocks::ClockOwner;
 use crate::program::stamps::{Setting, Stamps};
 use crate::program::timing::Nanos;
-use crate::program::{CodeId, Expr, Literal, Program, service_codes};
+use crate::program::{CodeId, Expr, Literal, Program};
 use crate::transform::rewrite::Part;
 
 /// The most origins of one value, and the most thresholds and clock settings of a program.
@@ -187,7 +187,7 @@ fn report_endless(
 fn settings(program: &Program, is_compared: &dyn Fn(CodeId) -> bool) -> Vec<Setting> {
     let mut owners = Vec::new();
     for (id, service) in (0..).zip(&program.services) {
-        if service_codes(service).any(is_compared) {
+        if service.codes().any(is_compared) {
             owners.extend((0..service.servers).map(|it| ClockOwner::Server(id, it)));
         }
     }

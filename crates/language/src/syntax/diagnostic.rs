@@ -4,9 +4,9 @@ use fencepost_document::help::Help;
 
 use crate::syntax::ast::Span;
 
-/// An error in a code text. In its [released form](crate::released), the help is plain text.
+/// An error in a code text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Diagnostic<H = Help> {
+pub struct Diagnostic {
     /// The underlined bytes.
     pub span: Span,
     /// The one-line message.
@@ -16,10 +16,10 @@ pub struct Diagnostic<H = Help> {
     /// Explanations and lists of allowed values.
     pub notes: Vec<String>,
     /// Suggested fixes.
-    pub help: Vec<H>,
+    pub help: Vec<Help>,
 }
 
-impl<H> Diagnostic<H> {
+impl Diagnostic {
     /// An error at this span.
     #[must_use]
     pub fn new(span: Span, title: impl Into<String>, label: impl Into<String>) -> Self {
@@ -41,7 +41,7 @@ impl<H> Diagnostic<H> {
 
     /// Adds suggested fixes.
     #[must_use]
-    pub fn help(mut self, help: impl IntoIterator<Item = H>) -> Self {
+    pub fn help(mut self, help: impl IntoIterator<Item = Help>) -> Self {
         self.help.extend(help);
         self
     }

@@ -2,9 +2,7 @@
 
 use crate::analysis::capacity;
 use crate::program::timing::IN_FLIGHT;
-use crate::program::{
-    CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId, service_codes,
-};
+use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
 use crate::syntax::limits;
 
 impl Program {
@@ -14,7 +12,7 @@ impl Program {
             let Some(delay) = self.network.delay(service) else {
                 continue;
             };
-            for code in service_codes(known) {
+            for code in known.codes() {
                 for line in &mut self.codes[usize::from(code)].lines {
                     if let Instruction::Notify { within, .. } = line {
                         *within += delay.most;

@@ -1,8 +1,110 @@
-//! Slow clients in place of paused ones.
+//! The pace of threads in a program that counts ticks.
+//!
+//! A program is loaded in *lockstep*: each ready thread takes exactly one step per tick, so none can overtake another.
+//! [`Program::without_lockstep`] gives the program in which a step takes at most one tick.
 
-use crate::program::Program;
+use crate::program::clocks::ClockOwner;
+use crate::program::properties::PropertyKind;
+use crate::program::{Expr, Instruction, Literal, Program, ThreadId};
 
 impl Program {
+    /// Whether the thread's client has `pace = "lockstep"`.
+    #[must_use]
+    pub fn states_lockstep(&self, thread: ThreadId) -> bool {
+        self.kind_of_thread(thread).is_lockstep
+    }
+
+    /// Whether the program is a result of [`Program::without_lockstep`].
+    #[must_use]
+    #[inline]
+    pub fn has_fast_steps(&self) -> bool {
+        self.annotations().has_fast_steps
+    }
+
+    /// Whether a thread at this line can take another step in the same tick. A `wait` lasts at least until the next one.
+    #[must_use]
+    #[inline]
+    pub fn can_step_again(&self, thread: ThreadId, line: Option<&Instruction>) -> bool {
+        self.has_fast_steps()
+            && !self.states_lockstep(thread)
+            && !matches!(line, Some(Instruction::Wait { .. }))
+    }
+
+    /// Whether the state need not record that a thread has stepped in this tick, because it cannot become due anyway. `line`
+    /// is where it waits, unless it has stopped.
+    #[must_use]
+    #[inline]
+    pub fn forgets_step(&self, thread: ThreadId, line: Option<&Instruction>) -> bool {
+        self.can_step_again(thread, None)
+            && match line {
+                None | Some(Instruction::WaitAny) => true,
+                // On a drifting clock, `wait 1` has no countdown.
+                Some(Instruction::Wait { .. }) => {
+                    let node = ClockOwner::Node(self.node_of(thread));
+                    self.adversary.clocks.of(node).is_none()
+                }
+                Some(_) => self.kind_of_thread(thread).any_pace,
+            }
+    }
+
+    /// The program in which a thread can take any number of steps in a tick. If nothing [measures time](Program::measures_time),
+    /// threads and handlers can also be arbitrarily slow. It has every execution of the original.
+    #[must_use]
+    pub fn without_lockstep(&self) -> Program {
+        let mut fast = self.clone();
+        fast.properties.annotations.has_fast_steps = true;
+        if !self.measures_time() {
+            fast.kinds.iter_mut().for_each(|it| it.any_pace = true);
+            fast.properties.annotations.has_slow_handlers = true;
+        }
+        // If larger links do not fit, the old ones stay. A search that fills one reports that as a bound.
+        let _ = fast.allocate_links();
+        fast
+    }
+
+    /// Whether [`Program::without_lockstep`] can have further executions, so that a proof needs it.
+    #[must_use]
+    pub fn could_be_faster(&self) -> bool {
+        let mut threads = (0..).take(self.threads.len());
+        let mut kinds = self.kinds.iter();
+        let has_any_pace =
+            kinds.all(|kind| kind.any_pace && kind.handlers.is_empty()) && !self.measures_time();
+        self.timing.is_none()
+            && !self.has_fast_steps()
+            && !has_any_pace
+            && !threads.all(|thread| self.states_lockstep(thread))
+    }
+
+    /// Whether a thread can be delayed before each step for any time.
+    #[must_use]
+    pub fn can_stall(&self, thread: ThreadId) -> bool {
+        let rules = self.adversary.pauses.iter();
+        let unlimited = rules.filter(|it| it.count.is_none() && it.length != Some(0));
+        let (mut targets, own) = (
+            unlimited.flat_map(|it| &it.of),
+            self.pauses_of_thread(thread),
+        );
+        self.kind_of_thread(thread).any_pace
+            || targets.any(|it| own.contains(it) && self.pause_gap(*it).is_none())
+    }
+
+    /// Whether the model states a duration or reads a clock, so that the length of a step has a meaning.
+    ///
+    /// The length of a fault does not count: allowing one must not make any client faster.
+    #[must_use]
+    pub fn measures_time(&self) -> bool {
+        let mut rules = self.services.iter().flat_map(|it| &it.acts);
+        let mut properties = self.properties.named.iter();
+        let mut reads_clock = false;
+        self.each_expression(&mut |_, it| reads_clock |= *it == Expr::Now);
+        reads_clock
+            || self.kinds.iter().any(|kind| kind.is_lockstep)
+            || self.reachable_lines().any(|it| has_duration(self, it))
+            || rules.any(|it| it.within > 0)
+            || self.network.delays.iter().flatten().any(|it| !it.endless)
+            || properties.any(|it| matches!(it.kind, PropertyKind::Response(Some(_))))
+    }
+
     /// The program without pauses, in which threads and handlers run at any pace. It has every execution of the original,
     /// less the pauses.
     #[must_use]
@@ -23,5 +125,22 @@ impl Program {
             .iter()
             .all(|it| it.count.is_none() && it.length != Some(0))
             && clients.all(|it| self.allows_pause(&self.pauses_of_client(it)))
+    }
+}
+
+fn has_duration(program: &Program, line: &Instruction) -> bool {
+    match line {
+        // A thread's `wait 0..any` is an optional `wait 1..any`.
+        Instruction::Wait { least, most } => {
+            most.is_some() || !matches!(least, Expr::Value(Literal::Number(..=1)))
+        }
+        Instruction::Grant {
+            length, promised, ..
+        } => length.is_some() || promised.is_some(),
+        Instruction::StartTimer(..) => true,
+        Instruction::Await { within, .. } => within.is_some(),
+        Instruction::Notify { within, .. } => *within > 0,
+        Instruction::Call(call) => program.can_time_out(call),
+        _ => false,
     }
 }

@@ -1,7 +1,7 @@
 //! `work-done`, evaluated on a loop.
 
 use fencepost_language::failed_calls::{
-    FailedWrite, counts_refusals, counts_refused_reads, value_groups, writing_operations,
+    FailedWrite, counts_refused_reads, value_groups, writing_operations,
 };
 use fencepost_language::program::{
     ClientId, DataField, DataId, Instruction, LockId, ServiceId, ThreadId,
@@ -49,12 +49,6 @@ impl Cycle<'_> {
     /// Some client's writes of these values fail, a holder waits for one, or a holder's reads are refused.
     fn failing_work(&self, lock: LockId, values: &[DataId]) -> Option<Witness> {
         let (history, program) = (self.history, self.history.program);
-        let stays = history
-            .clients()
-            .any(|it| self.at_mark(it, lock).next().is_some());
-        if !(stays || counts_refusals(program)) || program.annotations().assumes_idle_leaders {
-            return None;
-        }
         let leader = |client| {
             let belief = |at| history.last_belief(client, lock, at);
             belief(self.begin)

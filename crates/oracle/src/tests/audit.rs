@@ -9,7 +9,7 @@ use fencepost_loader::ModelFile;
 use fencepost_search::{Fast, Limits};
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
@@ -157,7 +157,7 @@ fn executions(program: &Arc<Program>, dice: &mut Rng) -> Vec<Execution> {
     let applicable = shared()
         .map(|it| it.1)
         .filter(|it| it.not_asked(program).is_none());
-    let asked: PropertySet = applicable.collect();
+    let asked: CheckSet = applicable.collect();
     let (findings, program) =
         check_program(&Fast::default(), program, asked, &Limits::default()).unwrap();
     let found = findings.violations.values().map(|it| &it.choices[..]);

@@ -8,7 +8,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Observation, Product};
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::random_data::text;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
@@ -16,7 +16,7 @@ use super::model;
 use crate::history::History;
 use crate::versions::{divergences, outdated_uses};
 
-fn asked() -> PropertySet {
+fn asked() -> CheckSet {
     [Property::LostUpdate, Property::StaleRead]
         .into_iter()
         .collect()

@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_search::{Fast, Findings, Limits};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_test_support::rng::Rng;
 
 use super::{check_program, confirm_all};
@@ -38,11 +38,11 @@ fn further(program: &Program) -> CheckSet {
 
 /// What the oracle judges.
 fn judged(program: &Program) -> CheckSet {
-    carrier::resolve_all(program, Property::ALL.into_iter().collect()).union(further(program))
+    CheckSet::from_iter(Property::ALL).union(further(program))
 }
 
 /// The properties that a check asks of a program.
-pub(super) fn asked(program: &Program) -> PropertySet {
+pub(super) fn asked(program: &Program) -> CheckSet {
     Property::ALL
         .into_iter()
         .filter(|it| it.not_asked(program).is_none())

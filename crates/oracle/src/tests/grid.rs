@@ -7,7 +7,7 @@ use fencepost_language::program::{ClassId, Program};
 use fencepost_search::{Findings, Limits, Until, reference};
 use fencepost_semantics::interpreter::{Product, ProductState, TimeEvent};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::{Property, PropertySet, marks};
+use fencepost_semantics::property::{CheckSet, Property, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 
 const SECOND: Nanos = 1_000_000_000;
@@ -59,16 +59,12 @@ impl StateSpace for Grid {
             .collect()
     }
 
-    fn violated(&self, (node, _): &Point) -> PropertySet {
+    fn violated(&self, (node, _): &Point) -> CheckSet {
         node.violated
     }
 
     fn facts(&self, (node, _): &Point) -> u64 {
         self.product.facts(node)
-    }
-
-    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
-        self.product.loops()
     }
 
     fn acceptance(&self) -> Vec<AcceptanceCondition> {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Engine, Failure, Fast, Findings, Limits, Reference, Verdict};
-use fencepost_semantics::property::{Level, Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Level, Property};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::explore::asked;
@@ -38,7 +38,7 @@ fn search(model: &Model, max_states: usize) -> Searched<Findings> {
 fn search_with(
     engine: &dyn Engine,
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     max_states: usize,
 ) -> Searched<Findings> {
     let limits = Limits {

@@ -24,7 +24,7 @@ use fencepost_search::driver::run_pass;
 use fencepost_search::{
     Engine, Failure, Fast, Findings, Limits, Pass, Reference, StaterightBfs, Task,
 };
-use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::random_model::text;
@@ -42,7 +42,7 @@ fn model(text: &str) -> Result<Model, String> {
 fn check_program(
     engine: &dyn Engine,
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     limits: &Limits,
 ) -> Result<(Findings, Arc<Program>), Failure> {
     let program = Arc::clone(program);

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{lockstep, whole};
-use fencepost_language::pace::without_lockstep;
 use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits};
-use fencepost_semantics::property::{CheckSet, Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{FORMAT, random_model};
@@ -16,7 +15,7 @@ use super::protocols::Protocol;
 use super::timed::is_exact;
 use super::{assert_most_were_compared, check_program, confirm_all, effort, model};
 
-fn safety(program: &Program) -> PropertySet {
+fn safety(program: &Program) -> CheckSet {
     asked(program)
         .iter()
         .filter(|it| !it.is_about_loops())
@@ -49,7 +48,7 @@ fn both_back_ends_have_the_same_fast_steps() {
             0 => Protocol::new(seed).text(),
             _ => random_model::text(seed),
         };
-        let fast = Arc::new(without_lockstep(&model(&text)?.program));
+        let fast = Arc::new(model(&text)?.program.without_lockstep());
         let states = lockstep(&fast, safety(&fast), whole(), scale(100, 400));
         Ok(states.map_err(|why| format!("{why}\n{text}"))? > 20)
     }));
@@ -61,7 +60,7 @@ fn the_search_finds_every_violation_of_lockstep_and_of_concrete_executions() {
     assert_most_were_compared(&each_seed(seeds(8, 120), |seed| {
         let text = Protocol::new(seed).text();
         let program = model(&text)?.program;
-        let fast = Arc::new(without_lockstep(&program));
+        let fast = Arc::new(program.without_lockstep());
         let Some((in_lockstep, found)) = violations(&program).zip(violations(&fast)) else {
             return Ok(false);
         };
@@ -130,7 +129,7 @@ fn verdicts_in_ticks_agree_with_real_durations() {
         let text = random_text(seed);
         let programs = [
             in_ticks(&text),
-            Arc::new(without_lockstep(&in_ticks(&text))),
+            Arc::new(in_ticks(&text).without_lockstep()),
             in_seconds(&text, "50ms"),
             in_seconds(&text, "1s"),
         ];
@@ -162,7 +161,7 @@ fn a_timer_ends_before_the_steps_of_its_instant_only_in_ticks() {
     };
     for (ttl, in_real_time) in [(3, true), (4, false)] {
         let text = with_client(ttl, code, "");
-        assert!(!overlaps(Arc::new(without_lockstep(&in_ticks(&text)))));
+        assert!(!overlaps(Arc::new(in_ticks(&text).without_lockstep())));
         assert_eq!(overlaps(in_seconds(&text, "1s")), in_real_time);
     }
 }

@@ -17,8 +17,7 @@ fn program(operation: &str, code: &str, rival: &str, faults: &str) -> String {
     };
     let operation = operation.replace('\n', "\n  ");
     format!(
-        "format = 4
-name = 'quorum'
+        "name = 'quorum'
 time.step = '1s'
 network.delay = ['1s', '3s']
 {faults}

@@ -200,7 +200,7 @@ impl<'a> Monitors<'a> {
                     self.lock(lock).beliefs.holds(client)
                 });
                 for (agent, client, lock) in self.reads.workers.begun_by(signal) {
-                    block.extend(self.check_work(
+                    block.extend(self.check_belief(
                         lock,
                         client,
                         &self.reads.is_at_work(agent, lock),
@@ -270,19 +270,11 @@ impl<'a> Monitors<'a> {
                 ..
             } => {
                 let is_live = self.lock(lock).leases.is_live(Some(server), client);
-                let interrupts = all([self.reads.interrupts_work(seen), is_live.clone()]);
-                [
-                    cx.violate(
-                        Property::ForeignRelease,
-                        &all([self.reads.is_foreign(seen), is_live]),
-                    ),
-                    self.report_work(
-                        Property::ForeignRelease,
-                        Cutoff::ReleaseDuringWork,
-                        &interrupts,
-                    ),
-                ]
-                .concat()
+                let is_foreign = any([
+                    self.reads.is_foreign(seen),
+                    self.reads.interrupts_work(seen),
+                ]);
+                cx.violate(Property::ForeignRelease, &all([is_foreign, is_live]))
             }
             Observation::Wanted(client, lock) if self.lock(lock).grants.forgets_at_want(client) => {
                 when(
@@ -348,58 +340,31 @@ impl<'a> Monitors<'a> {
         any(reasons)
     }
 
-    /// Reports work without the lock: as a violation or, in an older file, as *unknown*.
-    fn report_work(&self, property: Property, cutoff: Cutoff, condition: &str) -> Block {
-        let work = &self.cx.program.annotations().work;
-        if work.workers.is_empty() || !self.cx.asked.contains(property) {
-            Vec::new()
-        } else if work.is_enforced {
-            self.cx.violate(property, condition)
-        } else {
-            when(
-                condition,
-                vec![crate::syntax::print("unknown", cutoff.reason())],
-            )
-        }
+    /// Checks for an overlap if a client begins to hold, or to work.
+    fn check_belief(&self, lock: LockId, client: ClientId, acts: &str) -> Block {
+        let overlaps = all([acts.to_owned(), self.overlaps(lock, client)]);
+        self.cx.violate(Property::BeliefOverlap, &overlaps)
     }
 
-    fn check_work(&self, lock: LockId, client: ClientId, acts: &str) -> Block {
-        let overlaps = all([acts.to_owned(), self.overlaps(lock, client, true)]);
-        self.report_work(Property::BeliefOverlap, Cutoff::OverlappingWork, &overlaps)
-    }
-
-    fn check_belief(&self, lock: LockId, client: ClientId, believes: &str) -> Block {
-        let overlaps = self.overlaps(lock, client, false);
-        let is_alone = all([believes.to_owned(), not(&overlaps)]);
-        [
-            self.cx.violate(
-                Property::BeliefOverlap,
-                &all([believes.to_owned(), overlaps]),
-            ),
-            self.check_work(lock, client, &is_alone),
-        ]
-        .concat()
-    }
-
-    /// Whether a client holds or, `with_work`, has a thread at work.
-    fn acts(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
-        let works = with_work.then(|| self.reads.any_at_work(client, lock));
-        any(works
-            .into_iter()
-            .chain([self.lock(lock).beliefs.holds(client)]))
+    /// Whether a client holds or has a thread at work.
+    fn acts(&self, lock: LockId, client: ClientId) -> String {
+        any([
+            self.reads.any_at_work(client, lock),
+            self.lock(lock).beliefs.holds(client),
+        ])
     }
 
     /// Whether a client that acts as holder is one too many.
-    fn overlaps(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
+    fn overlaps(&self, lock: LockId, client: ClientId) -> String {
         any([
-            self.is_full(lock, client, |it, other| self.acts(it.id, other, with_work)),
-            self.rivals_overlap(lock, client, with_work),
+            self.is_full(lock, client, |it, other| self.acts(it.id, other)),
+            self.rivals_overlap(lock, client),
         ])
     }
 
     /// Whether there are too many holders if each rival thread counts as one.
-    fn rivals_overlap(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
-        let holders = |client, lock| self.reads.holders(client, lock, with_work);
+    fn rivals_overlap(&self, lock: LockId, client: ClientId) -> String {
+        let holders = |client, lock| self.reads.holders(client, lock);
         let (sharing, own) = (&self.cx.program.sharing, holders(client, lock));
         let mut reasons = Vec::new();
         for (other, holds) in sharing.conflicts(lock).flat_map(|it| holders(client, it)) {
@@ -416,7 +381,7 @@ impl<'a> Monitors<'a> {
                 if it == client {
                     count
                 } else {
-                    ternary(&self.acts(lock, it, with_work), count, 0)
+                    ternary(&self.acts(lock, it), count, 0)
                 }
             });
             let permits = sharing.permits(lock).min(self.cx.program.threads.len());
@@ -464,7 +429,6 @@ impl<'a> Monitors<'a> {
             lock.grants
                 .begin(&self.cx, &lock.attempts, &self.reads, client, caller),
             lock.tokens.begin(client),
-            self.reads.begin_grant(client, lock.id),
         ]
         .concat()
     }

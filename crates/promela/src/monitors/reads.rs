@@ -3,21 +3,19 @@
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
-use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
-use fencepost_semantics::property::{OlderFiles, Property, Rivals, Workers};
+use fencepost_semantics::property::{Property, Rivals, Workers};
 
 use super::shared::Context;
-use crate::syntax::{Block, all, any, print, set, ternary, when};
+use crate::syntax::{Block, all, any, set, ternary};
 use crate::variables::Variables;
 
 pub(super) struct Reads {
     bases: Bases,
     rivals: Rivals,
     pub(super) workers: Workers,
-    older: OlderFiles,
     /// The variable for each slot.
     names: Vec<String>,
 }
@@ -86,7 +84,6 @@ impl Reads {
             bases,
             rivals,
             workers: Workers::new(cx.program, &cx.uses, cx.asked, &mut allocate),
-            older: OlderFiles::new(cx.program, &cx.uses, cx.asked, &mut allocate),
             names,
         }
     }
@@ -99,19 +96,9 @@ impl Reads {
         self.rivals.is_separate(&self.printer(), thread, lock).0
     }
 
-    pub(super) fn holders(
-        &self,
-        client: ClientId,
-        lock: LockId,
-        with_work: bool,
-    ) -> Vec<(ThreadId, String)> {
+    pub(super) fn holders(&self, client: ClientId, lock: LockId) -> Vec<(ThreadId, String)> {
         self.rivals
-            .holders(
-                &self.printer(),
-                with_work.then_some(&self.workers),
-                client,
-                lock,
-            )
+            .holders(&self.printer(), &self.workers, client, lock)
             .map(|it| (it.0, it.1.0))
             .collect()
     }
@@ -144,12 +131,6 @@ impl Reads {
         self.workers.interrupts(&self.printer(), seen).0
     }
 
-    pub(super) fn begin_grant(&self, client: ClientId, lock: LockId) -> Block {
-        let mut printer = self.printer();
-        self.older.callbacks.begin_grant(&mut printer, client, lock);
-        printer.block
-    }
-
     fn printer(&self) -> Printer<'_> {
         Printer {
             names: &self.names,
@@ -164,11 +145,7 @@ impl Reads {
         };
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
-        let is_late = self.older.callbacks.is_late(&printer, seen).0;
-        let unknown = print("unknown", Cutoff::LateCallback.reason());
-        printer.block.extend(when(&is_late, vec![unknown]));
         self.workers.record(&mut printer, seen);
-        self.older.record(&mut printer, seen);
         self.bases.record(&mut printer, seen);
         self.rivals.record(&mut printer, seen);
         printer.block
@@ -192,8 +169,6 @@ impl Reads {
             |store: &Printer<'_>, rival, lock| self.rivals.is_separate(store, rival, lock);
         self.workers
             .signal(&mut printer, signal, is_separate, believes);
-        self.older
-            .signal(&mut printer, signal, &self.workers, believes);
         printer.block
     }
 }

@@ -8,7 +8,7 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::driver::run_pass;
 use fencepost_search::{Abort, Cause, Engine, Limits, Pass, Restart, Task};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet};
 use tempfile::TempDir;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub(crate) enum Summary {
     Complete {
         states: usize,
         transitions: usize,
-        violated: Vec<Property>,
+        violated: CheckSet,
     },
     /// A model error, or a limit of the checker.
     Error,
@@ -29,7 +29,7 @@ pub(crate) struct Spin {
 }
 
 impl Spin {
-    pub(crate) fn new(program: &Program, asked: PropertySet) -> Spin {
+    pub(crate) fn new(program: &Program, asked: CheckSet) -> Spin {
         let text = promela(program, asked, &Head::default()).unwrap();
         let directory = tempfile::tempdir().unwrap();
         std::fs::write(directory.path().join("model.pml"), &text).unwrap();
@@ -71,7 +71,7 @@ impl Spin {
     }
 }
 
-fn summarise(output: &str, program: &Program) -> Summary {
+fn summarise(output: &str, program: &Program, asked: CheckSet) -> Summary {
     if !output.contains("errors: 0") {
         return Summary::Error;
     }
@@ -79,21 +79,21 @@ fn summarise(output: &str, program: &Program) -> Summary {
         let line = output.lines().find(|it| it.contains(label)).unwrap();
         line.split_whitespace().next().unwrap().parse().unwrap()
     };
-    let is_violated = |it: &Property| {
-        let id = carrier::resolve(program, *it).id(program);
+    let is_violated = |check: CheckId| {
+        let id = check.id(program);
         output.contains(&format!("violated: {id}\n"))
     };
     Summary::Complete {
         states: number("states, stored"),
         transitions: number("transitions (=") - 1 - output.matches("discarded: ").count(),
-        violated: Property::ALL.into_iter().filter(is_violated).collect(),
+        violated: asked.filter(is_violated),
     }
 }
 
 /// The result on which SPIN and the engine agree, or `None` if there are more than `max_states` states.
 pub(crate) fn compare(
     program: &Program,
-    asked: PropertySet,
+    asked: CheckSet,
     engine: &dyn Engine,
     max_states: usize,
 ) -> Result<Option<Summary>, String> {
@@ -109,13 +109,13 @@ pub(crate) fn compare(
         Ok(findings) if findings.limit().is_some() => return Ok(None),
         Ok(findings) => {
             let fatal = [Cutoff::InstantRange, Cutoff::NoticeQueue, Cutoff::Jobs];
-            let violated = carrier::table(&findings.violations).into_keys();
+            let violated = findings.violations.keys().copied();
             let summary = match fatal.iter().any(|it| findings.cutoffs.contains(it)) {
                 true => Summary::Error,
                 false => Summary::Complete {
                     states: findings.statistics.states,
                     transitions: findings.statistics.transitions,
-                    violated: violated.filter(|it| !it.is_about_loops()).collect(),
+                    violated: violated.filter(|check| !check.is_liveness()).collect(),
                 },
             };
             (summary, findings.statistics.states)
@@ -130,7 +130,7 @@ pub(crate) fn compare(
         Err(abort) => return Err(format!("{abort:?}")),
     };
     let spin = Spin::new(program, asked);
-    let actual = summarise(&spin.verify("", states), program);
+    let actual = summarise(&spin.verify("", states), program, asked);
     if actual != expected {
         return Err(format!(
             "SPIN {actual:?}, checker {expected:?}; see {}",

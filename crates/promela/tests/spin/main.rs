@@ -5,14 +5,12 @@
 mod harness;
 mod names;
 
-use std::collections::BTreeSet;
-
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{Engine, Fast, Reference};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{
@@ -56,7 +54,7 @@ fn variants() -> impl Iterator<Item = (String, Model)> {
     })
 }
 
-fn safety(model: &Model) -> PropertySet {
+fn safety(model: &Model) -> CheckSet {
     Property::ALL
         .into_iter()
         .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none())
@@ -68,7 +66,7 @@ fn export(model: &Model) -> Spin {
 }
 
 /// The violated properties, after checking that SPIN and the engine agree.
-fn violations(name: &str, model: &Model, engine: &dyn Engine) -> Vec<Property> {
+fn violations(name: &str, model: &Model, engine: &dyn Engine) -> CheckSet {
     match compare(&model.program, safety(model), engine, 10_000_000) {
         Ok(Some(Summary::Complete { violated, .. })) => violated,
         other => panic!("{name}: {other:?}"),
@@ -165,38 +163,24 @@ fn cutoffs_fail_an_assertion() {
 
 #[test]
 #[ignore = "needs spin and cc"]
-fn work_and_callbacks_are_tracked_alike() {
-    for (name, cutoffs) in [
-        ("job-counted-with-timer", vec![]),
-        ("work-of-a-contenders-job", vec![]),
-        ("work-job-outlasts-timer", vec![]),
-        ("work-in-a-handler", vec![]),
-        ("work-after-an-inner-section", vec![]),
-        ("work-leader-without-drop", vec![]),
-        ("work-leader-without-drop-fixed", vec![]),
-        (
-            "callback-release-delayed",
-            vec![Cutoff::LateCallback, Cutoff::ReleaseDuringWork],
-        ),
-        ("callback-with-key", vec![]),
-        (
-            "job-tests-the-lock",
-            vec![Cutoff::ReleaseDuringWork, Cutoff::OverlappingWork],
-        ),
-        (
-            "job-without-hold",
-            vec![Cutoff::ReleaseDuringWork, Cutoff::OverlappingWork],
-        ),
+fn work_is_tracked_alike() {
+    for name in [
+        "job-counted-with-timer",
+        "work-of-a-contenders-job",
+        "work-job-outlasts-timer",
+        "work-in-a-handler",
+        "work-after-an-inner-section",
+        "work-leader-without-drop",
+        "work-leader-without-drop-fixed",
+        "callback-release-delayed",
+        "callback-with-key",
+        "job-tests-the-lock",
+        "job-without-hold",
     ] {
         let model = soundness_case(name);
         violations(name, &model, &Reference);
         let output = export(&model).verify("", 10_000);
-        let reasons: BTreeSet<_> = output
-            .lines()
-            .filter_map(|it| it.trim().strip_prefix("unknown: "))
-            .collect();
-        let expected = cutoffs.into_iter().map(Cutoff::reason);
-        assert_eq!(reasons, expected.collect(), "{name}");
+        assert!(!output.contains("unknown: "), "{name}: {output}");
     }
 }
 
@@ -299,7 +283,10 @@ fn spin_agrees_on_delayed_messages_and_initial_states() {
 #[test]
 #[ignore = "needs spin and cc"]
 fn spin_agrees_under_each_fault() {
-    assert_eq!(violations("no fault", &model(FAULTS), &Reference), []);
+    assert_eq!(
+        violations("no fault", &model(FAULTS), &Reference),
+        CheckSet::EMPTY
+    );
     let with = |fault: &str| format!("{FAULTS}{fault}\n");
     let slow =
         with("[network.store]\ndelay = 1").replace("  write value", "  wait 5\n  write value");
@@ -345,7 +332,7 @@ fn spin_agrees_under_each_fault() {
         ),
     ] {
         assert!(
-            violations(&text, &model(&text), &Reference).contains(&property),
+            violations(&text, &model(&text), &Reference).contains(property),
             "{text}"
         );
     }
@@ -426,6 +413,9 @@ fn spin_agrees_on_rival_threads() {
 #[ignore = "needs spin and cc"]
 fn actions_and_quantifiers_have_the_same_states() {
     for text in (0..5).map(fencepost_test_support::random_actions::text) {
-        assert_eq!(violations(&text, &model(&text), &Reference), []);
+        assert_eq!(
+            violations(&text, &model(&text), &Reference),
+            CheckSet::EMPTY
+        );
     }
 }

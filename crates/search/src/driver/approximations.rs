@@ -27,7 +27,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fencepost_language::pace::{could_be_faster, without_lockstep};
 use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::property::{CheckId, CheckSet};
@@ -48,8 +47,8 @@ impl Steps {
     /// The program that has these executions.
     #[must_use]
     pub fn of(self, program: &Arc<Program>) -> Arc<Program> {
-        if self == Steps::Faster && could_be_faster(program) {
-            Arc::new(without_lockstep(program))
+        if self == Steps::Faster && program.could_be_faster() {
+            Arc::new(program.without_lockstep())
         } else {
             Arc::clone(program)
         }

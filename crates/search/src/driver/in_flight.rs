@@ -7,7 +7,6 @@
 
 use std::sync::Arc;
 
-use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 
@@ -35,7 +34,7 @@ pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
 
 /// The smallest and the largest capacity of the links that can fill although the model does not bound them.
 fn assumed_capacities(program: &Program) -> Option<(u8, u8)> {
-    if !has_fast_steps(program) {
+    if !program.has_fast_steps() {
         return program.assumed_capacity().map(|it| (it, it));
     }
     let network = &program.network;

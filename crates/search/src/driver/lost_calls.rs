@@ -21,8 +21,7 @@
 //! call](forgets_timeout), and a thread that stays at a lost call there is paused.
 //!
 //! Everything else keeps its wait: a call of several servers, some of which may have answered; a
-//! line with any other signal, such as `under`; `wait any`, which gives up an attempt; and an older
-//! file with callbacks, whose monitor reads `CallEnds`.
+//! line with any other signal, such as `under`; and `wait any`, which gives up an attempt.
 
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::program::control_flow::successors;
@@ -33,8 +32,7 @@ use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 /// Removes the timeout of each such call. On the instant network it then cannot wait.
 pub(super) fn fail_at_once(program: &mut Program) {
-    let has_callbacks = !program.annotations().guesses.callbacks.is_empty();
-    if has_callbacks || !program.adversary.clocks.jumps.is_empty() {
+    if !program.adversary.clocks.jumps.is_empty() {
         return;
     }
     for thread in (0..).take(program.threads.len()) {

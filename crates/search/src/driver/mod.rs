@@ -199,7 +199,7 @@ impl<'a> Driver<'a> {
     fn run_engine(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let engine = self.engine();
         let search = || pass.metered(|pass| engine.search(pass, limits));
-        if engine.is_custom() || engine.cluster().is_some() {
+        if engine.cluster().is_some() {
             return search();
         }
         on_process_0(self.engine.cluster(), || match limits.is_over(self.begin) {
@@ -242,13 +242,13 @@ impl<'a> Driver<'a> {
         let others = asked.filter(|it| it != CheckId::LeakedLock);
         if others == asked
             || others.is_empty()
-            || !Monitors::new(&self.task.program, asked.into()).lacks_loops()
+            || !Monitors::new(&self.task.program, asked).lacks_loops()
         {
             return self.decide(asked, strategy);
         }
         let mut all = self.decide(others, strategy)?;
         let leaks = CheckSet::from_iter([CheckId::LeakedLock]);
-        let mut leaks = match all.limit().filter(|_| !strategy.has_blind_peers) {
+        let mut leaks = match all.limit() {
             Some(limit) => Findings::stopped(leaks, limit),
             None => self.decide(leaks, strategy)?,
         };
@@ -269,14 +269,12 @@ impl<'a> Driver<'a> {
         let (engine, program) = (self.engine(), &self.task.program);
         // Even without reductions, a proof about merged notices takes only one complete search.
         let repeats_first = program.timing.is_none()
-            && !engine.is_custom()
             && self.task.until != Until::Complete
             && Arc::ptr_eq(&self.steps.of(program), program)
             && program.without_merged_notices().is_some();
         Strategy {
             takes_shortcuts: engine.allows_splitting() || repeats_first,
             splits: engine.allows_splitting() && self.limits.states.is_none(),
-            has_blind_peers: engine.is_custom(),
             demand: self.task.hints.demand,
         }
     }
@@ -307,7 +305,7 @@ impl<'a> Driver<'a> {
             board.record(attempt, found)?;
             strategy.charge(&board);
             let is_void = board.common.cutoffs.contains(&Cutoff::ForgottenGrant);
-            if is_answered || is_void && !strategy.has_blind_peers {
+            if is_answered || is_void {
                 break;
             }
         }
@@ -382,7 +380,6 @@ impl<'a> Driver<'a> {
         (pass.program, pass.enough_states) = (Arc::clone(program), attempt.states);
         pass.builds_lassos &= attempt.builds_lassos || pass.liveness().is_empty();
         pass.builds_paths = aim != Aim::Shortcut;
-        pass.is_local |= width > programs.narrowest;
         // A large proof is smaller without a violated monitor. A shortcut is rarely so much smaller,
         // but its suspects must not wait if they can end the check, or if time may run out.
         let urgent = match aim {
@@ -430,7 +427,7 @@ impl<'a> Driver<'a> {
                     pass.reason = Restart::UnderivedPromise.reason();
                 }
                 Err(Abort::Restart(Restart::AsymmetricCycle)) if pass.renames_clients => {
-                    (pass.renames_clients, pass.is_local) = (false, true);
+                    pass.renames_clients = false;
                     pass.reason = Restart::AsymmetricCycle.reason();
                 }
                 Err(abort) => return Err(abort),
@@ -452,7 +449,7 @@ impl<'a> Driver<'a> {
             }
             Restart::InexactRanks(class) => self.with_finer_counters(class),
             Restart::MergedNotices => {
-                (self.is_unmerged, self.task.is_local) = (true, true);
+                self.is_unmerged = true;
                 self.task.program.without_merged_notices()
             }
             Restart::ForgottenGrant => {
@@ -460,7 +457,6 @@ impl<'a> Driver<'a> {
                 self.counterexamples
                     .violations
                     .remove(&Property::TokenOrder.into());
-                self.task.is_local = true;
                 self.task.program.with_kept_grants()
             }
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,

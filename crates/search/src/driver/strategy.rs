@@ -40,8 +40,6 @@ pub const AFTER_FAILURE: usize = LARGE;
 pub(super) struct Strategy {
     pub(super) takes_shortcuts: bool,
     pub(super) splits: bool,
-    /// The peers of a custom engine lack the findings, and look for every loop.
-    pub(super) has_blind_peers: bool,
     pub(super) demand: Demand,
 }
 
@@ -139,13 +137,7 @@ impl Strategy {
         let is_given_up = |width| self.is_unprovable(board, id) && tried(width) >= UNPROVABLE;
         match row.status {
             Status::Unviolated(_) | Status::Refuted(_) | Status::Undecided(_) => None,
-            _ if is_stopped && !may_fall_back => {
-                let mut searches = board.searches.iter();
-                let has_run =
-                    searches.any(|(done, _)| done.builds_lassos && done.asked.contains(id));
-                let is_awaited = id.is_liveness() && row.holds_at.is_none() && !has_run;
-                upwards(Aim::Counterexample).filter(|_| self.has_blind_peers && is_awaited)
-            }
+            _ if is_stopped && !may_fall_back => None,
             _ if is_given_up(low) => None,
             Status::Suspected => {
                 // A loop that needs faster steps should not wait for a large search in lockstep.
@@ -220,7 +212,7 @@ impl Strategy {
                 Cutoff::CounterBound | Cutoff::InFlightBound
             ))
         );
-        is_at_bound && self.demand.optional.contains(id) && !self.has_blind_peers
+        is_at_bound && self.demand.optional.contains(id)
     }
 
     /// Charges the last search to the states that may follow a decisive violation.

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use fencepost_loader::{ModelFile, Override};
-use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::catalogue;
 
 use super::*;
@@ -363,7 +363,7 @@ thread renewer, stopped
         );
         let file = ModelFile::parse("renewer.toml", &text).unwrap();
         let program = file.program(None, &[]).unwrap();
-        let asked = PropertySet::EMPTY;
+        let asked = CheckSet::EMPTY;
         counted(&Task { program, asked }).0.statistics.states
     };
     assert_eq!(states(""), states("stop lease"));

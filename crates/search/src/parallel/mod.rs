@@ -76,7 +76,6 @@ use self::symmetry::Symmetry;
 use self::transition_cache::TransitionCache;
 
 pub use super::reductions::Reductions;
-use super::result::SearchResult;
 use super::sequential::guarded;
 use crate::INTERNAL_ERROR;
 use fencepost_semantics::next_state::NextState;
@@ -111,24 +110,9 @@ impl ParallelSearch {
         &self,
         system: &Arc<dyn NextState>,
         limits: &Limits,
-    ) -> Result<SearchResult, Failure> {
+    ) -> Result<Findings, Failure> {
         let goal = Goal::complete(LivenessMode::FindLassos);
-        self.search(system, limits, goal).map(Into::into)
-    }
-
-    /// Like [`ParallelSearch::explore`], but leaves a liveness property open instead of building
-    /// its lasso.
-    ///
-    /// # Errors
-    ///
-    /// As [`ParallelSearch::explore`].
-    pub fn rule_out(
-        &self,
-        system: &Arc<dyn NextState>,
-        limits: &Limits,
-    ) -> Result<SearchResult, Failure> {
-        let goal = Goal::complete(LivenessMode::RuleOut);
-        self.search(system, limits, goal).map(Into::into)
+        self.search(system, limits, goal)
     }
 
     pub(crate) fn search(
@@ -208,7 +192,7 @@ impl Job {
             plan: Arc::new(plan),
             locality: Locality::new(&**system, &packing),
             violations: ViolationBits {
-                field: system.violated().and_then(|(slot, _)| packing.field(slot)),
+                field: system.violated().and_then(|slot| packing.field(slot)),
                 properties: system.checks().safety.clone(),
             },
             goal,

@@ -138,7 +138,7 @@ impl Plan {
             packing: Arc::clone(packing),
             names: Arc::clone(names),
             cache: Arc::clone(cache),
-            violated: packing.mask(system.violated().map(|it| it.0).as_slice()),
+            violated: packing.mask(system.violated().as_slice()),
         };
         let system = &**system;
         let ranked = RankedFields::new(system, packing, names);

@@ -13,9 +13,11 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::*;
-use crate::result::{Property, PropertySet};
+use crate::Findings;
 use crate::sequential::{self, Cost};
 use crate::{Cause, Limit};
+use fencepost_semantics::next_state::Checks;
+use fencepost_semantics::property::Property;
 
 /// A guarded command of one client on one server.
 #[derive(Clone, Debug)]
@@ -68,7 +70,7 @@ struct Random {
     parts: Vec<TickPart>,
     tick_reads: SlotSet,
     dues: Vec<SlotSet>,
-    loops: Vec<AcceptanceCondition<Property>>,
+    checks: Checks,
     like_clients: Vec<Vec<u8>>,
     like_servers: Vec<u8>,
     derived: Vec<u16>,
@@ -129,7 +131,12 @@ impl Random {
             parts: Vec::new(),
             tick_reads: Vec::new(),
             dues: Vec::new(),
-            loops: Vec::new(),
+            checks: Checks {
+                asked: CheckSet::EMPTY,
+                safety: vec![Property::TokenOrder.into(), Property::StaleOverwrite.into()],
+                acceptance: Vec::new(),
+                relaxed: Vec::new(),
+            },
             like_clients: Vec::new(),
             like_servers: Vec::new(),
             derived: vec![HOLDERS],
@@ -293,8 +300,8 @@ impl Random {
         let fair = (0..rng.below(2))
             .map(|_| (1 << rng.below(4), 1 << rng.below(2)))
             .collect();
-        self.loops.push(AcceptanceCondition {
-            property: Property::StuckLock,
+        self.checks.acceptance.push(AcceptanceCondition {
+            property: Property::StuckLock.into(),
             with,
             without,
             never: 1 << rng.below(6),
@@ -445,18 +452,15 @@ impl NextState for Random {
             marks: 1 << 6,
         }
     }
-    fn violated(&self) -> Option<(u16, Vec<Property>)> {
-        Some((
-            VIOLATED,
-            vec![Property::TokenOrder, Property::StaleOverwrite],
-        ))
+    fn violated(&self) -> Option<u16> {
+        Some(VIOLATED)
     }
     fn facts(&self, state: &Slots) -> u64 {
         let members = u64::from(state[usize::from(MEMBERS)]);
         u64::from(state[usize::from(WORD)] == 0) | u64::from(members == 0) << 1 | members << 2
     }
-    fn loops(&self) -> &[AcceptanceCondition<Property>] {
-        &self.loops
+    fn checks(&self) -> &Checks {
+        &self.checks
     }
     fn like_clients(&self) -> &[Vec<u8>] {
         &self.like_clients
@@ -474,9 +478,6 @@ impl NextState for Random {
         let taken =
             (0..self.servers).filter(|server| state[usize::from(self.server(*server))] != 0);
         state[usize::from(HOLDERS)] = u16::try_from(taken.count()).unwrap();
-    }
-    fn asked(&self) -> PropertySet {
-        PropertySet::EMPTY
     }
 }
 
@@ -543,14 +544,14 @@ impl fencepost_semantics::space::StateSpace for Naive {
     ) -> Vec<fencepost_semantics::space::Transition<Vec<u16>>> {
         self.successors(state).into_iter().map(Ok).collect()
     }
-    fn violated(&self, _: &Vec<u16>) -> PropertySet {
-        PropertySet::EMPTY
+    fn violated(&self, _: &Vec<u16>) -> CheckSet {
+        CheckSet::EMPTY
     }
     fn facts(&self, state: &Vec<u16>) -> u64 {
         self.0.facts(state)
     }
-    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
-        self.0.loops().to_vec()
+    fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        self.0.checks().acceptance.clone()
     }
     fn lagged(&self) -> Option<fencepost_language::program::ClassId> {
         None
@@ -561,7 +562,7 @@ impl fencepost_semantics::space::StateSpace for Naive {
 fn has_accepting_cycle(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
-    condition: &AcceptanceCondition<Property>,
+    condition: &AcceptanceCondition,
 ) -> bool {
     let mut graph = DiGraph::<(), u32, usize>::default();
     (0..space.len()).for_each(|_| _ = graph.add_node(()));
@@ -627,7 +628,7 @@ fn search(
     system: &Arc<dyn NextState>,
     threads: usize,
     reductions: Reductions,
-) -> Result<SearchResult, Failure> {
+) -> Result<Findings, Failure> {
     let parallel = ParallelSearch {
         threads,
         reductions,
@@ -636,9 +637,9 @@ fn search(
 }
 
 /// Searches with full symmetry, then without client symmetry if a property stays open.
-fn reduced(system: &Arc<dyn NextState>, threads: usize) -> SearchResult {
+fn reduced(system: &Arc<dyn NextState>, threads: usize) -> Findings {
     let found = search(system, threads, Reductions::ALL).unwrap();
-    if found.open.is_empty() {
+    if found.open().is_empty() {
         return found;
     }
     let by_name = Reductions {
@@ -682,9 +683,13 @@ fn check(seed: u64) -> usize {
     let mut known = HashMap::new();
     for threads in [1, 2, 3] {
         let found = search(&system, threads, Reductions::NONE).unwrap();
-        assert_eq!(found.states, space.len(), "seed {seed}, {threads} threads");
         assert_eq!(
-            found.transitions, space.transitions,
+            found.statistics.states,
+            space.len(),
+            "seed {seed}, {threads} threads"
+        );
+        assert_eq!(
+            found.statistics.transitions, space.transitions,
             "seed {seed}, {threads} threads"
         );
         compare(&naive, &space, &system, &found, seed);
@@ -698,8 +703,8 @@ fn check(seed: u64) -> usize {
     compare(&naive, &space, &system, &reduced, seed);
     for property in [Property::TokenOrder, Property::StaleOverwrite] {
         assert_eq!(
-            known.get(&property),
-            reduced.violations.get(&property),
+            known.get(&property.into()),
+            reduced.violations.get(&property.into()),
             "seed {seed}"
         );
     }
@@ -716,7 +721,7 @@ fn compare(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
     system: &Arc<dyn NextState>,
-    found: &SearchResult,
+    found: &Findings,
     seed: u64,
 ) {
     for (bit, property) in (0..).zip([Property::TokenOrder, Property::StaleOverwrite]) {
@@ -725,11 +730,11 @@ fn compare(
         let best = space.best(violations).map(|number| space.choices(number));
         let actual = found
             .violations
-            .get(&property)
+            .get(&property.into())
             .map(|found| found.choices.clone());
         assert_eq!(actual, best, "seed {seed}, {property:?}");
     }
-    let condition = &system.loops()[0];
+    let condition = &system.checks().acceptance[0];
     let lasso = found.violations.get(&condition.property);
     assert_eq!(
         lasso.is_some(),
@@ -773,15 +778,15 @@ fn with_many_loops(seed: u64) -> Random {
     (0..3).for_each(|_| random.add_loop(&mut rng));
     let marks = 1 << rng.below(6);
     let per_client = (0..random.clients).map(|client| AcceptanceCondition {
-        property: Property::WorkDone,
+        property: Property::WorkDone.into(),
         with: 0,
         without: 0,
         never: 1 << (seed % 6),
         each: vec![1 << 6],
         fair: vec![(marks, 4 << client)],
     });
-    random.loops.extend(per_client);
-    random.loops[0].property = Property::BeliefWithoutEnd;
+    random.checks.acceptance.extend(per_client);
+    random.checks.acceptance[0].property = Property::BeliefWithoutEnd.into();
     // An error or a safety violation would end the search before the loops are compared.
     random.fails = false;
     random.derived.clear();
@@ -830,7 +835,8 @@ fn all_engines_agree_on_properties_with_several_loops() {
         }
         verdicts.extend(
             system
-                .loops()
+                .checks()
+                .acceptance
                 .iter()
                 .map(|it| (it.property, violated.contains(it.property))),
         );
@@ -848,13 +854,13 @@ fn host() -> String {
 fn for_cluster(seed: u64) -> Arc<dyn NextState> {
     let mut random = Random::new(seed);
     if !seed.is_multiple_of(4) {
-        random.loops.clear();
+        random.checks.acceptance.clear();
     }
     Arc::new(random)
 }
 
 /// The results of a two-process cluster.
-fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
+fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<Findings, Failure>> {
     let hosts = [host(), host()].join("\n");
     let run_process = |process: usize| {
         let cluster = cluster::Cluster::from_list(&hosts, process).unwrap();
@@ -891,8 +897,18 @@ fn a_two_process_cluster_matches_a_single_process() {
     for (one, two) in alone.zip(both) {
         match (one, two) {
             (Ok(one), Ok(two)) => assert_eq!(
-                (one.states, one.transitions, one.depth, one.violations),
-                (two.states, two.transitions, two.depth, two.violations)
+                (
+                    one.statistics.states,
+                    one.statistics.transitions,
+                    one.statistics.depth,
+                    one.violations
+                ),
+                (
+                    two.statistics.states,
+                    two.statistics.transitions,
+                    two.statistics.depth,
+                    two.violations
+                )
             ),
             (one, two) => assert_eq!(
                 one.map_err(|failure| failure.choices).err(),
@@ -925,7 +941,10 @@ fn a_reached_limit_is_reported() {
                 reductions: Reductions::NONE,
             };
             let found = parallel.explore(&system, &limits).unwrap();
-            assert!(found.cut_off.is_some() && !found.cheapest, "{limits:?}");
+            assert!(
+                found.limit().is_some() && found.may_be_suboptimal,
+                "{limits:?}"
+            );
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::{Event, Product, TimeEvent};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::catalogue;
 
 #[test]
 fn a_choice_holds_a_delay_of_more_than_32_bits() {
     let file = ModelFile::parse("test", catalogue::text("redis-single")).unwrap();
     let model = file.model(Some("defaults"), &[]);
-    let product = Product::new(&model.unwrap().program, PropertySet::EMPTY);
+    let product = Product::new(&model.unwrap().program, CheckSet::EMPTY);
     let mut node = product.initial();
     if !node.state.has_begun {
         node = product.step(&node, &product.events(&node)[0]).unwrap();

@@ -30,7 +30,7 @@ const OPERATIONS: [(&str, bool); 7] = [
 /// The rule can stop time, so the search also expands states that are not in its batch.
 fn model(operation: &str) -> String {
     format!(
-        "format = 9\nname = 'timers'
+        "name = 'timers'
 service.s.code = '''
 state
   lease: timer

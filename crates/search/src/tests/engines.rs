@@ -10,7 +10,7 @@ use fencepost_language::program::properties::Selection;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::naive;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -29,7 +29,7 @@ pub(super) fn agree(program: &Arc<Program>) -> Result<usize, String> {
 
 pub(super) fn agree_on(
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     max_states: usize,
 ) -> Result<usize, String> {
     let explored = |engine: &dyn Engine, limits: &Limits| findings(engine, program, asked, limits);

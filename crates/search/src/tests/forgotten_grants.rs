@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::{findings, load};
@@ -90,7 +90,7 @@ fn results_are_those_of_the_program_with_kept_grants() {
         Property::FalseRejection,
         Property::TokenOrder,
     ];
-    let asked: PropertySet = asked.into_iter().collect();
+    let asked: CheckSet = asked.into_iter().collect();
     let engine = Fast {
         threads: 1,
         reductions: Reductions::NONE,

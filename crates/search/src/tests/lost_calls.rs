@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_language::failed_calls::lossy_calls;
-use fencepost_language::pace::without_lockstep;
 use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::random_losses;
@@ -73,7 +72,7 @@ fn random_programs_have_the_results_of_the_full_search() {
         let text = random_losses::text(seed);
         let own = load(&text).expect(&text);
         let full = if seed % 2 == 0 {
-            without_lockstep(&own)
+            own.without_lockstep()
         } else {
             Program::clone(&own)
         };

@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::{catalogue, random_model};
 
 use crate::{Engine, Failure, Findings, Limits, Task};
@@ -38,7 +38,7 @@ pub(crate) fn load(text: &str) -> Result<Arc<Program>, String> {
 fn findings(
     engine: &dyn Engine,
     program: &Arc<Program>,
-    asked: PropertySet,
+    asked: CheckSet,
     limits: &Limits,
 ) -> Result<Findings, Failure> {
     let program = Arc::clone(program);

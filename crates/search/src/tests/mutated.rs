@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fencepost_loader::ModelFile;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -121,7 +121,7 @@ fn load_and_search(text: &str) -> Result<bool, String> {
         time: Some(Duration::from_secs(5)),
         ..Limits::default()
     };
-    let asked: PropertySet = Property::ALL.into_iter().collect();
+    let asked: CheckSet = Property::ALL.into_iter().collect();
     match super::findings(&Fast::default(), &model.program, asked, &limits) {
         Err(failure) if failure.cause != Cause::Model => Err(failure.to_string()),
         _ => Ok(true),

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_semantics::naive::{transitions, walk};
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::rng::seeds;
 
 use super::{each_random_program, study_guide};
 use crate::parallel::{ParallelSearch, Reductions};
 use crate::{Failure, Limits};
 
-fn safety_properties() -> PropertySet {
+fn safety_properties() -> CheckSet {
     let all = Property::ALL.into_iter();
     all.filter(|property| !property.is_about_loops()).collect()
 }
@@ -20,7 +20,7 @@ fn safety_properties() -> PropertySet {
 fn parallel(
     system: &Arc<dyn NextState>,
     reductions: Reductions,
-) -> Result<crate::result::SearchResult, Failure> {
+) -> Result<crate::Findings, Failure> {
     let parallel = ParallelSearch {
         threads: 1,
         reductions,
@@ -43,33 +43,32 @@ fn compare(compiled: Compiled) -> Result<usize, String> {
         }
     };
     let found = parallel(&system, Reductions::NONE).map_err(|failure| format!("{failure:?}"))?;
-    if (found.states, found.transitions) != (summary.states, summary.transitions) {
+    if (found.statistics.states, found.statistics.transitions)
+        != (summary.states, summary.transitions)
+    {
         return Err(format!(
             "{} states, {} transitions instead of {summary:?}",
-            found.states, found.transitions
+            found.statistics.states, found.statistics.transitions
         ));
     }
     let reduced = parallel(&system, Reductions::ALL).map_err(|failure| format!("{failure:?}"))?;
-    let (slot, properties) = system.violated().expect("something is asked");
-    for (at, property) in properties.iter().enumerate() {
+    let slot = system.violated().expect("something is asked");
+    for (at, property) in system.checks().safety.iter().enumerate() {
         let is_violated = summary.violated >> at & 1 == 1;
         for found in [&found, &reduced] {
             let example = found.violations.get(property);
             if example.is_some() != is_violated {
-                return Err(format!("{} is {is_violated}", property.name()));
+                return Err(format!("{property:?} is {is_violated}"));
             }
             let mut state = system.initial();
             for choice in example.into_iter().flat_map(|example| &example.choices) {
                 state = transitions(&*system, &state)?.swap_remove(*choice).1;
             }
             if is_violated && state[usize::from(slot)] >> at & 1 == 0 {
-                return Err(format!(
-                    "the counterexample does not violate {}",
-                    property.name()
-                ));
+                return Err(format!("the counterexample does not violate {property:?}"));
             }
         }
-        let cost = |found: &crate::result::SearchResult| {
+        let cost = |found: &crate::Findings| {
             found
                 .violations
                 .get(property)
@@ -77,8 +76,7 @@ fn compare(compiled: Compiled) -> Result<usize, String> {
         };
         if cost(&found) != cost(&reduced) {
             return Err(format!(
-                "{}: {:?} or {:?}",
-                property.name(),
+                "{property:?}: {:?} or {:?}",
                 cost(&found),
                 cost(&reduced)
             ));

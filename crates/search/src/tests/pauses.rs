@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::rng::seeds;
 use fencepost_test_support::{catalogue, random_model};
 
@@ -20,7 +20,7 @@ const UNREDUCED: Fast = Fast {
     reductions: Reductions::NONE,
 };
 
-fn safety() -> PropertySet {
+fn safety() -> CheckSet {
     all().iter().filter(|it| !it.is_about_loops()).collect()
 }
 
@@ -66,7 +66,7 @@ fn random_programs_have_the_same_violations_errors_and_coverage_at_any_pace() {
         let Some(program) = program.ok().filter(|it| can_omit_pauses(it)) else {
             return Ok(false);
         };
-        let slow = Arc::new(reduced(&program, safety().checks()).unwrap());
+        let slow = Arc::new(reduced(&program, safety()).unwrap());
         lockstep(&slow, safety(), whole(), 50)?;
         compare(&program, &slow)
     });

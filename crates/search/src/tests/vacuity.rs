@@ -9,7 +9,7 @@ use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::Property::{
     BeliefOverlap, DoubleGrant, FalseRejection, GrantOverlap, StaleOverwrite,
 };
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use super::{findings, load};
 use crate::{Engine, Fast, Findings, Limits, Reference, Verdict};
@@ -49,7 +49,7 @@ free: drop
 '''
 ";
 
-fn asked() -> PropertySet {
+fn asked() -> CheckSet {
     ALL.into_iter().collect()
 }
 
@@ -190,6 +190,6 @@ fn the_processes_of_a_cluster_share_their_subjects() {
     walk(&busy, 1_000).unwrap();
     assert_eq!(idle.without_subject(), asked());
     idle.execute(&busy.executed());
-    assert_eq!(idle.without_subject(), PropertySet::EMPTY);
+    assert_eq!(idle.without_subject(), CheckSet::EMPTY);
     assert_eq!(idle.executed(), busy.executed());
 }

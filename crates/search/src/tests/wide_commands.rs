@@ -18,7 +18,7 @@ const BODIES: [&str; 3] = [
 /// The counts and counterexamples, or the path to the model error.
 fn result(engine: &dyn Engine, body: &str, invariant: &str) -> Result<(usize, String), Vec<usize>> {
     let text = format!(
-        "format = 7\nname = 'test'\nproperty.p.always = '{invariant}'
+        "name = 'test'\nproperty.p.always = '{invariant}'
 service.s.code = '''\nstate\n  x: 0..3 per 1..5\naction step\n  {body}\n'''"
     );
     let program = Arc::new(load(&text).unwrap().select(Selection::Named(0)));

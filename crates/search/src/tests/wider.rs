@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::all;
-use fencepost_language::pace::without_lockstep;
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_test_support::random_model;
@@ -29,7 +28,7 @@ fn compare(program: Arc<Program>) -> Result<bool, String> {
             .ok()
             .filter(|found| found.limit().is_none())
     };
-    let Some(faster) = complete(&Arc::new(without_lockstep(&program))) else {
+    let Some(faster) = complete(&Arc::new(program.without_lockstep())) else {
         return Ok(false);
     };
     let Some(lockstep) = complete(&program) else {

@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_semantics::space::{SlotSpace, StateSpace};
 use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
@@ -43,7 +43,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
         derives_promises: false,
         ..Options::default()
     };
-    let (asked, limits) = (PropertySet::EMPTY, Limits::default());
+    let (asked, limits) = (CheckSet::EMPTY, Limits::default());
     let system = Compiled::new(program, asked, options)?;
     let Some(expected) = stops_time(&system) else {
         return Ok(None);
@@ -56,7 +56,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
     let fast = driver::run_pass(&Fast::default(), &pass, &limits).err();
     let compiled = reference::search_space(
         &SlotSpace { rules: &system },
-        asked.checks(),
+        asked,
         Until::Complete,
         &limits,
     )

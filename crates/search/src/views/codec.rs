@@ -97,7 +97,7 @@ impl Codec {
             let place = client.map(|it| (Field::Place(it), Sort::Place));
             fields.push(place.unwrap_or((Field::Head, Sort::Name)));
         }
-        let violated = model.violated().map(|it| usize::from(it.0));
+        let violated = model.violated().map(usize::from);
         for (index, slot) in model.slots().iter().enumerate() {
             let unsupported = || Unsupported::new(format!("the variable `{}`", slot.name));
             let owner = match slot.owner {

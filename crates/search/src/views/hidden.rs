@@ -32,6 +32,7 @@ pub(super) fn with_stand_ins(pair: &Program, scope: &Scope, count: usize) -> Pro
         state: Vec::new(),
         handlers: Vec::new(),
         any_pace: true,
+        is_lockstep: false,
         threads: Vec::new(),
         on_restart: None,
     });

@@ -71,7 +71,7 @@ use self::scope::Scope;
 use crate::cancel::{self, Deadline};
 use crate::driver::{in_flight, pauses};
 use crate::failure::{Failure, INTERNAL_ERROR};
-use crate::findings::{Bound, Findings, Undecided};
+use crate::findings::{Bound, Findings};
 use crate::limits::{Limit, Limits};
 use crate::meter::{self, End, Meter, Unit};
 use crate::sequential::guarded;
@@ -109,8 +109,6 @@ pub struct ViewFindings {
     pub limit: Option<Limit>,
     /// The ways in which executions were left out, or not judged.
     pub cutoffs: BTreeSet<Cutoff>,
-    /// In an older file, the properties that only a thread without `background` keeps from being proved.
-    pub missing_background: Vec<(CheckId, Cutoff)>,
     /// The bounds of the proofs, beyond those of the model.
     pub bounds: Vec<Bound>,
     /// What the proofs assume, to be printed with them: "`line` has room for every client".
@@ -309,8 +307,6 @@ fn search(
                 .bounds
                 .extend(in_flight::bound(&family.programs[0], &findings));
             traps::exclude(closure.candidates)?;
-            let cutoff = |it| Some((it, crate::missing_background(&findings.verdict(it, &[]))?));
-            result.missing_background = asked.iter().filter_map(cutoff).collect();
             result.proved = result.proved_if_time_passes;
             let queue = given.scope.queue.iter();
             result.assumptions = queue
@@ -340,12 +336,10 @@ fn close(
         findings
             .cutoffs
             .extend(closure.pair.instance.model.cutoffs().met());
-        // In an older file, a warning about `background` must not end the search for a violation.
-        let is_final = |why| !matches!(why, Undecided::Cutoff(it) if it.may_lack_background());
         let obstructed = findings
             .asked
             .iter()
-            .filter(|it| findings.obstacle(*it).is_some_and(is_final));
+            .filter(|it| findings.obstacle(*it).is_some());
         let lost = closure.violated.union(obstructed.collect());
         if !lost.is_empty() {
             return Ok(lost);

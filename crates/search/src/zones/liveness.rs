@@ -136,9 +136,8 @@ fn attempt(
             Answer::Undecided
         };
     }
-    // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
     // A cycle of a reduced automaton is no cycle of the program.
-    let only_proves = automaton.program().annotations().may_lack_marks || automaton.is_reduced();
+    let only_proves = automaton.is_reduced();
     let attempts = attempts
         .iter()
         .copied()
@@ -150,7 +149,7 @@ fn attempt(
         }
         if only_proves {
             // The next attempt would cost more than the lasso that the full automaton probably has.
-            if automaton.symmetry.is_none() && automaton.is_reduced() {
+            if automaton.symmetry.is_none() {
                 return match refine_by_clocks(automaton, candidates, reachable).is_empty() {
                     true => Answer::Impossible,
                     false => Answer::Undecided,

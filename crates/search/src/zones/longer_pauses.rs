@@ -7,8 +7,8 @@
 //! A *suspect* is a reached location with a violation or a model error. The zones over-approximate, so it can be spurious.
 //! The *threshold* is the shortest pause with which a suspect is reached.
 //!
-//! A proof needs a fixed point without a violation, an error or a cutoff. A model that needs merged notices, a second
-//! search for its clocks or a guessed annotation gets an ordinary check instead.
+//! A proof needs a fixed point without a violation, an error or a cutoff. A model that needs merged notices or a second
+//! search for its clocks gets an ordinary check instead.
 //! `crates/oracle/src/tests/longer_pauses.rs` compares extended proofs with ordinary ones.
 
 use std::rc::Rc;
@@ -109,7 +109,7 @@ fn proved(automaton: &Automaton) -> CheckSet {
     let product = &automaton.product;
     let is_exact = automaton.inexact_ranks.is_none() && product.cutoffs.met().next().is_none();
     match is_exact {
-        true => product.asked.checks().filter(|it| !it.is_liveness()),
+        true => product.asked.filter(|it| !it.is_liveness()),
         false => CheckSet::EMPTY,
     }
 }
@@ -204,7 +204,7 @@ impl<'a> Search<'a> {
         // The trials of `shorten` end at their first suspect, which can need more faults than others.
         self.stage = Stage::Refute;
         let trial = self.run(length, None)?;
-        let violated = |at: LocationId| self.automaton.violated(at).checks();
+        let violated = |at: LocationId| self.automaton.violated(at);
         let property = violated(trial.suspects[0]).iter().next()?;
         let suspects = trial.suspects.iter().copied();
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));

@@ -81,7 +81,7 @@ impl Relaxed {
             };
             let violated = automaton.violated(at);
             if !violated.is_empty() {
-                return Err(violated.checks());
+                return Err(violated);
             }
             let is_cut = automaton
                 .product
@@ -89,7 +89,7 @@ impl Relaxed {
                 .met()
                 .any(|it| !expected.contains(&it));
             if is_cut || automaton.inexact_ranks.is_some() || is_error(automaton, at) {
-                return Err(automaton.product.asked.checks());
+                return Err(automaton.product.asked);
             }
         }
         Ok(false)

@@ -249,7 +249,7 @@ impl<'a> Round<'a> {
         let cutoffs = &self.automaton.product.cutoffs;
         let fills_links = self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound);
         // Progress needs the timed automaton anyway, so a large relaxation would only add to it.
-        let has_incidental = self.automaton.product.asked.checks() != self.asked;
+        let has_incidental = self.automaton.product.asked != self.asked;
         // With message delays, the untimed automaton is usually larger than one whose timing works.
         let untimed = match program.network.is_instant() {
             true if has_incidental && !is_pace_free => Some(2 * LARGE),
@@ -388,7 +388,7 @@ impl<'a> Round<'a> {
             false => 0,
         };
         self.facts.insert(at, Known { facts, faults });
-        let violated = self.automaton.violated(at).checks();
+        let violated = self.automaton.violated(at);
         for property in violated
             .iter()
             .filter(|it| !self.findings.violations.contains_key(it))
@@ -413,7 +413,7 @@ impl<'a> Round<'a> {
             contains: &|automaton, at| {
                 property.map_or_else(
                     || is_error(automaton, at),
-                    |it| automaton.violated(at).checks().contains(it),
+                    |it| automaton.violated(at).contains(it),
                 )
             },
             distances: Distances::to(&self.automaton, self.reach.taken(), suspects),
@@ -441,8 +441,7 @@ impl<'a> Round<'a> {
 
     fn record_path(&mut self, property: CheckId, found: Witness, is_cheapest: bool) {
         let faults = found.faults;
-        let is_goal =
-            |automaton: &Automaton, at| automaton.violated(at).checks().contains(property);
+        let is_goal = |automaton: &Automaton, at| automaton.violated(at).contains(property);
         let mut witness = shrink::improve(&self.automaton.product, found, &is_goal);
         let shown = presentation::finite(&self.automaton.product, &witness, &is_goal);
         let is_cheapest = is_cheapest && witness.faults <= faults;

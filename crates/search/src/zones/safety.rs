@@ -45,7 +45,7 @@ pub(super) fn refute(
     levels: &[Loops],
 ) -> Option<Witness> {
     let goal = Goal {
-        contains: &|automaton, at| automaton.violated(at).checks().contains(property),
+        contains: &|automaton, at| automaton.violated(at).contains(property),
         distances,
         faults,
     };

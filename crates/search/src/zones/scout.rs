@@ -37,7 +37,7 @@ impl Scout {
             let Some(at) = self.reach.next(automaton, &|_, _| true) else {
                 return;
             };
-            for property in automaton.violated(at).checks().iter() {
+            for property in automaton.violated(at).iter() {
                 self.suspects.entry(property).or_default().insert(at);
             }
         }

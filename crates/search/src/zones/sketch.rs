@@ -24,7 +24,7 @@ impl Sketch {
         let origin = witness.origin.take()?;
         Some(Sketch {
             property: property.built_in()?,
-            asked: product.asked.checks(),
+            asked: product.asked,
             origin,
             is_from_large_search,
         })
@@ -79,7 +79,7 @@ impl Sketch {
     }
 
     fn is_goal(&self, automaton: &Automaton, at: LocationId) -> bool {
-        automaton.violated(at).checks().contains(self.property)
+        automaton.violated(at).contains(self.property)
     }
 
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {

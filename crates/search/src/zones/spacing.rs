@@ -1,6 +1,5 @@
 //! Chooses the times that a person would draw: distinct, round, and with pauses that clearly outlast the lease.
 
-use fencepost_language::library_work;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::{Event, Observation};
 
@@ -156,7 +155,7 @@ fn is_main(automaton: &Automaton, seen: &Observation) -> bool {
         WriteRefused, Wrote,
     };
     if let Called { service, .. } = seen {
-        return library_work::storage(automaton.program()) == Some(*service);
+        return automaton.program().storage == Some(*service);
     }
     matches!(
         seen,

@@ -148,15 +148,15 @@ mod tests {
         renames_clients: bool,
     ) -> Result<bool, String> {
         let product = Product::new(&model.program, asked(model, liveness).into());
-        let each = product
-            .asked
-            .checks()
-            .filter(CheckId::is_liveness)
-            .iter()
-            .map(|it| match renames_clients {
-                true => Condition::symmetric(&product, it),
-                false => Some(Condition::exact(&product, it)),
-            });
+        let each =
+            product
+                .asked
+                .filter(CheckId::is_liveness)
+                .iter()
+                .map(|it| match renames_clients {
+                    true => Condition::symmetric(&product, it),
+                    false => Some(Condition::exact(&product, it)),
+                });
         let conditions = Vec::from_iter(each.flatten().flatten());
         let mut alike = interchangeable(&model.program);
         alike.clients.retain(|_| renames_clients);

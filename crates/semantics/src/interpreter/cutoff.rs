@@ -51,30 +51,21 @@ pub enum Cutoff {
     UnclearHolder,
     /// A thread writes guarded data although its `under` has found no grant.
     UnderWithoutGrant,
-    /// In an older file, a thread that looks like a job works while another client holds.
-    EndedHold,
-    /// In an older file, a thread works on a shared hold that has ended. It counts only beside one of
-    /// [`Cutoff::OverlappingWork`] and [`Cutoff::ReleaseDuringWork`].
-    EndedSharedHold,
-    /// In an older file, a callback releases a grant that it may not be meant for.
-    LateCallback,
-    /// In an older file, a client releases its lock while another of its threads is at work.
-    ReleaseDuringWork,
-    /// In an older file, there are too many holders if the threads at work count.
-    OverlappingWork,
-    /// In an older file, a thread does not say whether it works under the lock.
+    /// A thread does not say whether it works under the lock.
     UndeclaredThread,
-    /// In an older file, a thread can stay at work for ever without the lock.
-    EndlessWork,
     /// Code may work under a lock without counting as at work.
     UnclearWork,
+    /// An `indefinitely` names no lock, although its client can hold several.
+    UnnamedMark,
+    /// A handler's call has a timeout, for which the handler cannot wait.
+    HandlerTimeout,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 30] = [
+    pub const ALL: [Cutoff; 26] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -96,41 +87,12 @@ impl Cutoff {
         Cutoff::InstantSection,
         Cutoff::UnclearHolder,
         Cutoff::UnderWithoutGrant,
-        Cutoff::EndedHold,
-        Cutoff::EndedSharedHold,
-        Cutoff::LateCallback,
-        Cutoff::ReleaseDuringWork,
-        Cutoff::OverlappingWork,
         Cutoff::UndeclaredThread,
-        Cutoff::EndlessWork,
         Cutoff::UnclearWork,
+        Cutoff::UnnamedMark,
+        Cutoff::HandlerTimeout,
         Cutoff::LiveIds,
     ];
-
-    /// Whether it asks for an annotation or a label that formats before 5 did not need, and that cannot be guessed.
-    pub fn is_about_unseen_section(self) -> bool {
-        matches!(
-            self,
-            Cutoff::InstantSection
-                | Cutoff::UnclearHolder
-                | Cutoff::UnderWithoutGrant
-                | Cutoff::EndedHold
-                | Cutoff::EndedSharedHold
-                | Cutoff::LateCallback
-        )
-    }
-
-    /// Whether it may only ask for an annotation such as `background`, which the format of the file does not require.
-    pub fn may_lack_background(self) -> bool {
-        matches!(
-            self,
-            Cutoff::ReleaseDuringWork
-                | Cutoff::OverlappingWork
-                | Cutoff::UndeclaredThread
-                | Cutoff::EndlessWork
-                | Cutoff::UnclearWork
-        )
-    }
 
     /// What happened, and the way out.
     pub fn reason(self) -> &'static str {
@@ -198,29 +160,17 @@ impl Cutoff {
             Cutoff::UnderWithoutGrant => {
                 "a thread writes although its `under` finds no grant on its node; make the writer a thread of the holder, or put it on the holder's node"
             }
-            Cutoff::EndedHold => {
-                "a thread is still in its section when another client holds; before the release, wait for that thread or `stop` it"
-            }
-            Cutoff::EndedSharedHold => {
-                "a thread is still in a shared section when its client does not act as holder; let only the last thread release"
-            }
-            Cutoff::LateCallback => {
-                "a callback releases a grant that is newer than its notice or still in use; make the release match a key of its own grant, or add `under` before it if it means the newest grant"
-            }
-            Cutoff::ReleaseDuringWork => {
-                "a thread is still at work when its client releases the lock; `stop` it first, or declare it `background` if it does no work under the lock"
-            }
-            Cutoff::OverlappingWork => {
-                "a thread is still at work when another holds the lock; `stop` it in time, or declare it `background` if it does no work under the lock"
-            }
             Cutoff::UndeclaredThread => {
                 "a thread does not say whether it works under the lock; add `under` where its work begins, or declare it `background`"
             }
-            Cutoff::EndlessWork => {
-                "a thread can stay at work for ever without the lock; `stop` it, or declare it `background` if it does no work under the lock"
-            }
             Cutoff::UnclearWork => {
                 "the checker cannot follow all work under the lock; change the line that the warning names"
+            }
+            Cutoff::UnnamedMark => {
+                "an `indefinitely` does not say which lock its client may keep; name the lock after that word"
+            }
+            Cutoff::HandlerTimeout => {
+                "a handler cannot wait for the timeout of a lost call; let a thread make the call, or remove `within` if it fails at once"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -1,6 +1,5 @@
 //! The conditions under which a thread, handler, blocked operation or pause is enabled.
 
-use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{
     ClientId, Expr, Instruction, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
@@ -28,7 +27,7 @@ impl State {
     fn is_awake(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
         thread.running
-            && (!thread.acted || can_step_again(program, id, self.line(program, id)))
+            && (!thread.acted || program.can_step_again(id, self.line(program, id)))
             && self.pause_of(program, id).is_none()
     }
 

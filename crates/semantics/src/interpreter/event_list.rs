@@ -3,7 +3,6 @@
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
-use fencepost_language::actions::has_actions;
 use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId, ThreadId};
 
 use super::Interpreter;
@@ -341,7 +340,7 @@ impl<'a> EventList<'a> {
     }
 
     fn optional_actions(&mut self) {
-        if !has_actions(self.program()) {
+        if !self.program().has_actions() {
             return;
         }
         for instance in self.instances(actions, |_, it| it.is_optional(self.program())) {

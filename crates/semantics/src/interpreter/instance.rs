@@ -1,7 +1,6 @@
 //! Enumerates the instances of internal actions and declared faults: one per server and binder
 //! valuation.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
 
 use super::Choices;
@@ -33,7 +32,7 @@ impl Instance {
     /// For an internal action, whether it is an `action` and not a rule.
     pub(super) fn is_optional(&self, program: &Program) -> bool {
         let service = &program.services[usize::from(self.service)];
-        is_optional(program, &service.acts[usize::from(self.number)])
+        service.acts[usize::from(self.number)].is_optional
     }
 }
 

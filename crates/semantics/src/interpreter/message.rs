@@ -8,7 +8,6 @@
 //! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
 
 use fencepost_language::failed_calls::fails_at_any_time;
-use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, Sender, ServerId, ThreadId, Ticks,
 };
@@ -335,7 +334,7 @@ impl Run<'_> {
         }
         let delay = program.network.delay(link.service);
         if program.timing.is_some()
-            || has_fast_steps(program)
+            || program.has_fast_steps()
             || delay.is_some_and(|delay| delay.under_way.is_some())
         {
             self.cut(super::cutoff::Cutoff::InFlightBound);

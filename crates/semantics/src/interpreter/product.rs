@@ -14,9 +14,7 @@ use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
 use crate::fairness::{IDLE_HANDLERS_BIT, idle_handlers_fact};
 use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
-use crate::property::{
-    CheckId, Monitors, Property, PropertySet, carrier, marks, note_cutoffs, response_conditions,
-};
+use crate::property::{CheckId, CheckSet, Monitors, Property, marks, response_conditions};
 
 /// An interpreter composed with the monitors of some properties.
 #[derive(Clone, Debug)]
@@ -24,7 +22,7 @@ pub struct Product {
     /// The interpreter.
     pub world: Interpreter,
     /// The properties to check.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     monitors: Arc<Monitors>,
     meanings: Arc<Vec<SlotType>>,
     /// The guards that have tripped so far. Clones share them.
@@ -39,7 +37,7 @@ pub struct ProductState {
     /// The slots of the built-in monitors, then those of the selected user property.
     pub memory: Vec<u16>,
     /// The properties that the last transition violated.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
     /// Whether the last transition was a model error. Such a state has no successors.
     pub is_mistake: bool,
 }
@@ -97,8 +95,7 @@ impl TrialProduct {
 impl Product {
     /// The product for a program and a set of properties.
     #[must_use]
-    pub fn new(program: &Arc<Program>, asked: PropertySet) -> Product {
-        let asked = carrier::resolve_all(program, asked).into();
+    pub fn new(program: &Arc<Program>, asked: CheckSet) -> Product {
         let monitors = Monitors::new(program, asked);
         let meanings = monitors.slots().iter().map(|slot| slot.meaning).collect();
         Product {
@@ -129,7 +126,7 @@ impl Product {
         let mut node = ProductState {
             state: self.world.initial(),
             memory: self.monitors.initial(),
-            violated: PropertySet::EMPTY,
+            violated: CheckSet::EMPTY,
             is_mistake: false,
         };
         if let Some(monitor) = UserMonitor::of(&self.world.program) {
@@ -150,16 +147,12 @@ impl Product {
         &node.memory[self.meanings.len()..]
     }
 
-    fn user_violation(&self) -> PropertySet {
-        self.asked.checks().filter(CheckId::is_user).into()
+    fn user_violation(&self) -> CheckSet {
+        self.asked.filter(CheckId::is_user)
     }
 
     fn response_loops(&self) -> Vec<AcceptanceCondition> {
-        response_conditions(
-            &self.world.program,
-            self.asked.checks(),
-            self.monitors.facts_used(),
-        )
+        response_conditions(&self.world.program, self.asked, self.monitors.facts_used())
     }
 
     /// The coverage entry of the selected property's trigger, if that holds in a state.
@@ -324,7 +317,7 @@ impl Product {
             way_out: None,
         })?;
         let mut memory = node.memory.clone();
-        let mut violated = PropertySet::EMPTY;
+        let mut violated = CheckSet::EMPTY;
         let mut marks = 0;
         successor
             .state
@@ -353,7 +346,6 @@ impl Product {
             let Some(observation) = seen.get(at) else {
                 break;
             };
-            note_cutoffs(&self.monitors, &memory, observation, &self.cutoffs);
             let output = self.monitors.observe_with(&mut memory, observation, is_new);
             violated = violated.union(output.violated);
             marks |= output.marks;
@@ -529,7 +521,8 @@ impl stateright::Model for Product {
     }
 
     fn properties(&self) -> Vec<stateright::Property<Product>> {
-        self.asked.iter().filter_map(as_invariant).collect()
+        let built_in = self.asked.iter().filter_map(CheckId::built_in);
+        built_in.filter_map(as_invariant).collect()
     }
 }
 

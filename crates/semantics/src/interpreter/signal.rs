@@ -45,8 +45,6 @@ pub enum Signal {
     NoticeLost(ClientId, u8),
     /// `want` is executed.
     Wants(Agent, LockId),
-    /// A call is issued that is assumed to ask for a lock.
-    AssumedWant(ClientId, LockId),
     /// `hold`, which has just been observed, or `under` is executed.
     TakesGrant(Agent, LockId),
     /// `drop` is executed.
@@ -63,12 +61,6 @@ pub enum Signal {
     Shares(ThreadId, LockId),
     /// Whether a thread or handler is at work may change. What that means for the hold of its client is observed next.
     Work(Agent, LockId, Change),
-    /// In an older file, a thread is at a line that relies on its client's hold.
-    ReliesOnHold(ClientId, LockId),
-    /// A thread is at a yield point inside or outside its [section](fencepost_language::analysis::older_files::jobs).
-    InSection(ThreadId, LockId, bool),
-    /// The request that a client is about to issue is this release of a [callback](fencepost_language::analysis::older_files::callbacks).
-    CallbackReleases(ClientId, (CodeId, Pc, LockId)),
     /// A thread opens more holds than are counted.
     NestsTooDeep,
     /// A thread is at a line with this [number](fencepost_language::program::annotations::Annotations::writes).
@@ -221,45 +213,7 @@ impl Agent {
             .range((code, pc, 0)..=(code, pc, LockId::MAX))
             .filter(move |_| thread.is_none())
             .map(move |(site, change)| Signal::Work(self, site.2, *change));
-        let relies = annotations
-            .guesses
-            .shared_work_at(code, pc)
-            .map(move |lock| Signal::ReliesOnHold(self.client(program), lock));
-        let sections = annotations
-            .guesses
-            .sections
-            .range((code, pc, 0)..=(code, pc, LockId::MAX))
-            .filter_map(move |(site, is_inside)| {
-                Some(Signal::InSection(thread?, site.2, *is_inside))
-            });
-        passes
-            .into_iter()
-            .chain(takes)
-            .chain(works)
-            .chain(issues)
-            .chain(relies)
-            .chain(sections)
-    }
-
-    /// The signals that precede the request at an instruction.
-    pub fn signals_of_call(
-        self,
-        program: &Program,
-        code: CodeId,
-        pc: Pc,
-    ) -> impl Iterator<Item = Signal> {
-        let wants = program.annotations().assumed_wants_at(code, pc);
-        let call = program.codes[usize::from(code)].lines[usize::from(pc)].request();
-        let releases = program
-            .annotations()
-            .guesses
-            .callbacks
-            .range((code, pc, 0)..=(code, pc, LockId::MAX))
-            .map(move |it| Signal::CallbackReleases(self.client(program), *it.0));
-        wants
-            .map(move |lock| Signal::AssumedWant(self.client(program), lock))
-            .chain(call.map(|it| Signal::Calls(self, it.service, it.operation)))
-            .chain(releases)
+        passes.into_iter().chain(takes).chain(works).chain(issues)
     }
 }
 

@@ -3,7 +3,6 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
-use fencepost_language::pace::forgets_step;
 use fencepost_language::program::{
     Base, Call, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
@@ -157,7 +156,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
-                self.signal_call(frame, pc)?;
+                self.signal_call(frame, call)?;
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 if self.is_delayed(call) && !servers.is_empty() {
@@ -179,7 +178,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Send(call) => {
-                self.signal_call(frame, pc)?;
+                self.signal_call(frame, call)?;
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
@@ -226,10 +225,10 @@ impl Run<'_> {
         within.map_or(Ok(0), |it| self.ticks(frame, it))
     }
 
-    fn signal_call(&mut self, frame: &Frame, pc: Pc) -> Fallible<()> {
+    fn signal_call(&mut self, frame: &Frame, call: &Call) -> Fallible<()> {
         if let Some(agent) = self.agent(frame) {
             self.follow_work_timers(Some(frame), agent.client(self.program()))?;
-            self.signal_all(agent.signals_of_call(self.program(), frame.code, pc));
+            self.signal(Signal::Calls(agent, call.service, call.operation));
         }
         Ok(())
     }
@@ -243,7 +242,9 @@ impl Run<'_> {
     fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
         self.signal_giving_up(id, frame.code, pc);
         let code = &self.program().codes[usize::from(frame.code)];
-        let forgets = forgets_step(self.program(), id, code.lines.get(usize::from(pc)));
+        let forgets = self
+            .program()
+            .forgets_step(id, code.lines.get(usize::from(pc)));
         let thread = &mut self.state.threads[usize::from(id)];
         thread.acted &= !forgets;
         thread.pc = pc;
@@ -332,7 +333,7 @@ impl Run<'_> {
                 }
                 Instruction::Either(targets) => targets[self.choose(targets.len())?],
                 Instruction::Send(call) => {
-                    self.signal_call(&frame, pc)?;
+                    self.signal_call(&frame, call)?;
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
@@ -340,7 +341,7 @@ impl Run<'_> {
                     pc + 1
                 }
                 Instruction::Call(call) => {
-                    self.signal_call(&frame, pc)?;
+                    self.signal_call(&frame, call)?;
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     let outcomes = self.at_servers(

@@ -1,8 +1,7 @@
 //! Executes the instructions that update state without affecting control flow: assignments, grants,
 //! reads, writes, notifications and beliefs.
 
-use fencepost_language::pace::forgets_step;
-use fencepost_language::program::properties::{LocalReset, outlives_thread};
+use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{
     Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
@@ -418,21 +417,17 @@ impl Run<'_> {
         if !self.state.threads[usize::from(id)].running {
             return;
         }
-        self.state.threads[usize::from(id)].acted &= !forgets_step(self.program(), id, None);
-        let program = self.program();
+        self.state.threads[usize::from(id)].acted &= !self.program().forgets_step(id, None);
         let thread = &mut self.state.threads[usize::from(id)];
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
-        let last = match LocalReset::of(program) {
-            LocalReset::AtStart => std::mem::take(&mut thread.locals),
-            LocalReset::AtStop => Vec::new(),
-        };
+        let last = std::mem::take(&mut thread.locals);
         self.reset_locals(id, last);
         self.abandon_calls(id);
         self.forget_work_timers(id);
         self.emit(Observation::Stopped(id));
         if self.wants(id) {
-            self.emit(Observation::Rests(program.client_of(id)));
+            self.emit(Observation::Rests(self.program().client_of(id)));
         }
     }
 

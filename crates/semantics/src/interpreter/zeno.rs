@@ -1,7 +1,6 @@
 //! Zeno detection for the interpreter: a static test for cycles within a tick, and the error and
 //! path for a state in a [trap](crate::trap).
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 use indexmap::IndexSet;
 
@@ -22,7 +21,7 @@ const REMEDY: &str =
 /// that can cause another notification, and operations that wait in a loop.
 pub fn may_stop_time(program: &Program) -> bool {
     let mut internal = program.services.iter().flat_map(|it| &it.acts);
-    internal.any(|it| !is_optional(program, it))
+    internal.any(|it| !it.is_optional)
         || handler_lines(program).any(|it| matches!(it, Instruction::Notify { .. }))
         || !only_rules_can_stop_time(program)
 }

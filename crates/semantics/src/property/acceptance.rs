@@ -5,9 +5,9 @@ use super::CheckId;
 /// A liveness violation: a reachable fault-free cycle within a restricted subgraph that meets a
 /// generalised Büchi condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AcceptanceCondition<Key = CheckId> {
+pub struct AcceptanceCondition {
     /// The property that it violates.
-    pub property: Key,
+    pub property: CheckId,
     /// Facts that all states of the loop have.
     pub with: u64,
     /// Facts that none of them has.
@@ -21,7 +21,7 @@ pub struct AcceptanceCondition<Key = CheckId> {
     pub fair: Vec<(u32, u64)>,
 }
 
-impl<Key> AcceptanceCondition<Key> {
+impl AcceptanceCondition {
     /// Whether it depends on facts of states.
     #[must_use]
     #[inline]

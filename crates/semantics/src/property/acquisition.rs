@@ -62,18 +62,12 @@ impl Attempts {
         acquisition: Acquisition,
         mut gets: impl FnMut(Party, LockId),
     ) {
-        for &Asker {
-            party,
-            lock,
-            is_assumed,
-            ..
-        } in self.affected_by(acquisition)
-        {
+        for &Asker { party, lock, .. } in self.affected_by(acquisition) {
             let own = || self.of(party.client, lock).filter(|it| it.party == party);
             // A client's hold is for all of its threads only if it is not that of one of them.
             let is_anothers = matches!(acquisition, Acquisition::Hold(by, _) | Acquisition::Timer(by, _) if by != party)
                 && rivals.any_acts(memory, party.client, lock) == 1;
-            let asks = is_assumed || own().any(|it| it.is_open(memory));
+            let asks = own().any(|it| it.is_open(memory));
             if asks
                 && !is_anothers
                 && (matches!(acquisition, Acquisition::Hold(..))

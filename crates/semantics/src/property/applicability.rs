@@ -3,15 +3,14 @@
 
 use fencepost_language::analysis::work::{can_release_beside, workers};
 use fencepost_language::program::{
-    Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, Place, Program, Type,
+    Basis, DataId, Expr, Instruction, LockId, PathStep, Place, Program, Type,
 };
 
 use super::count::count;
-use super::facts::MOST_FACTS;
 use super::jobs::Jobs;
 use super::token_order::tokens;
 use super::uses::Uses;
-use super::{Property, control_flow, late_calls, marks};
+use super::{Property, control_flow, late_calls};
 
 impl Property {
     /// Why the property does not apply to a program; `None` if it does.
@@ -49,45 +48,6 @@ impl Property {
         }
     }
 
-    /// Whether a model file of format 2 needs an expectation for this property.
-    ///
-    /// The answer for a given program must never change: when `not_asked` starts to admit more
-    /// programs, or a property is added, keep the previous condition here.
-    pub fn was_asked_in_format_2(self, program: &Program) -> bool {
-        let asked = Applicability {
-            program,
-            uses: Uses::of(program),
-        };
-        self.was_asked_in_format_3(program)
-            && match self {
-                Property::BeliefWithoutEnd => !asked.exceeded_format_2(),
-                Property::StuckLock => asked.attempt_can_stay_open() && !asked.exceeded_format_2(),
-                Property::WorkDone => asked.can_want_again(),
-                Property::DuplicateEffect => asked
-                    .jobs()
-                    .all(|it| !it.others && it.numbers.is_none_or(|(low, high)| high - low < 64)),
-                _ => true,
-            }
-    }
-
-    /// Whether a model file of format 3 certainly needs an expectation for this property.
-    pub fn was_asked_in_format_3(self, program: &Program) -> bool {
-        let asked = Applicability {
-            program,
-            uses: Uses::of(program),
-        };
-        self.not_asked(program).is_none()
-            && match self {
-                Property::ForeignRelease => !asked
-                    .locks()
-                    .any(|it| asked.uses.can_release_newer_grant(it)),
-                Property::StuckLock | Property::WorkDone => {
-                    asked.attempt_can_stay_open() || asked.can_want_again()
-                }
-                _ => true,
-            }
-    }
-
     /// Whether an effect has jobs that the monitor of `duplicate-effect` cannot tell apart.
     pub fn has_untracked_jobs(program: &Program) -> bool {
         Applicability {
@@ -95,7 +55,7 @@ impl Property {
             uses: Uses::of(program),
         }
         .jobs()
-        .any(|it| it.others || it.mixes_choices())
+        .any(|it| it.others)
     }
 }
 
@@ -163,7 +123,7 @@ impl Applicability<'_> {
             };
             let work = &self.program.annotations().work;
             let interrupts_work = !work.unclear.is_empty()
-                || work.is_enforced && workers(self.program).any(|it| can_release_beside(self.program, it));
+                || !work.undeclared.is_empty() || workers(self.program).any(|it| can_release_beside(self.program, it));
             because(
                 !is_foreign && !interrupts_work && !is_late(),
                 "every operation that clears a lock checks that its caller has it, and no release can be late",
@@ -243,57 +203,5 @@ impl Applicability<'_> {
         let asks =
             self.has_line(|line| matches!(line, Instruction::Want(_) | Instruction::Hold { .. }));
         because(!asks, "no client's program has a `want` or a `hold`")
-    }
-
-    /// An attempt ends at the next `hold`, `drop`, `wait any` or end of code, so paths are cut
-    /// there.
-    fn attempt_can_stay_open(&self) -> bool {
-        self.uses.client_codes().into_iter().any(|(code, _)| {
-            self.locks().any(|lock| {
-                let is_want = |line: &Instruction| *line == Instruction::Want(lock);
-                let is_over = |line: &Instruction| match line {
-                    Instruction::Hold { lock: other, .. } | Instruction::Drop(other) => {
-                        *other == lock
-                    }
-                    line => *line == Instruction::WaitAny,
-                };
-                control_flow::can_stay_after(self.program, code, is_want, is_over)
-            })
-        })
-    }
-
-    fn can_want_again(&self) -> bool {
-        let is_want = |line: &Instruction| matches!(line, Instruction::Want(_));
-        self.uses
-            .client_codes()
-            .into_iter()
-            .any(|(code, can_begin_again)| {
-                can_begin_again && code.lines.iter().any(is_want)
-                    || control_flow::can_repeat_for_ever(code, is_want)
-            })
-    }
-
-    /// Whether there are more clients and locks than format 2 asked liveness properties of.
-    fn exceeded_format_2(&self) -> bool {
-        let clients = || 0..count(self.program.clients.len());
-        let pairs = |lock: LockId, can: &dyn Fn(ClientId, LockId) -> bool| {
-            clients().filter(|client| can(*client, lock)).count()
-        };
-        let wanted = |lock| {
-            pairs(lock, &|client, lock| {
-                self.uses
-                    .client_lines(client)
-                    .any(|it| *it == Instruction::Want(lock))
-            })
-        };
-        let held = |lock| pairs(lock, &|client, lock| self.uses.can_hold(client, lock));
-        let facts: usize = self
-            .locks()
-            .map(|lock| wanted(lock) + usize::from(wanted(lock) > 0) + held(lock))
-            .sum();
-        let has_mark = self
-            .locks()
-            .all(|lock| wanted(lock) == 0 || marks::granted(lock).is_some());
-        facts > MOST_FACTS || !has_mark
     }
 }

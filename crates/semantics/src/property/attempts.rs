@@ -35,7 +35,7 @@ impl From<ClientId> for Party {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Attempts {
     all: Vec<Attempt>,
-    /// The clients and locks that have attempts or assumed `want`s.
+    /// The clients and locks that have attempts .
     pub(super) askers: Vec<Asker>,
     /// The locks that an agent asks for by calling an operation, if it may do so without an attempt.
     requests: BTreeMap<(Agent, ServiceId, u8), Vec<LockId>>,
@@ -55,8 +55,6 @@ pub(super) struct Asker {
     pub(super) party: Party,
     pub(super) lock: LockId,
     pub(super) has_hold: bool,
-    /// An assumed `want` opens no attempt, so the client needs none to get the lock.
-    pub(super) is_assumed: bool,
 }
 
 impl Attempt {
@@ -104,19 +102,14 @@ impl Attempts {
                         });
                     }
                 }
-                let mut assumed = program.annotations().assumed_wants.iter();
-                let is_assumed = assumed
-                    .any(|it| it.2 == lock && program.codes_of(client).any(|code| code == it.0));
                 let parties = attempts.of(client, lock).map(|it| it.party);
-                let parties: BTreeSet<Party> =
-                    parties.chain(is_assumed.then(|| client.into())).into_set();
+                let parties: BTreeSet<Party> = parties.into_set();
                 attempts
                     .askers
                     .extend(parties.into_iter().map(|party| Asker {
                         party,
                         lock,
                         has_hold: uses.can_hold(client, lock),
-                        is_assumed: is_assumed && party.rival.is_none(),
                     }));
             }
         }

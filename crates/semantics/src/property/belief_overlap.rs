@@ -2,7 +2,6 @@
 
 use fencepost_language::program::{ClientId, LockId};
 
-use super::Workers;
 use super::beliefs::belief_change;
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -22,13 +21,9 @@ fn begins(seen: &Observation) -> Option<(ClientId, LockId)> {
         .map(|(client, lock, _)| (client, lock))
 }
 
-/// Whether a client that acts as holder is one too many. Without `workers`, only the holds count.
-fn overlaps(
-    ghost: &GhostState,
-    memory: &[u16],
-    workers: Option<&Workers>,
-    (client, lock): (ClientId, LockId),
-) -> bool {
+/// Whether a client that acts as holder is one too many.
+fn overlaps(ghost: &GhostState, memory: &[u16], (client, lock): (ClientId, LockId)) -> bool {
+    let workers = &ghost.workers;
     let threads = |client, lock| {
         let all = ghost.rivals.holders(memory, workers, client, lock);
         all.filter_map(|(thread, holds)| (holds == 1).then_some(thread))
@@ -37,7 +32,7 @@ fn overlaps(
     let others = || {
         ghost.conflicting(client, lock).filter(|&(other, lock)| {
             ghost.beliefs.believes(memory, other, lock)
-                || workers.is_some_and(|it| it.any_at_work(memory, other, lock) == 1)
+                || workers.any_at_work(memory, other, lock) == 1
         })
     };
     let mut siblings = ghost
@@ -66,27 +61,18 @@ pub(super) fn add_reads(
     }
 }
 
-/// Whether an observation begins an overlap only because a thread is at work.
-pub(super) fn meets_work(ghost: &GhostState, memory: &[u16], seen: &Observation) -> bool {
-    begins(seen).is_some_and(|it| {
-        overlaps(ghost, memory, Some(&ghost.workers), it) && !overlaps(ghost, memory, None, it)
-    })
-}
-
 /// Whether the work that a signal has begun overlaps another holder.
 pub(super) fn work_overlaps(ghost: &GhostState, memory: &[u16], signal: &Signal) -> bool {
     let workers = &ghost.workers;
     workers.begun_by(signal).any(|(agent, client, lock)| {
-        workers.is_at_work(memory, agent, lock) == 1
-            && overlaps(ghost, memory, Some(workers), (client, lock))
+        workers.is_at_work(memory, agent, lock) == 1 && overlaps(ghost, memory, (client, lock))
     })
 }
 
 impl Monitor for BeliefOverlap {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
-        let workers = ghost.enforces_work.then_some(&ghost.workers);
         begins(input.seen)
-            .is_some_and(|it| overlaps(ghost, memory, workers, it))
+            .is_some_and(|it| overlaps(ghost, memory, it))
             .into()
     }
 

@@ -7,7 +7,6 @@ use fencepost_language::program::{ClientId, LockId, Program};
 use super::basis::{Store, Term};
 use super::count::count;
 use super::layout::{Footprint, Layout, SlotIndex, of_lock};
-use super::older_files::Callbacks;
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property};
 use crate::interpreter::observation::Observation;
@@ -88,6 +87,5 @@ pub fn reads_beliefs(program: &Program, asked: CheckSet) -> bool {
         || asked.contains(Property::BeliefWithoutEnd)
         || asked.contains(Property::ForeignRelease)
             && !program.annotations().work.workers.is_empty()
-        || Callbacks::are_tracked(program, asked)
         || asked.iter().any(CheckId::is_progress)
 }

@@ -10,7 +10,7 @@ use super::{Level, Property, PropertyId};
 /// [selects](Program::select).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum CheckId {
-    /// A member of the released enum.
+    /// A member of [`Property`].
     BuiltIn(Property),
     /// `leaked-lock`.
     LeakedLock,
@@ -72,7 +72,7 @@ impl CheckId {
         }
     }
 
-    /// The member of the released enum, if it is one.
+    /// The member of [`Property`], if it is one.
     pub fn built_in(self) -> Option<Property> {
         match self {
             CheckId::BuiltIn(property) => Some(property),

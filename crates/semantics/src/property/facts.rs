@@ -51,7 +51,6 @@ pub(super) struct ThreadCode {
     marked: BTreeMap<Pc, Vec<Vec<LockId>>>,
     /// The calls that can do the work of a lock.
     writes: BTreeSet<(Pc, (ServiceId, u8, LockId))>,
-    assumed_wants: BTreeSet<(Pc, LockId)>,
     /// The locks that it can get for an attempt of another thread.
     can_get: BTreeSet<LockId>,
     has_handlers: bool,
@@ -95,12 +94,6 @@ impl ThreadCode {
                 .filter(|it| it.0 == known.code)
                 .map(|it| (it.1, program.marked_locks(it.0, it.1)))
                 .into_map(),
-            assumed_wants: annotations
-                .assumed_wants
-                .iter()
-                .filter(|it| it.0 == known.code)
-                .map(|it| (it.1, it.2))
-                .into_set(),
             can_get: (0..).take(program.locks.len()).filter(can_get).into_set(),
             has_handlers: !program.kind_of_thread(thread).handlers.is_empty(),
         }
@@ -183,20 +176,15 @@ impl View<'_> {
                     && at.is_some_and(|pc| is_kind(&self.codes[usize::from(thread)], thread, pc))
             })
         };
-        let is_assumed_to_ask = || {
-            party.rival.is_none()
-                && !believes()
-                && is_at(&|code, _, pc| code.assumed_wants.contains(&(pc, lock)))
-        };
         match fact {
             Fact::Asks => {
                 let is_awake = |it: &Attempt| match it.agent {
                     Agent::Thread(thread) => !(self.activity)(thread).is_paused,
                     Agent::Handler(_) => (self.is_running)(client),
                 };
-                open.any(is_awake) || is_assumed_to_ask()
+                open.any(is_awake)
             }
-            Fact::HasAttempt => open.next().is_some() || is_assumed_to_ask(),
+            Fact::HasAttempt => open.next().is_some(),
             Fact::AsksAsHolder => believes() && (0..self.locks).any(|it| self.asks(client, it)),
             Fact::StaysAtMark => {
                 is_at(&|code, thread, pc| code.is_at_mark(ghost, memory, (thread, pc), party, lock))
@@ -231,7 +219,7 @@ impl View<'_> {
                             .is_some_and(|it| !(self.activity)(it).is_paused)
                 };
                 let acts = believes() && (self.is_running)(client)
-                    || ghost.enforces_work && ghost.workers.agents(client, lock).any(works);
+                    || ghost.workers.agents(client, lock).any(works);
                 acts && !has_quorum(client, lock)
             }
         }
@@ -239,10 +227,8 @@ impl View<'_> {
 
     /// Whether any party of a client asks for a lock.
     fn asks(&self, client: ClientId, lock: LockId) -> bool {
-        let parties = self.ghost.attempts.of(client, lock).map(|it| it.party);
-        parties
-            .chain([client.into()])
-            .any(|it| self.has(Fact::Asks, it, lock))
+        let mut parties = self.ghost.attempts.of(client, lock).map(|it| it.party);
+        parties.any(|party| self.has(Fact::Asks, party, lock))
     }
 
     fn is_blocked_by_minorities(&self, lock: LockId) -> bool {

@@ -203,6 +203,7 @@ impl Small {
             state: Vec::new(),
             handlers: Vec::new(),
             any_pace: false,
+            is_lockstep: false,
             threads: vec![ThreadKind {
                 name: "worker".to_owned(),
                 code: 0,
@@ -254,6 +255,7 @@ impl Small {
             adversary: Adversary::default(),
             timing: None,
             network: Network::default(),
+            storage: None,
             properties: fencepost_language::program::properties::Properties::default(),
         }
     }

@@ -26,7 +26,7 @@ impl Monitor for ForeignRelease {
         let is_foreign = by != client
             || ghost.ledger.is_late(memory, lock, thread)
             || ghost.rivals.is_foreign(memory, input.seen) == 1
-            || ghost.enforces_work && ghost.workers.interrupts(memory, input.seen) == 1;
+            || ghost.workers.interrupts(memory, input.seen) == 1;
         (is_foreign && ghost.ledger.runs(memory, lock, server, client)).into()
     }
 

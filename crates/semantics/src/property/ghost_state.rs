@@ -15,7 +15,7 @@ use super::layout::{Footprint, Layout};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
 use super::uses::Uses;
-use super::{CheckId, CheckSet, OlderFiles, Workers};
+use super::{CheckId, CheckSet, Workers};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
@@ -35,9 +35,6 @@ pub(crate) struct GhostState {
     pub(crate) bases: Bases,
     pub(crate) rivals: Rivals,
     pub(crate) workers: Workers,
-    /// See [`Work::is_enforced`](fencepost_language::program::work::Work::is_enforced).
-    pub(crate) enforces_work: bool,
-    pub(crate) older: OlderFiles,
 }
 
 impl GhostState {
@@ -78,8 +75,6 @@ impl GhostState {
             rivals: Rivals::new(program, uses, asked, allocate),
             bases: Bases::new(program, uses, asked, allocate),
             workers: Workers::new(program, uses, asked, allocate),
-            enforces_work: program.annotations().work.is_enforced,
-            older: OlderFiles::new(program, uses, asked, allocate),
         }
     }
 
@@ -152,7 +147,7 @@ impl GhostState {
         self.record_branch_free(memory, input);
     }
 
-    /// Adds the footprint of [`GhostState::record`] for any lease length, and of detecting a grant or a cutoff.
+    /// Adds the footprint of [`GhostState::record`] for any lease length, and of detecting a grant or a release during work.
     pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         if let Observation::Granted {
             lock,
@@ -172,9 +167,8 @@ impl GhostState {
             .orders()
             .for_each(|it| it.add_footprint(&self.attempts, input, footprint));
         self.bases.add_footprint(input.seen, footprint);
-        let is_late = self.older.callbacks.is_late(footprint, input.seen);
-        let cutoffs = is_late.or(self.workers.interrupts(footprint, input.seen));
-        footprint.reads.extend(cutoffs.0);
+        let interrupts = self.workers.interrupts(footprint, input.seen);
+        footprint.reads.extend(interrupts.0);
         self.record_branch_free(footprint, input);
     }
 
@@ -183,10 +177,6 @@ impl GhostState {
         self.beliefs.record(store, input.seen);
         self.attempts.record(store, input.seen);
         self.workers.record(store, input.seen);
-        self.older.record(store, input.seen);
-        if let Some((lock, client)) = input.grant {
-            self.older.callbacks.begin_grant(store, client, lock);
-        }
     }
 
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
@@ -216,11 +206,10 @@ impl GhostState {
         self.attempts.signal(store, signal);
         self.bases.signal(store, signal);
         self.rivals.signal(store, signal);
-        // The workers read the updated rivals, and the guesses for older files read the updated workers.
+        // The workers read the updated rivals.
         let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);
         let is_separate = |store: &S, rival, lock| self.rivals.is_separate(store, rival, lock);
         self.workers.signal(store, signal, is_separate, believes);
-        self.older.signal(store, signal, &self.workers, believes);
     }
 
     /// Whether a signal is a request for a lock by a client that has no open attempt and is not its holder.

@@ -24,7 +24,7 @@ pub enum PropertyId {
 }
 
 impl PropertyId {
-    /// `leaked-lock`. In a model that has a table of this name, as an older one may, it means that table.
+    /// `leaked-lock`. In a model that has a table of this name, it means that table.
     pub const LEAKED_LOCK: PropertyId = PropertyId::Named("leaked-lock");
 
     /// The identifier with this name. Whether a model declares it is not checked.
@@ -231,7 +231,7 @@ impl fmt::Display for PropertyId {
     }
 }
 
-/// Leaks each distinct name once: stateright and the released trace types need `&'static str`.
+/// Leaks each distinct name once: stateright needs `&'static str`.
 fn intern(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);

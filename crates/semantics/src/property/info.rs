@@ -2,7 +2,7 @@
 
 use fencepost_language::program::Program;
 
-use super::{CheckId, Property, PropertyId, carrier};
+use super::{CheckId, Property, PropertyId};
 
 /// A property of a particular program.
 #[derive(Clone, Copy, Debug)]
@@ -18,9 +18,9 @@ impl<'a> PropertyInfo<'a> {
         PropertyInfo { id, program }
     }
 
-    /// The property that has this key, or this [`carrier`], in a search or trace of the program.
+    /// The property that has this key in a search or trace of the program.
     pub fn of(program: &'a Program, check: impl Into<CheckId>) -> PropertyInfo<'a> {
-        PropertyInfo::new(program, carrier::resolve(program, check).id(program))
+        PropertyInfo::new(program, check.into().id(program))
     }
 
     /// Its name.

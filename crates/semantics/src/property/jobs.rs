@@ -55,8 +55,8 @@ impl Jobs {
     /// An observed job does not carry its type, so values of two types of one kind would be
     /// mistaken for each other. Such values are not tracked.
     fn without_ambiguous(mut self) -> Jobs {
-        if self.mixes_choices() {
-            self.words = 0;
+        if self.mixes(|ty| matches!(ty, Type::Choice { .. })) {
+            (self.words, self.others) = (0, true);
         }
         if self.mixes(|it| matches!(it, Type::Server(_))) {
             (self.servers, self.others) = (None, true);
@@ -65,11 +65,6 @@ impl Jobs {
             (self.counters, self.others) = (None, true);
         }
         self
-    }
-
-    /// Not part of `others`, which also decides what a format 2 file must expect.
-    pub(super) fn mixes_choices(&self) -> bool {
-        self.mixes(|it| matches!(it, Type::Choice { .. }))
     }
 
     fn mixes(&self, is_kind: fn(&Type) -> bool) -> bool {

@@ -105,14 +105,9 @@ impl Liveness {
                 all | it
             });
         let builder = Builder::new(program, uses, ghost, &liveness.codes);
-        let mut fits = |with_gaps| {
-            let conditions = builder.conditions(asked, with_gaps);
-            conditions
-                .and_then(|it| liveness.encode(&it, reserved))
-                .is_some()
-        };
-        liveness.is_incomplete =
-            !(fits(true) || program.annotations().assumes_beliefs_without_gaps && fits(false));
+        let conditions = builder.conditions(asked);
+        let encoded = conditions.and_then(|conditions| liveness.encode(&conditions, reserved));
+        liveness.is_incomplete = encoded.is_none();
         liveness.names_clients = asked.contains(CheckId::Starvation) && !liveness.loops.is_empty();
         liveness
     }
@@ -259,14 +254,8 @@ impl Liveness {
                 (Event::Wants(party, lock), &Signal::Wants(agent, it)) => {
                     it == lock && is_own(party, agent, lock)
                 }
-                (Event::Wants(party, lock), &Signal::AssumedWant(client, it)) => {
-                    (party, lock) == (client.into(), it)
-                }
                 (Event::BeginsOrAsksAsHolder(party, _), &Signal::Wants(agent, _)) => {
                     party.client == ghost.client_of(agent)
-                }
-                (Event::BeginsOrAsksAsHolder(party, _), &Signal::AssumedWant(client, _)) => {
-                    party.client == client
                 }
                 (Event::PassesMark(party, _), &Signal::PassesMark(thread, _)) => {
                     party.client == ghost.client(thread)
@@ -276,7 +265,7 @@ impl Liveness {
                     &Signal::Work(agent, it, Change::Joins { .. }),
                 ) => {
                     let mut agents = ghost.workers.agents(party.client, lock);
-                    ghost.enforces_work && it == lock && agents.any(|it| it == agent)
+                    it == lock && agents.any(|it| it == agent)
                 }
                 (Event::IsRefused(party, lock), &Signal::Answered(agent, false)) => {
                     is_own(party, agent, lock)
@@ -300,8 +289,6 @@ impl Liveness {
     pub(super) fn signal_marks(&self, ghost: &GhostState, memory: &[u16], signal: &Signal) -> u32 {
         let believes = |client, lock| ghost.beliefs.believes(memory, client, lock);
         let happens = |event| match (event, signal) {
-            // A holder's call is a renewal.
-            (_, Signal::AssumedWant(client, lock)) if believes(*client, *lock) => false,
             (Event::BeginsOrAsksAsHolder(Party { client, .. }, lock), _) => believes(client, lock),
             (Event::PassesMark(party, lock), &Signal::PassesMark(thread, pc)) => {
                 self.codes[usize::from(thread)].is_at_mark(ghost, memory, (thread, pc), party, lock)
@@ -345,9 +332,6 @@ impl Liveness {
                     ghost.attempts.add_agent_reads(*agent, footprint);
                 }
                 _ => {}
-            }
-            if let Signal::AssumedWant(client, lock) = *signal {
-                ghost.beliefs.add_reads(client, lock, footprint);
             }
         }
         self.events_of(ghost, signal).next().is_some()

@@ -17,7 +17,6 @@ pub mod basis;
 mod beliefs;
 pub mod blind_writes;
 
-pub mod carrier;
 mod check;
 mod context;
 mod control_flow;
@@ -44,9 +43,7 @@ pub mod marks;
 mod monitor;
 mod monitors;
 pub(crate) mod name;
-mod older_files;
 mod release_tags;
-mod released;
 
 mod rivals;
 mod stale_overwrite;
@@ -62,7 +59,6 @@ mod uses;
 mod workers;
 
 pub use beliefs::{belief_change, reads_beliefs};
-pub use carrier::PropertySet;
 pub use check::{CheckId, CheckSet};
 pub use control_flow::can_execute_twice;
 pub use facts::MOST_FACTS;
@@ -73,9 +69,8 @@ pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use liveness::response_conditions;
-pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size, note_cutoffs};
+pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size};
 pub use name::{Level, Property};
-pub use older_files::OlderFiles;
 pub use rivals::Rivals;
 pub use subjects::Subjects;
 pub use uses::Uses;

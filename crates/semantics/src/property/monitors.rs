@@ -32,8 +32,8 @@ use super::token_order::TokenOrder;
 use super::turnover::Turnover;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
-use super::{CheckId, CheckSet, Property, PropertySet, carrier, ledger, older_files};
-use crate::interpreter::cutoff::{Cutoff, Cutoffs};
+use super::{CheckId, CheckSet, Property, ledger};
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::slots::{Slot, TickPart};
@@ -63,7 +63,7 @@ pub struct Monitors {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorOutput {
     /// What it violates.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
     /// Its liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
     /// The grant that begins, if a checked property reads the ledger.
@@ -83,10 +83,10 @@ pub struct SignalOutput {
     pub missing_want: Option<Cutoff>,
     /// Likewise, if it is under no grant.
     pub missing_grant: Option<Cutoff>,
-    /// Likewise, if it is a `hold` that is not counted, or work on a hold that has ended.
+    /// Likewise, if it is a `hold` that is not counted.
     pub unseen_hold: Option<Cutoff>,
     /// What it violates.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
 }
 
 impl SignalOutput {
@@ -115,9 +115,9 @@ pub fn check_size(monitors: &Monitors) -> Result<(), String> {
 impl Monitors {
     /// Monitors of these properties, for this program.
     #[must_use]
-    pub fn new(program: &Program, asked: PropertySet) -> Monitors {
-        let is_empty = asked == PropertySet::EMPTY;
-        let asked = carrier::resolve_all(program, asked).filter(|it| !it.is_user());
+    pub fn new(program: &Program, asked: CheckSet) -> Monitors {
+        let is_empty = asked.is_empty();
+        let asked = asked.filter(|it| !it.is_user());
         let uses = Uses::of(program);
         let mut layout = Layout::default();
         let ghost = GhostState::new(&mut layout, program, &uses, asked);
@@ -132,7 +132,7 @@ impl Monitors {
         if excess.is_some() && !is_empty {
             return Monitors {
                 excess,
-                ..Monitors::new(program, PropertySet::EMPTY)
+                ..Monitors::new(program, CheckSet::EMPTY)
             };
         }
 
@@ -161,8 +161,8 @@ impl Monitors {
 
     /// The properties to check.
     #[must_use]
-    pub fn asked(&self) -> PropertySet {
-        self.asked.into()
+    pub fn asked(&self) -> CheckSet {
+        self.asked
     }
 
     /// What these monitors and their clones have observed, in any state.
@@ -208,8 +208,7 @@ impl Monitors {
                 .then_some(Property::LostUpdate)
                 .into_iter()
                 .collect(),
-            unseen_hold: older_files::cutoffs::raised_by(&self.ghost, memory, signal)
-                .or_else(|| self.nesting(signal)),
+            unseen_hold: self.nesting(signal),
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),
             missing_want: self
@@ -225,10 +224,7 @@ impl Monitors {
         };
         self.ghost.signal(memory, signal);
         if self.checks_work() && belief_overlap::work_overlaps(&self.ghost, memory, signal) {
-            match self.ghost.enforces_work {
-                true => output.violated.insert(Property::BeliefOverlap),
-                false => output.unseen_hold = Some(Cutoff::OverlappingWork),
-            }
+            output.violated.insert(Property::BeliefOverlap);
         }
         output
     }
@@ -238,7 +234,6 @@ impl Monitors {
     pub fn signal_footprint(&self, signal: &Signal) -> Option<Footprint> {
         let mut footprint = Footprint::default();
         self.ghost.add_signal_footprint(signal, &mut footprint);
-        older_files::cutoffs::add_reads(&self.ghost, signal, &mut footprint);
         for (_, client, lock) in self.ghost.workers.begun_by(signal) {
             belief_overlap::add_reads(&self.ghost, (client, lock), &mut footprint);
         }
@@ -371,7 +366,7 @@ impl Monitors {
                 MonitorResult::Full => output.is_full = true,
             }
         }
-        output.violated = violated.into();
+        output.violated = violated;
         self.subjects.record(&self.ghost, memory, &input);
         if let Some((lock, client)) = self.turnover.record(&self.ghost.ledger, memory, seen) {
             output.marks |= self.liveness.is_granted(client, lock);
@@ -517,23 +512,6 @@ impl Monitors {
     #[must_use]
     pub fn relaxed_acceptance(&self) -> Vec<AcceptanceCondition> {
         self.liveness.relaxed_loops.clone()
-    }
-}
-
-/// Notes the cutoffs that an observation raises, given the memory before it. Only older files have any.
-pub fn note_cutoffs(monitors: &Monitors, memory: &[u16], seen: &Observation, cutoffs: &Cutoffs) {
-    let ghost = &monitors.ghost;
-    if ghost.enforces_work {
-        return;
-    }
-    if ghost.older.callbacks.is_late(memory, seen) == 1 {
-        cutoffs.note(Cutoff::LateCallback);
-    }
-    if ghost.workers.interrupts(memory, seen) == 1 {
-        cutoffs.note(Cutoff::ReleaseDuringWork);
-    }
-    if monitors.checks_work() && belief_overlap::meets_work(ghost, memory, seen) {
-        cutoffs.note(Cutoff::OverlappingWork);
     }
 }
 

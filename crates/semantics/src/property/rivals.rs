@@ -184,12 +184,12 @@ impl Rivals {
     pub fn holders<S: Store + ?Sized>(
         &self,
         store: &S,
-        workers: Option<&Workers>,
+        workers: &Workers,
         client: ClientId,
         lock: LockId,
     ) -> impl Iterator<Item = (ThreadId, S::Term)> {
         self.of(client, lock).map(move |it| {
-            let works = workers.map_or(Term::number(0), |all| all.holds(store, it.thread, lock));
+            let works = workers.holds(store, it.thread, lock);
             let acts = store.get(it.acts).or(works);
             (it.thread, acts.and(store.get(it.shares).is(0)))
         })

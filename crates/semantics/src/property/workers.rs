@@ -175,10 +175,10 @@ impl Worker {
 
 impl Workers {
     /// Whether one of these properties depends on who is at work.
-    pub(crate) fn are_read(program: &Program, asked: CheckSet) -> bool {
+    pub(crate) fn are_read(asked: CheckSet) -> bool {
         asked.contains(Property::BeliefOverlap)
             || asked.contains(Property::ForeignRelease)
-            || asked.contains(Property::BeliefWithoutEnd) && program.annotations().work.is_enforced
+            || asked.contains(Property::BeliefWithoutEnd)
     }
 
     /// Allocates the slots that the asked properties need. They are all 0 initially.
@@ -189,7 +189,7 @@ impl Workers {
         allocate: &mut Allocate<'_>,
     ) -> Workers {
         let all = workers(program)
-            .filter(|_| Workers::are_read(program, asked))
+            .filter(|_| Workers::are_read(asked))
             .map(|it| Worker::new(program, uses, it, allocate));
         Workers { all: all.collect() }
     }

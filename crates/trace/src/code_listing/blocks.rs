@@ -1,7 +1,7 @@
 //! The text of a listing, without marks.
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::program::{CodeId, Program, service_codes};
+use fencepost_language::program::{CodeId, Program};
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;
 
@@ -14,7 +14,7 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
     let services = program
         .services
         .iter()
-        .map(|it| (service_codes(it).next(), format!("service {}", it.name)));
+        .map(|it| (it.codes().next(), format!("service {}", it.name)));
     let clients = program.kinds.iter().map(|it| {
         let mut codes = it.threads.iter().map(|it| it.code).chain(it.other_codes());
         (codes.next(), format!("client {}", it.name))

@@ -1,7 +1,7 @@
 //! The values that an instruction reads and assigns, taken from the journal of its step.
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Base, CodeId, Expr, Pc, ServerId, ServiceId, service_codes};
+use fencepost_language::program::{Base, CodeId, Expr, Pc, ServerId, ServiceId};
 use fencepost_semantics::interpreter::Value;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 
@@ -57,7 +57,9 @@ impl Execution<'_> {
     fn is_in(&self, location: &Location, code: CodeId, base: Base) -> bool {
         let program = self.trace.program();
         let runs = |service: ServiceId| {
-            service_codes(&program.services[usize::from(service)]).any(|it| it == code)
+            program.services[usize::from(service)]
+                .codes()
+                .any(|it| it == code)
         };
         let variable = match (location.scope, base) {
             (Scope::State(VariableOwner::Server(service, _)), Base::Server(it))

@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use fencepost_language::library_work;
 use fencepost_language::program::{
     ClientId, CodeId, Instruction, Operation, Pc, Program, ThreadId,
 };
@@ -50,7 +49,7 @@ impl<'a> Context<'a> {
 
     /// Whether the work comes from the library, so that the user has not seen the code.
     pub(super) fn has_storage(&self) -> bool {
-        library_work::storage(self.program).is_some()
+        self.program.storage.is_some()
     }
 
     pub(super) fn name(&self, client: ClientId) -> String {

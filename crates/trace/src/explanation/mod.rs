@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
-use fencepost_semantics::property::{CheckId, Property, carrier};
+use fencepost_semantics::property::{CheckId, Property};
 
 use crate::Trace;
 use crate::rounding::rounded;
@@ -163,9 +163,8 @@ fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<
 
 /// Explains in one paragraph why the trace violates the property.
 #[must_use]
-pub fn explain(trace: &Trace, property: Property) -> String {
-    let property = carrier::resolve(trace.program(), property);
-    Explanation::of(trace, property, View::default()).paragraph()
+pub fn explain(trace: &Trace, property: impl Into<CheckId>) -> String {
+    Explanation::of(trace, property.into(), View::default()).paragraph()
 }
 
 /// In a counterexample to progress, the threads of the holders that lack only a mark, each with the instruction at

@@ -1,6 +1,5 @@
 //! What the threads of a party were waiting for while a lease ran out.
 
-use fencepost_language::library_work;
 use fencepost_language::program::{Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Agent;
@@ -43,7 +42,7 @@ pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<
 /// With a storage, the time that a party spends on the job during which it loses the lock, apart from its pauses.
 pub(super) fn long_work(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
     let (trace, program) = (context.trace, context.program);
-    let (store, issued) = (library_work::storage(program)?, party.action?.issued);
+    let (store, issued) = (program.storage?, party.action?.issued);
     let previous = context.calls.iter().rfind(|request| {
         request.position < issued
             && request.call.service == store
@@ -68,7 +67,7 @@ pub(super) fn long_work(context: &Context<'_>, party: &Party, lost: usize) -> Op
 /// The time for which a party runs and waits for its storage, if that is long.
 pub(super) fn late_storage(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let (trace, program) = (context.trace, context.program);
-    let store = library_work::storage(program)?;
+    let store = program.storage?;
     let waits = |position: &usize| {
         let now = trace.before(*position);
         !now.is_paused(program, party.client)
@@ -157,7 +156,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
         return None;
     }
     let period = context.period(since, until);
-    let text = match library_work::storage(program) {
+    let text = match program.storage {
         Some(store) => {
             let call = context.trace.instruction(place)?.request();
             let call = call.filter(|call| call.service != store)?;

@@ -1,6 +1,5 @@
 //! For a violation of progress: who waits, at which statement, and for what.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{Base, ClientId, Instruction, LockId, Machine, Place, ThreadId};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
@@ -181,7 +180,7 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
         let name = rule.given_name().map(|it| format!(" `{}`", plain(it)));
         let line = context.cite_span(code.source, &rule.span)?;
         let name = name.unwrap_or_default();
-        let text = match is_optional(program, rule) {
+        let text = match rule.is_optional {
             true => format!("The action{name}{line} need never happen"),
             false => format!("The rule{name}{line} does not run"),
         };

@@ -1,6 +1,5 @@
 //! Narrates the calls and sends in a client's step, by what they did at the servers.
 
-use fencepost_language::library_work;
 use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
@@ -494,7 +493,10 @@ impl Request<'_> {
     /// A call of `library/api`, in the words of the user's application.
     fn library_call(&self) -> Option<&'static str> {
         let narrator = self.narrator;
-        library_work::storage(narrator.program).filter(|store| *store == self.calls[0].service)?;
+        narrator
+            .program
+            .storage
+            .filter(|store| *store == self.calls[0].service)?;
         let job = |seen: &Observation| match *seen {
             Observation::Effect { job, .. } => Some(job),
             _ => None,

@@ -1,6 +1,5 @@
 //! Narrates what a step does at the services: leases, protected values, variables, notices and results.
 
-use fencepost_language::library_work;
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
@@ -281,7 +280,7 @@ impl Narrator<'_> {
 
     /// Whether its arguments and results have names that the user has not seen.
     fn is_of_library(&self, call: &Call) -> bool {
-        library_work::storage(self.program) == Some(call.service)
+        self.program.storage == Some(call.service)
     }
 
     /// "returns left = 3". A result is named after the variable that receives it.

@@ -1,7 +1,6 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::library_work;
 use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{
     DeliveryStage, Observation, ObservedValue, Reply, awaits_lost_call,
@@ -144,7 +143,7 @@ impl Narrator<'_> {
                 format!("serves its copy of {}", phrase::data(program, data))
             }
             Observation::Effect { effect, .. }
-                if library_work::storage(program).is_some()
+                if program.storage.is_some()
                     && ["outside-call", "change"]
                         .contains(&&*program.effects[usize::from(effect)]) =>
             {

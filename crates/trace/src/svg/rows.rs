@@ -80,7 +80,7 @@ impl<'a> Rows<'a> {
     ) -> Rows<'a> {
         let (lines, slice) = match violated {
             Some(property) => timeline::lines_and_slice(trace, property),
-            None => (timeline::lines(trace, trace.model.asked.checks()), None),
+            None => (timeline::lines(trace, trace.model.asked), None),
         };
         let (mut all, mut remarks) = (Vec::new(), Vec::new());
         for line in lines {
@@ -157,7 +157,7 @@ impl<'a> Rows<'a> {
 
     /// The first property that a step violates, other than a note.
     pub(super) fn failure(&self, position: usize) -> Option<CheckId> {
-        let mut violated = self.trace.steps[position].violated.checks().iter();
+        let mut violated = self.trace.steps[position].violated.iter();
         violated.find(|it| self.verdict(*it).style == TextStyle::Violation)
     }
 
@@ -275,7 +275,7 @@ impl<'a> Rows<'a> {
                 }),
         );
         if row.is_marked {
-            let violated = self.trace.steps[row.position].violated.checks().iter();
+            let violated = self.trace.steps[row.position].violated.iter();
             texts.extend(violated.map(|it| self.verdict(it)));
         }
         if !skewed.is_empty() && !self.is_folded(index) && self.time_label(index).is_some() {

@@ -75,7 +75,7 @@ fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
 pub(super) fn check(trace: &Trace, property: Property) {
     let (explanation, lines) = (
         explain(trace, property),
-        timeline::lines(trace, trace.model.asked.checks()),
+        timeline::lines(trace, trace.model.asked),
     );
     let cause = Explanation::of(trace, property.into(), timeline::View::default()).cause;
     let kinds = assert_faults_named(trace, &cause);

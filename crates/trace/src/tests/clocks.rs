@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Limits, Reference, Task};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use crate::Trace;
 
@@ -51,7 +51,7 @@ fn model(clock: &str) -> Model {
 /// The violated properties and their fault counts.
 fn violated(clock: &str) -> Vec<(Property, u64)> {
     let model = model(clock);
-    let asked: PropertySet = [
+    let asked: CheckSet = [
         Property::GrantOverlap,
         Property::BeliefOverlap,
         Property::StuckLock,

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
-use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::rounding::rounded;
 use super::wrap::fill;
@@ -63,14 +63,14 @@ pub struct View<'a> {
 
 /// Renders the steps on which the violation depends, followed by the lease table and optionally a legend.
 #[must_use]
-pub fn draw(trace: &Trace, property: Property, style: Style) -> String {
-    View::default().draw(trace, carrier::resolve(trace.program(), property), style)
+pub fn draw(trace: &Trace, property: impl Into<CheckId>, style: Style) -> String {
+    View::default().draw(trace, property.into(), style)
 }
 
 /// Like [`draw`], with all steps, marking the violations of several properties.
 #[must_use]
-pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
-    View::default().draw_marked(trace, carrier::resolve_all(trace.program(), marked), style)
+pub fn draw_marked(trace: &Trace, marked: CheckSet, style: Style) -> String {
+    View::default().draw_marked(trace, marked, style)
 }
 
 impl View<'_> {

@@ -49,7 +49,7 @@ impl<'a> Selection<'a> {
                 trace.violation(*it).is_some()
                     || it.is_liveness()
                         && trace.loop_from.is_some()
-                        && trace.model.asked.checks().contains(*it)
+                        && trace.model.asked.contains(*it)
             };
             let violated = properties.iter().filter(can_be_violated);
             other_slices.extend(violated.filter_map(|it| Some((trace, Slice::of(trace, it)?))));
@@ -88,7 +88,7 @@ impl<'a> Selection<'a> {
     /// Like [`Selection::of_violation`] without folding, but marks every violation.
     pub(super) fn unfolded(trace: &'a Trace, property: CheckId) -> Selection<'a> {
         Selection {
-            marked: vec![(trace, trace.model.asked.checks())],
+            marked: vec![(trace, trace.model.asked)],
             ..Selection::of_violation(trace, property, false)
         }
     }
@@ -127,7 +127,7 @@ impl<'a> Selection<'a> {
             add_waits(trace, &mut row);
         }
         for (trace, marked) in &self.marked {
-            for property in trace.steps[position].violated.checks().iter() {
+            for property in trace.steps[position].violated.iter() {
                 if marked.contains(property) {
                     mark(trace, &mut row, property);
                 }

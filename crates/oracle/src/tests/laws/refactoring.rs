@@ -13,7 +13,7 @@ use std::sync::{Arc, LazyLock};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Fast, Limits};
-use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model, random_sharing};
@@ -91,7 +91,7 @@ fn verdicts(program: &Arc<Program>, max_states: usize) -> Searched<Verdicts> {
         if findings.obstacle(Property::GrantOverlap).is_some() {
             return Ok(None);
         }
-        for property in asked.checks().iter() {
+        for property in asked.iter() {
             let verdict = findings.verdict(property, &[]);
             let name = property.id(program).name();
             verdicts.extend((!verdict.is_proof()).then_some((name, verdict.word())));
@@ -131,12 +131,7 @@ fn catalogue_text(seed: u64) -> String {
 }
 
 fn subject(text: &str, origin: Origin) -> Result<Option<Subject>, String> {
-    // The laws are about the current format: in older files, the places of missing `want`s are guessed.
-    let has_format = text.lines().any(|it| it.starts_with("format "));
-    let source = Source::parse(&format!(
-        "{}{text}",
-        if has_format { "" } else { "format = 4\n" }
-    ));
+    let source = Source::parse(text);
     let program = program(&source.to_string(), &[])?;
     let verdicts = unless_invalid(verdicts(&program, max_states()))
         .map_err(|why| format!("{why}\n{source}"))?;
@@ -256,7 +251,7 @@ fn rewriting_a_condition_changes_no_verdict() {
 #[ignore = "slow"]
 fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
     const RACES: [Property; 2] = [Property::LostUpdate, Property::StaleOverwrite];
-    let search = |text: &str, among: PropertySet, max_states| {
+    let search = |text: &str, among: CheckSet, max_states| {
         let program = program(text, &[Override::parse("adversary.pauses=any").unwrap()]).ok()?;
         let asked = asked(&program)
             .iter()
@@ -281,7 +276,7 @@ fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
                 RACES.into_iter().collect(),
                 2 * max_states(),
             );
-            let found: PropertySet = before
+            let found: CheckSet = before
                 .into_iter()
                 .flat_map(|it| it.violations.into_keys())
                 .collect::<CheckSet>()

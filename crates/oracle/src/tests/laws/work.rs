@@ -4,8 +4,8 @@ use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_search::Fast;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::scale;
+use fencepost_test_support::random_work;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{FORMAT, random_work};
 
 use super::search_with;
 use super::threads::is_violated;
@@ -71,10 +71,7 @@ fn belief_overlap_is_proved_exactly_if_the_invariant_holds() {
         let text = random_work::text(seed, true);
         let holds = is_proved(&text, PropertyId::from_name("exclusive"))?;
         let overlap = Property::BeliefOverlap.into();
-        let in_format_5 = is_proved(&text.replace(FORMAT, "format = 5\n"), overlap)?;
-        // A release during a helper's work also keeps an older file from this proof.
-        let may_differ = holds && is_violated(&text, Property::ForeignRelease)?;
-        if is_proved(&text, overlap)? != holds || in_format_5 != holds && !may_differ {
+        if is_proved(&text, overlap)? != holds {
             return Err(format!("the invariant holds: {holds}\n{text}"));
         }
         Ok(holds)

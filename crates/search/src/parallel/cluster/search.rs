@@ -10,7 +10,6 @@ use super::session::{ClusterSession, require_same};
 use crate::parallel::Model;
 use crate::parallel::explore::{Explored, explore};
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch};
-use crate::result::SearchResult;
 use crate::sequential::Cost;
 use crate::{Failure, Findings, Limits, threads};
 
@@ -26,28 +25,9 @@ impl ParallelSearch {
         system: &Arc<dyn NextState>,
         limits: &Limits,
         session: &ClusterSession,
-    ) -> Result<Option<SearchResult>, Failure> {
+    ) -> Result<Option<Findings>, Failure> {
         let goal = Goal::complete(LivenessMode::FindLassos);
-        Ok(self
-            .search_together(&system.into(), limits, session, goal)?
-            .map(Into::into))
-    }
-
-    /// Like [`ParallelSearch::rule_out`], on a cluster.
-    ///
-    /// # Errors
-    ///
-    /// As [`ParallelSearch::explore_together`].
-    pub fn rule_out_together(
-        &self,
-        system: &Arc<dyn NextState>,
-        limits: &Limits,
-        session: &ClusterSession,
-    ) -> Result<Option<SearchResult>, Failure> {
-        let goal = Goal::complete(LivenessMode::RuleOut);
-        Ok(self
-            .search_together(&system.into(), limits, session, goal)?
-            .map(Into::into))
+        self.search_together(&system.into(), limits, session, goal)
     }
 
     pub(crate) fn search_together(

@@ -67,7 +67,8 @@ fn compare_on_random_walk(
         let representative = reduce(&state);
         renamed += usize::from(representative != state);
         let [one, other] = [&state, &representative].map(|state| {
-            let facts = (!clients && !system.loops().is_empty()).then(|| expander.facts(state));
+            let facts =
+                (!clients && !system.checks().acceptance.is_empty()).then(|| expander.facts(state));
             let steps = expander.concrete(state).ok()?.steps();
             let steps = steps.map(|(kind, next)| {
                 (
@@ -101,7 +102,7 @@ fn relevant(system: &dyn NextState, marks: u32) -> Vec<Option<Vec<bool>>> {
         let required = it.each.iter().chain(it.fair.iter().map(|it| &it.0));
         (marks & it.never == 0).then(|| required.map(|it| marks & it != 0).collect())
     };
-    system.loops().iter().map(met).collect()
+    system.checks().acceptance.iter().map(met).collect()
 }
 
 fn assert_some_are_symmetric(renamed: &[usize]) {

@@ -1,9 +1,9 @@
 //! The catalogue under the abstraction.
 
+use fencepost_semantics::property::CheckSet;
 use fencepost_semantics::property::Property::{
     DoubleGrant, GrantOverlap, LostUpdate, StaleOverwrite,
 };
-use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 
@@ -35,7 +35,7 @@ fn subject(name: &str, variant: Option<&str>) -> Subject {
 }
 
 /// The properties in scope that a variant is expected to have.
-fn expected(subject: &Subject) -> PropertySet {
+fn expected(subject: &Subject) -> CheckSet {
     let variant = subject.file.variant(subject.variant.as_ref().unwrap());
     let expected = variant.unwrap().expect.iter();
     let proved = expected.filter(|it| it.1.verdict.word().starts_with("proved"));
@@ -54,7 +54,7 @@ fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
             .with("resource.fencing", fencing)
             .with("lock.ttl", scale("3", "10"));
         let findings = subject.prove(set(&asked));
-        assert_eq!(findings.proved, set(&asked[..proved]).checks(), "{fencing}");
+        assert_eq!(findings.proved, set(&asked[..proved]), "{fencing}");
         assert_eq!((findings.from, findings.unsupported), (2, None));
     }
 }
@@ -66,7 +66,7 @@ fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
         let subject = subject(name, Some(variant));
         let findings = subject.prove(expected(&subject));
         assert!(!findings.proved.is_empty(), "{name}: {findings:?}");
-        assert_eq!(findings.proved, expected(&subject).checks(), "{name}");
+        assert_eq!(findings.proved, expected(&subject), "{name}");
     }
 }
 
@@ -79,7 +79,7 @@ fn an_election_that_a_third_client_breaks_is_not_proved() {
     let findings = subject.prove(subject.properties());
     assert_eq!(
         findings.proved,
-        set(&[GrantOverlap, DoubleGrant, StaleOverwrite]).checks()
+        set(&[GrantOverlap, DoubleGrant, StaleOverwrite])
     );
     assert_eq!(
         findings.assumptions,

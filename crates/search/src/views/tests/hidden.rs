@@ -57,7 +57,6 @@ fn a_hidden_client_can_have_the_slowest_clock() {
 #[test]
 fn a_lock_that_is_handed_to_the_head_of_a_queue_is_proved() {
     let text = "
-format = 4
 name = 'hand-over'
 [service.lock]
 code = '''
@@ -99,7 +98,7 @@ loop
     let subject = Subject::new(text).unwrap();
     let asked = subject.properties();
     assert_eq!(asked.iter().count(), 5);
-    assert_eq!(subject.prove(asked).proved, asked.checks());
+    assert_eq!(subject.prove(asked).proved, asked);
     assert_eq!(
         subject.compare(asked, usize::MAX, usize::MAX),
         Ok(EXHAUSTIVE)

@@ -47,7 +47,7 @@ fn a_limit_prevents_every_proof() {
     for (limit, limits) in cases {
         let findings = prove(
             &|it| subject.program(it),
-            subject.properties().checks(),
+            subject.properties(),
             &limits,
             &Default::default(),
         )
@@ -62,7 +62,7 @@ fn a_limit_prevents_every_proof() {
 fn the_check_before_a_proof_notices_missing_steps_of_outsiders() {
     let subject = study_guide();
     let family = Family::new(&|it| subject.program(it)).unwrap();
-    let (mut closure, [three, _]) = family.compile(subject.properties().checks()).unwrap();
+    let (mut closure, [three, _]) = family.compile(subject.properties()).unwrap();
     let mut of_members = 0;
     while closure.joins == 0 {
         of_members = closure.views.all.len();

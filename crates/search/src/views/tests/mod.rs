@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::{CLIENT_COUNT, ModelFile, Override};
-use fencepost_semantics::property::{CheckSet, Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use super::cross_check::cross_check;
 use super::{Family, PROPERTIES, ViewFindings, prove};
@@ -56,7 +56,7 @@ impl Subject {
     }
 
     /// The properties in scope that apply.
-    fn properties(&self) -> PropertySet {
+    fn properties(&self) -> CheckSet {
         let program = self.program(2);
         let applies = |it: &Property| {
             program
@@ -66,10 +66,10 @@ impl Subject {
         PROPERTIES.into_iter().filter(applies).collect()
     }
 
-    fn prove(&self, asked: PropertySet) -> ViewFindings {
+    fn prove(&self, asked: CheckSet) -> ViewFindings {
         prove(
             &|it| self.program(it),
-            asked.checks(),
+            asked,
             &Limits::default(),
             &Default::default(),
         )
@@ -77,7 +77,7 @@ impl Subject {
     }
 
     /// What an ordinary search finds violated.
-    fn violated(&self, clients: usize) -> PropertySet {
+    fn violated(&self, clients: usize) -> CheckSet {
         let task = Task {
             program: self.program(clients).unwrap(),
             asked: self.properties(),
@@ -92,15 +92,9 @@ impl Subject {
     }
 
     /// Completes the closure whatever it violates, and checks it against three and four clients.
-    fn compare(
-        &self,
-        asked: PropertySet,
-        views: usize,
-        states: usize,
-    ) -> Result<Comparison, String> {
+    fn compare(&self, asked: CheckSet, views: usize, states: usize) -> Result<Comparison, String> {
         let family = Family::new(&|it| self.program(it));
-        let Ok((mut closure, [three, four])) = family.and_then(|it| it.compile(asked.checks()))
-        else {
+        let Ok((mut closure, [three, four])) = family.and_then(|it| it.compile(asked)) else {
             return Ok(Comparison::OutOfScope);
         };
         loop {
@@ -119,6 +113,6 @@ impl Subject {
     }
 }
 
-fn set(properties: &[Property]) -> PropertySet {
+fn set(properties: &[Property]) -> CheckSet {
     properties.iter().copied().collect()
 }

@@ -160,5 +160,5 @@ fn a_user_property_about_all_clients_does_not_matter() {
     let [two, three] = [2, 3].map(|it| subject.program(it).unwrap());
     assert_ne!(two.codes, three.codes);
     let asked = set(&[GrantOverlap]);
-    assert_eq!(subject.prove(asked).proved, asked.checks());
+    assert_eq!(subject.prove(asked).proved, asked);
 }

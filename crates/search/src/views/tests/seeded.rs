@@ -11,8 +11,7 @@ use super::{Subject, set};
 pub(super) fn lock(code: &str, clients: usize, is_faulty: bool) -> Subject {
     let code = code.replace('$', &clients.to_string());
     let text = format!(
-        "format = 4
-name = 'seeded'
+        "name = 'seeded'
 [parameter]
 faulty = {is_faulty}
 [service.lock]
@@ -56,11 +55,7 @@ fn assert_never_proved(code: impl Fn(usize) -> String, is_in_scope: bool) {
         assert!(findings.proved.is_empty(), "{clients}: {findings:?}");
     }
     let findings = lock(&code(4), 4, false).prove(asked);
-    assert_eq!(
-        findings.proved == asked.checks(),
-        is_in_scope,
-        "{findings:?}"
-    );
+    assert_eq!(findings.proved == asked, is_in_scope, "{findings:?}");
     assert_eq!(findings.unsupported.is_none(), is_in_scope);
 }
 

@@ -19,7 +19,7 @@ use fencepost_language::program::{ClassId, Pc, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Symmetry, Timer};
 use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use foldhash::fast::FixedState;
 
 use self::builder::{Cache, abstract_time};
@@ -91,7 +91,7 @@ pub(super) struct Options {
 struct Location {
     /// The number of its list of timers.
     timers: u32,
-    violated: PropertySet,
+    violated: CheckSet,
     is_mistake: bool,
     /// Listed on demand, because no search may get here.
     actions: OnceCell<Arc<Actions>>,
@@ -240,7 +240,7 @@ impl Automaton {
     }
 
     /// The properties that the edges into a location violate.
-    pub(super) fn violated(&self, id: LocationId) -> PropertySet {
+    pub(super) fn violated(&self, id: LocationId) -> CheckSet {
         self.locations[id].violated
     }
 

@@ -31,7 +31,7 @@ impl Round<'_> {
 
     /// After the last round, decides the incidental properties that need no further search.
     pub(in crate::zones) fn decide_incidental(&mut self) {
-        let monitored = self.automaton.product.asked.checks();
+        let monitored = self.automaton.product.asked;
         let incidental = monitored.filter(|it| !self.asked.contains(it));
         let Findings {
             violations,

@@ -312,10 +312,7 @@ impl Table {
             value: &field.name,
             columns: Vec::new(),
         };
-        let acknowledges = checks_writes
-            && is_replicated
-            && !builder.table.computing.is_empty()
-            && !program.annotations().assumes_unrelated_replicas;
+        let acknowledges = checks_writes && is_replicated && !builder.table.computing.is_empty();
         builder.add_rows(program, uses, &clients, acknowledges);
         Some(builder.table)
     }

@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::failed_calls::{
-    FailedWrite, counts_refusals, counts_refused_reads, value_groups, writing_operations,
+    FailedWrite, counts_refused_reads, value_groups, writing_operations,
 };
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program, ServiceId};
@@ -221,8 +221,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// `None` if there are too many conditions. Beliefs `with_gaps` take twice as many facts.
-    pub(super) fn conditions(&self, asked: CheckSet, with_gaps: bool) -> Option<Conditions> {
+    /// `None` if there are too many conditions.
+    pub(super) fn conditions(&self, asked: CheckSet) -> Option<Conditions> {
         let mut all = Conditions::default();
         for &(party, lock) in self
             .holders
@@ -232,19 +232,17 @@ impl<'a> Builder<'a> {
             let own = [(party, lock)];
             let instant = select(&own, |_, _| {
                 let work = &self.program.annotations().work;
-                let mut changes = work.changes.iter().filter(|_| work.is_enforced);
+                let mut changes = work.changes.iter();
                 self.program.can_hold_for_no_time(party.client, lock)
                     || changes.any(|(at, it)| at.2 == lock && matches!(it, Change::Joins { .. }))
             });
             let acts = facts(Fact::BelievesWithoutQuorum, &own)
                 .or(events(Event::HoldsWithoutQuorum, &instant));
             let any = Condition::new(Property::BeliefWithoutEnd);
-            all.exact.push(match with_gaps {
-                true => any
-                    .always(Fact::LacksQuorum, party, lock)
+            all.exact.push(
+                any.always(Fact::LacksQuorum, party, lock)
                     .again_and_again(acts),
-                false => any.always(Fact::BelievesWithoutQuorum, party, lock),
-            });
+            );
         }
         if asked.contains(CheckId::Starvation) {
             let askers = self.askers.iter();
@@ -340,17 +338,9 @@ impl<'a> Builder<'a> {
     /// for a write, or all reads of holders are refused.
     fn add_failing_work(&self, all: &mut Conditions, lock: LockId, values: &[DataId]) {
         let program = self.program;
-        let [holders, marked] =
-            [&self.holders, &self.marked].map(|it| select(it, |_, it| it == lock));
-        let needs_mark = !counts_refusals(program);
-        if needs_mark && marked.is_empty() || program.annotations().assumes_idle_leaders {
-            return;
-        }
+        let holders = select(&self.holders, |_, held| held == lock);
         let of_values = |event: fn(DataId) -> Event| values.iter().copied().map(event);
-        let mut idle = Condition::new(Property::WorkDone).never(any_of(of_values(Event::Wrote)));
-        if needs_mark {
-            idle = idle.again_and_again(is_at_mark(&marked));
-        }
+        let idle = Condition::new(Property::WorkDone).never(any_of(of_values(Event::Wrote)));
         let (mut fails, mut certain) = (Vec::new(), Any::default());
         for ((service, operation), failure) in writing_operations(program, values) {
             let tries = match failure {

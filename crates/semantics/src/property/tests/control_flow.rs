@@ -4,7 +4,7 @@ use fencepost_language::program::Instruction::*;
 use fencepost_language::program::{Base, Expr, PathStep, Place};
 
 use super::*;
-use crate::property::control_flow::{can_clear_others, can_repeat_for_ever, can_stay_after};
+use crate::property::control_flow::can_clear_others;
 use crate::property::fixtures::{
     ACQUIRE, LOCK, RELEASE, Small, binary, call, code, grant, number, owner, owner_is, place,
     range, unknown,
@@ -19,62 +19,6 @@ fn an_instruction_executes_twice_only_if_one_path_has_both() {
     let twice = |lines| can_execute_twice(&code("", lines), is_want);
     assert!(twice(vec![Want(0), Either(vec![2, 3]), End, Want(0)]));
     assert!(!twice(vec![Either(vec![1, 3]), Want(0), End, Want(0)]));
-}
-
-#[test]
-fn an_attempt_stays_open_at_an_unbounded_wait_or_loop() {
-    let mut program = Small::default().program();
-    program.services[0].operations[0].waits = true;
-    let stays_open = |line| {
-        can_stay_after(
-            &program,
-            &code("", vec![Want(0), line, End]),
-            is_want,
-            |_| false,
-        )
-    };
-    for limit in [None, Some(number(3))] {
-        assert_eq!(
-            stays_open(Wait {
-                least: number(1),
-                most: limit.clone()
-            }),
-            limit.is_none()
-        );
-        assert_eq!(
-            stays_open(Await {
-                notice: 0,
-                into: None,
-                within: limit.clone()
-            }),
-            limit.is_none()
-        );
-    }
-    assert!(stays_open(call(LOCK, ACQUIRE, None)));
-    assert!(!stays_open(call(LOCK, RELEASE, None)));
-    assert!(stays_open(Jump(0)));
-}
-
-#[test]
-fn a_loop_terminates_if_a_local_is_strictly_monotonic() {
-    let local = |at| place(Base::Local(at), range(0, 9));
-    let step = |operator, by| Set(local(1), binary(operator, Expr::Load(local(1)), number(by)));
-    let repeats =
-        |one, other| can_repeat_for_ever(&code("", vec![Want(0), one, other, Jump(0)]), is_want);
-    assert!(!repeats(step(Expr::Minus, 1), Set(local(0), number(0))));
-    assert!(repeats(step(Expr::Plus, 0), Step));
-    assert!(repeats(Either(vec![0, 2]), step(Expr::Plus, 1)));
-    for reset in [
-        step(Expr::Minus, 1),
-        call(LOCK, ACQUIRE, Some(local(1))),
-        Await {
-            notice: 0,
-            into: Some(local(1)),
-            within: None,
-        },
-    ] {
-        assert!(repeats(step(Expr::Plus, 1), reset));
-    }
 }
 
 fn is_unchecked(lines: Vec<Instruction>) -> bool {

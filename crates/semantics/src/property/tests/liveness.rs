@@ -26,7 +26,7 @@ fn could_be_in(
             && facts & one.without == 0
             && one.fair.iter().all(|(_, fact)| facts & fact != 0)
     };
-    let loops = harness.monitors.loops();
+    let loops = harness.monitors.acceptance();
     loops
         .into_iter()
         .filter(|one| one.property == property && fits(one))
@@ -191,8 +191,8 @@ fn accepts(
                 .iter()
                 .all(|(mark, fact)| marks & mark != 0 || ever & fact != 0)
     };
-    let is_violated = harness.monitors.loops().iter().any(is_met);
-    assert!(!is_violated || harness.monitors.relaxed_loops().iter().any(is_met));
+    let is_violated = harness.monitors.acceptance().iter().any(is_met);
+    assert!(!is_violated || harness.monitors.relaxed_acceptance().iter().any(is_met));
     is_violated
 }
 

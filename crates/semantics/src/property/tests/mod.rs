@@ -106,7 +106,7 @@ fn violated_in(program: &Program, history: &[Observation]) -> Vec<&'static str> 
     let output = Harness::new(program).watch(history);
     let found = output
         .iter()
-        .fold(PropertySet::EMPTY, |all, output| all.union(output.violated));
+        .fold(CheckSet::EMPTY, |all, output| all.union(output.violated));
     found.iter().map(Property::name).collect()
 }
 

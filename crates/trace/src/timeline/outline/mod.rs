@@ -9,7 +9,6 @@ mod waits;
 use std::collections::BTreeMap;
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::library_work;
 use fencepost_language::program::{ClientId, Program, ServiceId};
 use fencepost_semantics::property::{CheckId, Property};
 
@@ -71,7 +70,7 @@ struct Outline<'a> {
 pub(super) fn lines(trace: &Trace, property: CheckId) -> Option<Vec<Line>> {
     let program = trace.program();
     let mut outline = Outline {
-        store: library_work::storage(program)?,
+        store: program.storage?,
         property: property.built_in()?,
         calls: calls::tracked(trace),
         notes: Vec::new(),

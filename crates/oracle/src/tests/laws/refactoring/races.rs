@@ -42,7 +42,7 @@ pub(super) fn without_and_with_gap(seed: u64) -> [String; 2] {
         };
         let indent = if test.ends_with("  WRITE") { "\n  " } else { "\n" };
         format!(
-            "format = 4\nname = 'race'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+            "name = 'race'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
              operation acquire\n  refuse unless owner is nobody\n  owner = caller for 5\n'''\n\
              [service.store]\ncode = '''\nstate\n  value: data\noperation read\n  read value\n\
              operation write\n  write value\n'''\n\
