@@ -6,7 +6,6 @@ use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
 use fencepost_check::{Query, Request};
 use fencepost_document::collections::OrderBy;
-use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile, without_lockstep};
 use fencepost_promela::Head;
@@ -90,7 +89,7 @@ impl Export {
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
         let mut plan = plan.map_err(plan_error)?;
-        if could_be_faster(&plan.model.program) {
+        if plan.model.program.could_be_faster() {
             plan.model = without_lockstep(&plan.model);
         }
         print_problems(&plan.model);

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::actions::is_optional;
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -39,10 +38,9 @@ pub fn is_lone_refusal(row: &PropertyResult) -> bool {
         }));
         // An `action` stands for the world outside the model, such as another writer.
         let has_action = trace.steps.iter().any(|step| match step.event {
-            Event::Serve { service, act, .. } => is_optional(
-                program,
-                &program.services[usize::from(service)].acts[usize::from(act)],
-            ),
+            Event::Serve { service, act, .. } => {
+                program.services[usize::from(service)].acts[usize::from(act)].is_optional
+            }
             _ => false,
         });
         trace.faults().total() > 0 || clients.len() > 1 || has_action

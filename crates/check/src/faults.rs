@@ -1,7 +1,5 @@
 //! Names the faults that a model allows, and those that it does not.
 
-use fencepost_language::actions::is_optional;
-use fencepost_language::pace::measures_time;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
 use fencepost_language::program::{LossKind, Machine, Program, Service};
 use fencepost_semantics::interpreter::Observation;
@@ -19,11 +17,11 @@ pub fn are_relevant(program: &Program) -> bool {
         service.servers > 1
             || !service.faults.is_empty()
             || service.state.iter().any(|it| !it.survives)
-            || service.acts.iter().any(|it| !is_optional(program, it))
+            || service.acts.iter().any(|it| !it.is_optional)
     };
     !program.clients.is_empty()
         || !are_off(program)
-        || measures_time(program)
+        || program.measures_time()
         || program.services.iter().any(is_exposed)
 }
 

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Steps, Undecided, Verdict};
@@ -336,7 +335,7 @@ impl PropertyResult {
 
     /// Whether its counterexample or example has steps that take less than a tick.
     pub fn needs_fast_steps(&self) -> bool {
-        self.verdict.counterexample().is_some() && has_fast_steps(&self.model().program)
+        self.verdict.counterexample().is_some() && self.model().program.has_fast_steps()
     }
 
     /// Whether it is unknown only because the check had failed already.

@@ -1,7 +1,6 @@
 //! Replays a failed search in the interpreter to report a model error with its source location and path.
 
 use fencepost_document::SpecError;
-use fencepost_language::pace::could_be_faster;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::choice::Choice;
@@ -34,7 +33,7 @@ impl RuntimeError {
         };
         let (end, product) = end_in(model);
         // A path that leads to no error in lockstep comes from the search with faster steps.
-        if matches!(end, End::Unexplained) && could_be_faster(&model.program) {
+        if matches!(end, End::Unexplained) && model.program.could_be_faster() {
             let faster = fencepost_loader::without_lockstep(model);
             if !matches!(end_in(&faster), (End::Unexplained, _)) {
                 return RuntimeError::of(failure, &faster);

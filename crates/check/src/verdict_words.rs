@@ -4,7 +4,6 @@
 //! bug had been proved.
 
 use fencepost_document::wording::joined;
-use fencepost_language::pace;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -90,8 +89,10 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
 
 /// For a counterexample or a model error that no search in lockstep has found.
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
-    pace::has_fast_steps(program).then(|| match pace::measures_time(program) {
-        true => "This needs steps that take less than a tick, which is no fault.",
-        false => "This needs one client or thread to overtake another, which is no fault.",
-    })
+    program
+        .has_fast_steps()
+        .then(|| match program.measures_time() {
+            true => "This needs steps that take less than a tick, which is no fault.",
+            false => "This needs one client or thread to overtake another, which is no fault.",
+        })
 }

@@ -20,7 +20,7 @@ use fencepost_report::html::{header, notes, verdicts};
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
-use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
@@ -149,7 +149,7 @@ impl Content {
             let can_follow = content.findings[first..]
                 .iter()
                 .all(|it| it.path.is_some() == it.trace.is_some());
-            if can_follow && product.asked.checks().iter().any(|it| !it.is_liveness()) {
+            if can_follow && product.asked.iter().any(|it| !it.is_liveness()) {
                 content.observers.push(product.clone());
             }
         }
@@ -336,11 +336,7 @@ impl Content {
     }
 
     /// What the last step violated or reached: `first` in the first search, and the rest according to the observers.
-    pub(super) fn violated(
-        &self,
-        first: PropertySet,
-        observed: &Observed,
-    ) -> Vec<PropertyInfo<'_>> {
+    pub(super) fn violated(&self, first: CheckSet, observed: &Observed) -> Vec<PropertyInfo<'_>> {
         let others = self
             .observers
             .iter()
@@ -365,13 +361,12 @@ fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
 }
 
 fn safety_properties(product: &Product) -> impl Iterator<Item = PropertyInfo<'_>> {
-    let safety = product.asked.checks().iter().filter(|it| !it.is_liveness());
+    let safety = product.asked.iter().filter(|it| !it.is_liveness());
     resolve(product, safety.collect::<CheckSet>().into())
 }
 
-fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = PropertyInfo<'_>> {
+fn resolve(product: &Product, properties: CheckSet) -> impl Iterator<Item = PropertyInfo<'_>> {
     properties
-        .checks()
         .iter()
         .map(|it| PropertyInfo::of(&product.world.program, it))
 }
@@ -438,7 +433,7 @@ pub(super) mod tests {
     /// The study guide's state space under this description, without verdicts.
     pub(crate) fn content(world: &str) -> Content {
         let file = fencepost_catalogue::get("study-guide").unwrap();
-        let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
+        let product = Product::new(&file.program(None, &[]).unwrap(), CheckSet::EMPTY);
         Content::new(world.to_owned(), (product, Vec::new()), &[])
     }
 

@@ -5,8 +5,6 @@ use std::sync::Arc;
 
 use fencepost_document::node::Node;
 use fencepost_document::{Errors, SourceText, SpecError, toml};
-use fencepost_language::library_work;
-use fencepost_language::pace::state_lockstep;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
 
@@ -194,7 +192,7 @@ impl ModelBuilder {
                 .zip(&program.services)
                 .find(|(_, known)| known.name == storage::SERVICE);
             if let Some((id, _)) = named.filter(|_| has_work) {
-                library_work::mark(&mut program, id);
+                program.storage = Some(id);
                 let timeout = procedure::timeout(root);
                 work = Some(StorageWork {
                     rule: storage::rule(&read.decl).unwrap_or_default().to_owned(),
@@ -207,8 +205,6 @@ impl ModelBuilder {
                 });
             }
             program.sharing.fair_polling = read.fair_polling;
-            state_lockstep(&mut program, read.lockstep.clone());
-            program.properties.annotations.work.is_enforced = true;
             let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
             warnings.extend(remarks::about_annotations(&program, &read.sources));
             warnings.extend(read.broken_limits.iter().map(|it| it.warning.clone()));

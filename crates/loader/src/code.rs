@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use fencepost_document::help::Help;
 use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::syntax::ast::{Code, Span};
 use fencepost_language::syntax::diagnostic::Diagnostic;
@@ -143,16 +142,13 @@ impl Source {
 
     /// The error of a diagnostic for this code.
     #[must_use]
-    pub fn to_spec_error(&self, found: &Diagnostic<impl Clone + Into<Help>>) -> SpecError {
+    pub fn to_spec_error(&self, found: &Diagnostic) -> SpecError {
         let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
         with_notes(error, found)
     }
 }
 
-pub(super) fn with_notes(
-    error: SpecError,
-    found: &Diagnostic<impl Clone + Into<Help>>,
-) -> SpecError {
+pub(super) fn with_notes(error: SpecError, found: &Diagnostic) -> SpecError {
     let error = found
         .notes
         .iter()

@@ -4,7 +4,6 @@ use std::sync::{Arc, OnceLock};
 
 use fencepost_document::SpecError;
 use fencepost_language::analysis::shared_data::SharedData;
-use fencepost_language::pace;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::PropertyId;
 
@@ -81,11 +80,11 @@ pub fn broken_limits(model: &Model) -> &[BrokenLimit] {
     &model.broken_limits
 }
 
-/// The model in which a step takes at most one tick. See [`pace::without_lockstep`].
+/// The model in which a step takes at most one tick. See [`Program::without_lockstep`].
 #[must_use]
 pub fn without_lockstep(model: &Model) -> Model {
     Model {
-        program: Arc::new(pace::without_lockstep(&model.program)),
+        program: Arc::new(model.program.without_lockstep()),
         ..model.clone()
     }
 }

@@ -6,9 +6,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_language::actions::has_actions;
 use fencepost_language::failed_calls::lossy_calls;
-use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{Delay, Instruction, LossKind, Program, ServiceId};
 use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
@@ -96,7 +94,11 @@ pub(super) fn main_phrases(check: &CheckResult) -> Vec<String> {
         true => Vec::new(),
         false => vec![clients, grouped(delays)],
     };
-    phrases.extend(has_actions(program).then(|| semantic_rules::ACTIONS.to_owned()));
+    phrases.extend(
+        program
+            .has_actions()
+            .then(|| semantic_rules::ACTIONS.to_owned()),
+    );
     phrases.extend(faults::are_relevant(program).then(|| faults::allowed(program)));
     let steps = semantic_rules::atomic_steps(model).join(", ");
     if !steps.is_empty() {
@@ -162,7 +164,7 @@ fn paces(program: &Program) -> String {
             (true, _) if !has_prompt_handlers => "steps at any pace".to_string(),
             (true, None) => "steps at any pace but handlers at once".to_string(),
             (true, Some(step)) => format!("steps at any pace but handlers within {step}"),
-            (false, None) if can_step_again(program, client.threads.start, None) => {
+            (false, None) if program.can_step_again(client.threads.start, None) => {
                 "at least one step per tick".to_string()
             }
             (false, None) => "one step per tick".to_string(),

@@ -221,7 +221,7 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
 /// "1 pause, 20 steps". The timeline of a storage has few of the steps, so they are not counted.
 fn cost(trace: &Trace) -> String {
     let steps = counted(trace.steps.len(), "step");
-    let store = fencepost_language::library_work::storage(trace.program());
+    let store = trace.program().storage;
     let delay = store.and_then(|store| trace.program().network.delay(store));
     let has_endless_delay = delay.is_some_and(|delay| delay.endless);
     if !fencepost_check::faults::are_relevant(trace.program()) {

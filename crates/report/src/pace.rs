@@ -3,7 +3,6 @@
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
-use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_search::Steps;
 use fencepost_semantics::fairness::idle_handlers_fact;
@@ -38,14 +37,14 @@ pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
 
 /// "at most one tick"; `None` if the thread can have any pace.
 fn step_bound(program: &Program, thread: ThreadId) -> Option<String> {
-    let can_stall = pace::can_stall(program, thread);
+    let can_stall = program.can_stall(thread);
     if let Some(timing) = &program.timing {
         return (!can_stall).then(|| format!("at most {}", duration::format(timing.step)));
     }
-    let bound = match (pace::can_step_again(program, thread, None), can_stall) {
+    let bound = match (program.can_step_again(thread, None), can_stall) {
         (true, false) => "at most one tick",
         (false, false) => "exactly one tick (lockstep)",
-        (false, true) if pace::measures_time(program) => "at least one tick",
+        (false, true) if program.measures_time() => "at least one tick",
         (_, true) => return None,
     };
     Some(bound.to_owned())
@@ -61,7 +60,7 @@ fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
         }
         _ => false,
     };
-    !pace::can_stall(program, thread)
+    !program.can_stall(thread)
         && (program.thread_code(thread).lines.iter().any(waits)
             || !program.kind_of_thread(thread).handlers.is_empty())
 }

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 
 use fencepost_document::SpecError;
 use fencepost_language::settings::Override;
-use fencepost_schedule::{Execution, ExecutionExt, ScheduleFile, ScheduleFileExt};
-use fencepost_semantics::property::Property;
+use fencepost_schedule::{Execution, ScheduleFile};
+use fencepost_semantics::property::CheckId;
 use fencepost_trace::{time, timeline};
 
 use crate::Invocation;
@@ -156,13 +156,9 @@ fn drawing(
     };
     let others: Vec<_> = others
         .iter()
-        .map(|it| (&it.trace, it.violated_checks()))
+        .map(|it| (&it.trace, it.violations()))
         .collect();
-    view.draw_replays(
-        (&execution.trace, execution.violated_checks()),
-        &others,
-        style,
-    )
+    view.draw_replays((&execution.trace, execution.violations()), &others, style)
 }
 
 fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
@@ -172,7 +168,7 @@ fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
         .collect()
 }
 
-fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -> String {
+fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) -> String {
     let paint = options.paint();
     let info = execution.info(property);
     let Some(tick) = execution.violated_at(property).first().copied() else {
@@ -189,7 +185,7 @@ fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -
         time::instant(&execution.model.program, tick)
     );
     let decides = execution.deciding_violations().contains(property);
-    let beyond = if decides || info.is_goal() || execution.model.notes(property) {
+    let beyond = if decides || info.is_goal() || execution.model.is_note(info.id) {
         ""
     } else {
         " (beyond what this rule promises)"
@@ -203,7 +199,7 @@ fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -
 
 /// One explanation per tick in which a property is first violated.
 fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> String {
-    let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
+    let mut by_tick: BTreeMap<u64, Vec<CheckId>> = BTreeMap::new();
     for property in execution.violations().iter() {
         if let Some(tick) = execution.violated_at(property).first() {
             by_tick.entry(*tick).or_default().push(property);
@@ -218,7 +214,7 @@ fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> S
 fn story(
     execution: &Execution,
     file: &str,
-    properties: &[Property],
+    properties: &[CheckId],
     options: &ReportOptions,
 ) -> String {
     let paint = options.paint();
@@ -239,7 +235,7 @@ fn story(
     let story = explanation(execution, file, properties[0]);
     let fencing = execution.model.fencing();
     let advice = fencing
-        .and_then(|it| advice(properties[0], it))
+        .and_then(|it| advice(properties[0].built_in()?, it))
         .filter(|_| !decides)
         .map_or(String::new(), |advice| {
             format!("\n{}\n", wrapped(advice, "", ""))
@@ -247,6 +243,6 @@ fn story(
     format!("\n{title}\n\n{}\n{advice}", wrapped(&story, "", ""))
 }
 
-fn explanation(run: &Execution, file: &str, property: Property) -> String {
-    explain(&run.model, file, &run.trace, run.check(property))
+fn explanation(run: &Execution, file: &str, property: CheckId) -> String {
+    explain(&run.model, file, &run.trace, property)
 }

@@ -91,10 +91,6 @@ fn context(purpose: &Purpose) -> String {
     let phrase = match purpose {
         Purpose::FasterSteps => "without lockstep",
         Purpose::Clients(count) => &format!("with {}", counted(count, "client")),
-        Purpose::OlderRules
-        | Purpose::AssumedAnnotations
-        | Purpose::ThreadAtWork
-        | Purpose::KeptLocals => "",
         Purpose::WorkAlone => "without the lock",
         Purpose::Acceptance => "for an accepted violation",
         Purpose::Fix => "for a fix",

@@ -1,6 +1,5 @@
 //! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
 
-use fencepost_language::actions::has_actions;
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
     ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
@@ -44,7 +43,7 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
             .take(program.locks.len())
             .any(|it| program.may_extend(it));
     let rules = [
-        (has_actions(program), ACTIONS),
+        (program.has_actions(), ACTIONS),
         (
             renews,
             "acquiring a lock that the client still has is a renewal, which makes no release late",

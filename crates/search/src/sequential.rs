@@ -348,7 +348,6 @@ mod tests {
     use super::*;
     use fencepost_language::program::ClassId;
     use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-    use fencepost_semantics::property::Property;
 
     /// Counts to `end` by ones, or by twos at a cost of `fault` faults.
     struct Count {

@@ -206,7 +206,7 @@ pub(super) fn third_person(verb: &str) -> String {
 /// Whether a text begins with a variable of the library's work, which the user has not seen.
 pub(crate) fn is_of_library(program: &Program, text: &str) -> bool {
     let name = text.split(char::is_whitespace).next().unwrap_or_default();
-    fencepost_language::library_work::storage(program).is_some()
+    program.storage.is_some()
         && [
             "succeeds",
             "loaded",

@@ -46,7 +46,7 @@ pub enum Shape {
 #[must_use]
 pub fn boundaries(grid: &Grid) -> Vec<Boundary> {
     grid.topics()
-        .iter()
+        .built_in()
         .map(|property| boundary(grid, property))
         .collect()
 }
@@ -341,7 +341,7 @@ mod tests {
     use crate::sweep::{Cell, Formula, Plan};
     use fencepost_catalogue as catalogue;
     use fencepost_search::Limits;
-    use fencepost_semantics::property::PropertySet;
+    use fencepost_semantics::property::CheckSet;
     use proptest::prelude::*;
 
     fn grid(axes: &[&str], is_violated: impl Fn(&[i64]) -> Option<bool>) -> Grid {
@@ -352,7 +352,7 @@ mod tests {
             .into_iter()
             .map(|values| {
                 let values: Vec<_> = values.into_iter().map(i64::from).collect();
-                let set = PropertySet::from_iter([Property::StaleOverwrite]);
+                let set = CheckSet::from_iter([Property::StaleOverwrite]);
                 match is_violated(&values) {
                     Some(true) => Cell {
                         violated: set,

@@ -1,7 +1,7 @@
 //! Compares the predictions of `--formula` with the verdicts of a sweep.
 
 use fencepost_document::SpecError;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::plan::combinations;
 use super::{Formula, Grid, Plan, series};
@@ -10,7 +10,7 @@ use super::{Formula, Grid, Plan, series};
 #[derive(Clone, Debug)]
 pub struct Prediction {
     formula: String,
-    properties: PropertySet,
+    properties: CheckSet,
     truths: Vec<bool>,
 }
 
@@ -20,7 +20,7 @@ pub struct Comparison {
     /// The formula as it was written.
     pub formula: String,
     /// It predicts that one of these properties, or a named user property, is violated.
-    pub properties: PropertySet,
+    pub properties: CheckSet,
     /// The cells that were compared and differ, in the order of cells.
     pub differences: Vec<Difference>,
     /// How many cells could not be compared, because their verdict is unknown.

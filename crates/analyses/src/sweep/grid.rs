@@ -1,11 +1,10 @@
 //! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
 use fencepost_document::wording::{counted, grouped};
-use fencepost_language::pace::states_lockstep;
 use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;
 use fencepost_search::meter::Work;
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertyInfo};
 use indexmap::IndexMap;
 
 use super::plan::{Plan, Subject, combinations};
@@ -32,9 +31,9 @@ pub(super) struct CellRow {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
     /// Violated properties and reached notes.
-    pub violated: PropertySet,
+    pub violated: CheckSet,
     /// Proved properties. A checked property in neither set is unknown.
-    pub proved: PropertySet,
+    pub proved: CheckSet,
     /// Whether the proofs hold only within bounds.
     pub is_bounded: bool,
     /// How many states were explored; 0 if the sweep ended before this cell.
@@ -91,8 +90,8 @@ impl Cell {
 
     /// Whether one of these properties is violated; `None` if that is unknown.
     #[must_use]
-    pub fn violates_any(&self, properties: PropertySet) -> Option<bool> {
-        series::any(properties.iter().map(|it| self.is_violated(it)))
+    pub fn violates_any(&self, properties: CheckSet) -> Option<bool> {
+        series::any(properties.built_in().map(|it| self.is_violated(it)))
     }
 
     /// The verdict on a property, as reports spell it.
@@ -133,7 +132,7 @@ pub struct Grid {
     /// The numbers that are the same in every cell, such as "ttl = 10".
     pub(super) fixed: Vec<String>,
     axes: Vec<Axis>,
-    asked: PropertySet,
+    asked: CheckSet,
     asked_by_name: bool,
     cells: Vec<Cell>,
     /// One for each checked property.
@@ -159,7 +158,7 @@ impl Grid {
         let (cells, rows): (Vec<_>, Vec<_>) = results.into_iter().unzip();
         let built_in = plan
             .asked
-            .iter()
+            .built_in()
             .map(|it| Series::new(info(it.into()), cells.iter().map(|cell| cell.word(it))));
         let selected = plan.selected.iter().map(|id| {
             let found = rows.iter().map(|cell| cell.iter().find(|it| it.id == *id));
@@ -217,7 +216,7 @@ impl Grid {
             assumes_lockstep: !plan.is_timed()
                 && (0..)
                     .take(plan.first.program.threads.len())
-                    .any(|thread| states_lockstep(&plan.first.program, thread)),
+                    .any(|thread| plan.first.program.states_lockstep(thread)),
             code_warnings,
             cells,
         }
@@ -255,16 +254,16 @@ impl Grid {
 
     /// The built-in properties checked in every cell.
     #[must_use]
-    pub fn asked(&self) -> PropertySet {
+    pub fn asked(&self) -> CheckSet {
         self.asked
     }
 
     /// The built-in properties to summarise: those selected by name, otherwise `stale-overwrite` and `lost-update`.
     #[must_use]
-    pub fn topics(&self) -> PropertySet {
+    pub fn topics(&self) -> CheckSet {
         let corruption =
             |p: &Property| matches!(p, Property::StaleOverwrite | Property::LostUpdate);
-        let all = self.asked.iter();
+        let all = self.asked.built_in();
         all.filter(|property| self.asked_by_name || corruption(property))
             .collect()
     }

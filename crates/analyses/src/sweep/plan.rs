@@ -9,7 +9,7 @@ use fencepost_language::settings::{Override, Quantity};
 use fencepost_loader::IgnoredOption;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::Limits;
-use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use indexmap::IndexSet;
 
 use super::Axis;
@@ -22,7 +22,7 @@ pub const MOST_CELLS: usize = 100_000;
 pub struct Plan {
     pub(super) subject: Subject,
     pub(super) axes: Vec<Axis>,
-    pub(super) asked: PropertySet,
+    pub(super) asked: CheckSet,
     /// The properties that have a search of their own.
     pub(super) selected: IndexSet<PropertyId>,
     pub(super) asked_by_name: bool,
@@ -110,7 +110,7 @@ impl Plan {
             by_name: by_name.to_vec(),
         };
         recipe.check_effects(&axes).map_err(RequestError::from)?;
-        let mut asked = PropertySet::EMPTY;
+        let mut asked = CheckSet::EMPTY;
         let mut selected = IndexSet::new();
         let mut omissions = Vec::new();
         let mut first = None;
@@ -174,7 +174,7 @@ impl Plan {
     /// The check of a cell, which has the same properties as all others.
     pub(super) fn check(&self, cell: usize) -> Option<CheckPlan> {
         let mut check = self.recipe.check(&self.axes, self.cells.get(cell)?).ok()?;
-        let built_in = self.asked.iter().map(PropertyId::from);
+        let built_in = self.asked.built_in().map(PropertyId::from);
         check.narrow_to(built_in.chain(self.selected.iter().copied()).collect());
         Some(check)
     }
@@ -188,11 +188,11 @@ impl Plan {
     }
 
     /// The built-in properties that a formula predicts.
-    pub(super) fn topic(&self) -> PropertySet {
+    pub(super) fn topic(&self) -> CheckSet {
         if self.asked_by_name {
             self.asked
         } else {
-            PropertySet::from_iter([Property::StaleOverwrite])
+            CheckSet::from_iter([Property::StaleOverwrite])
         }
     }
 

@@ -1,6 +1,5 @@
 //! [`Actor`]: who or what takes a step, by names that two configurations of a model share.
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::program::{Program, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{
@@ -59,7 +58,7 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
         EventKind::Arrive { notice: id, .. } => format!("notice {}", notice(id)),
         EventKind::Serve(it) => {
             let rule = &service(it.service).acts[usize::from(it.number)];
-            match rule.given_name().filter(|_| is_optional(program, rule)) {
+            match rule.given_name().filter(|_| rule.is_optional) {
                 Some(name) => format!("action {name} {}", place(&it)),
                 None => format!("rule {} {}", rule.name, place(&it)),
             }

@@ -72,7 +72,7 @@ impl Comparison {
     fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {
         let (model, product) = other.prepared(id, trace.program());
         let mut replayed = replay::replay(trace, &product);
-        let key = product.asked.checks().iter().next();
+        let key = product.asked.iter().next();
         let was_violated = violates(trace, CheckId::of(trace.program(), id));
         let is_violated = key.is_some_and(|it| violates(&replayed.trace, it));
         let has_changed = was_violated && key.is_some() && !is_violated;
@@ -125,13 +125,13 @@ impl Comparison {
 
 /// Monitors the replay for the original's other safety properties too, or its drawing would suggest that they hold.
 fn with_monitors_of(original: &Trace, replay: Trace, model: &Model) -> Trace {
-    let asked = original.model.asked.checks();
+    let asked = original.model.asked;
     let others = asked.iter().filter(|it| !it.is_liveness());
     let others = others
         .map(|it| PropertyInfo::of(original.program(), it).id)
         .filter(|id| id.built_in().is_some() && model.why_inapplicable(*id).is_none())
         .map(|id| CheckId::of(&model.program, id));
-    let checks = CheckSet::from_iter(others.chain(replay.model.asked.checks().iter()));
+    let checks = CheckSet::from_iter(others.chain(replay.model.asked.iter()));
     let product = Product::new(&model.program, checks.into());
     let events = Vec::from_iter(replay.steps.iter().map(|it| it.event.clone()));
     Trace::replay(&product, &events, replay.loop_from).unwrap_or(replay)
@@ -139,7 +139,7 @@ fn with_monitors_of(original: &Trace, replay: Trace, model: &Model) -> Trace {
 
 fn violates(trace: &Trace, check: CheckId) -> bool {
     if trace.loop_from.is_none() {
-        let initially = trace.initial.node.violated.checks().contains(check);
+        let initially = trace.initial.node.violated.contains(check);
         return initially || trace.violation(check).is_some();
     }
     let events = trace.steps.iter().map(|it| it.event.clone()).collect();

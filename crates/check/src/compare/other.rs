@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use fencepost_document::wording::{counted, for_a_shell};
-use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_search::Verdict;
@@ -48,7 +47,7 @@ impl<'a> Other<'a> {
     /// property, if that applies.
     pub(super) fn prepared(&self, id: PropertyId, original: &Program) -> (Model, Product) {
         let mut model = self.plan.model_for(original.clients.len());
-        if has_fast_steps(original) {
+        if original.has_fast_steps() {
             model = fencepost_loader::without_lockstep(&model);
         }
         let mut checks = CheckSet::default();

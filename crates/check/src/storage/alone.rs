@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use fencepost_language::library_work;
 use fencepost_loader::{
     CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, storage_faults, storage_of,
     work_alone,
@@ -38,7 +37,8 @@ pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
 /// That check, and the plan for all other properties. Its search shows whether the work ever runs.
 pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
     let program = &own.model.program;
-    let store = library_work::storage(program)
+    let store = program
+        .storage
         .filter(|_| !own.checks_expectations() && !own.asked_by_name)?;
     // A request that its thread has abandoned acts like one more client.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();

@@ -1,7 +1,6 @@
 //! [`Cells`]: decides what one fault does to a lock and its storage.
 
 use fencepost_document::duration;
-use fencepost_language::library_work;
 use fencepost_loader::{FENCING, HARMS, Override, SingleFault, storage_faults, work_of};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -237,7 +236,7 @@ fn fixed_late_delay(plan: &CheckPlan) -> Option<String> {
 fn shortest_delays(plan: &CheckPlan) -> Vec<String> {
     let program = &plan.model.program;
     let services = (0..).zip(&program.services);
-    let of_lock = services.filter(|(id, _)| Some(*id) != library_work::storage(program));
+    let of_lock = services.filter(|(id, _)| Some(*id) != program.storage);
     let settings = of_lock.filter_map(|(id, service)| {
         let delay = program.network.delay(id)?;
         let least = match &program.timing {

@@ -5,9 +5,7 @@ use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::properties::PropertyKind;
-use fencepost_language::program::{
-    Instruction, LossKind, Machine, Program, ServiceId, service_codes,
-};
+use fencepost_language::program::{Instruction, LossKind, Machine, Program, ServiceId};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::search::is_progress;
@@ -136,7 +134,9 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
 /// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
 fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
     let service = &program.services[usize::from(id)];
-    let mut lines = service_codes(service).flat_map(|it| &program.codes[usize::from(it)].lines);
+    let mut lines = service
+        .codes()
+        .flat_map(|it| &program.codes[usize::from(it)].lines);
     let (size, value) = if lines.any(|it| matches!(it, Instruction::Notify { .. })) {
         let (words, most) = time(program, 2 * lease(program));
         let least = u8::from(program.timing.is_none());

@@ -2,12 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_document::collections::IntoTree;
-
 use crate::program::control_flow::{reach, reach_from, successors};
-use crate::program::operands::{Access, Operand};
 use crate::program::site::Site;
-use crate::program::{Base, ClientId, Code, CodeId, Instruction, LockId, Pc, Program};
+use crate::program::{ClientId, Code, CodeId, Instruction, LockId, Pc, Program};
 
 impl Code {
     pub(super) fn has(&self, line: Instruction) -> bool {

@@ -68,14 +68,12 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
         .and_then(|field| node_name(reader, &field));
     let pace = reader.errors.take(Pace::read(&fields)).flatten();
     if let (Some(name), Some(source)) = (name, source) {
-        if pace == Some(Pace::Lockstep) {
-            reader.lockstep.insert(name.clone());
-        }
         reader.decl.clients.push(ClientDecl {
             name,
             copies,
             on,
             any_pace: pace == Some(Pace::Any),
+            is_lockstep: pace == Some(Pace::Lockstep),
             source,
         });
     }

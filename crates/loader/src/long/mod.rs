@@ -21,8 +21,6 @@ mod service;
 mod summary;
 mod without_clients;
 
-use std::collections::BTreeSet;
-
 use fencepost_document::node::Node;
 use fencepost_document::{Errors, Location};
 use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
@@ -51,8 +49,6 @@ pub(super) struct LongForm {
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
     pub fencing: Option<Fencing>,
-    /// The client types with `pace = "lockstep"`.
-    pub lockstep: BTreeSet<String>,
     pub fair_polling: bool,
     pub broken_limits: Vec<BrokenLimit>,
     pub broken: Broken,
@@ -80,7 +76,6 @@ pub(super) fn read(
         times: Times::default(),
         sources: Vec::new(),
         places: Vec::new(),
-        lockstep: BTreeSet::new(),
         rules: Vec::new(),
         broken: Broken::default(),
         as_written,
@@ -119,7 +114,6 @@ pub(super) fn read(
         line: summary::line(&reader.decl, &reader.times),
         fair_polling,
         broken_limits,
-        lockstep: reader.lockstep,
         decl: reader.decl,
         times: reader.times,
         has_invalid_durations,

@@ -1,6 +1,5 @@
 //! The shared state of the long-form table readers, with helpers for numbers, budgets and names.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use fencepost_document::fields::{Field, Fields};
@@ -31,8 +30,6 @@ pub(super) struct Reader<'a> {
     pub(super) places: Vec<Location>,
     /// The fencing rules of the library components in use.
     pub(super) rules: Vec<Fencing>,
-    /// The client types with `pace = "lockstep"`.
-    pub(super) lockstep: BTreeSet<String>,
     pub(super) broken: Broken,
     /// Whether there are no overrides. Only then are unused parameters errors, since an override
     /// can replace a use.

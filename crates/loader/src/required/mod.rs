@@ -2,7 +2,6 @@
 
 pub(crate) mod accepted;
 pub(crate) mod overlap;
-mod released;
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;

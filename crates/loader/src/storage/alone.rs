@@ -8,8 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::library_work;
-use fencepost_language::program::{Instruction, ThreadId, service_codes};
+use fencepost_language::program::{Instruction, ThreadId};
 
 use super::kinds::needs_token;
 use super::procedure::{Delivery, INTERNAL_NAMES, names};
@@ -23,9 +22,9 @@ use crate::Model;
 #[must_use]
 pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
     let (storage, work, program) = (model.storage?, model.work.as_ref()?, &model.program);
-    let store = library_work::storage(program)?;
+    let store = program.storage?;
     let service = &program.services[usize::from(store)];
-    let of_store = BTreeSet::from_iter(service_codes(service));
+    let of_store = BTreeSet::from_iter(service.codes());
     let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
     let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
         let code = &program.codes[usize::from(*id)];

@@ -35,7 +35,7 @@ fn compare_walk(program: &Arc<Program>, rng: &mut Rng) -> Result<[usize; 2], Str
         let event = rng.one(&events);
         node = product.step(&node, &event).map_err(|it| it.message)?;
         execution.push(&event).map_err(|it| it.message)?;
-        monitored.extend(node.violated.iter().map(|it| (step, it)));
+        monitored.extend(node.violated.built_in().map(|it| (step, it)));
     }
     let history = History::of(&execution);
     let mut real = Vec::from_iter(outdated_uses(&history).map(|(seen, it)| match seen {

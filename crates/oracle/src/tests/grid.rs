@@ -7,7 +7,7 @@ use fencepost_language::program::{ClassId, Program};
 use fencepost_search::{Findings, Limits, Until, reference};
 use fencepost_semantics::interpreter::{Product, ProductState, TimeEvent};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::{CheckSet, Property, marks};
+use fencepost_semantics::property::{CheckSet, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 
 const SECOND: Nanos = 1_000_000_000;

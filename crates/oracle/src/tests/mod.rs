@@ -278,16 +278,16 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
         for variant in sample(&file.variants) {
             let model = file.model(Some(&variant.name), &[]).unwrap();
             let found = explore::concrete_violations(&model.program, effort());
-            for (property, _) in variant
-                .expect
+            let proved = variant
+                .expectations
                 .iter()
-                .filter(|(_, it)| it.verdict.word().starts_with("proved"))
-            {
+                .filter(|(_, expected)| expected.word.starts_with("proved"));
+            for property in proved.filter_map(|(id, _)| id.built_in()) {
                 assert!(
-                    !found.contains_key(&(*property).into()),
+                    !found.contains_key(&property.into()),
                     "{name}, {}, {property:?}\n{}",
                     variant.name,
-                    found[&(*property).into()]
+                    found[&property.into()]
                 );
                 proofs += 1;
             }
@@ -298,7 +298,7 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
 
 #[test]
 #[ignore = "slow"]
-fn every_generator_writes_valid_models_in_the_current_format() {
+fn every_generator_writes_valid_models() {
     use fencepost_test_support::*;
     let generators: [fn(u64) -> String; 9] = [
         |seed| Protocol::new(seed).text(),
@@ -312,10 +312,10 @@ fn every_generator_writes_valid_models_in_the_current_format() {
         random_threads::text,
     ];
     for generator in generators {
-        let formats = each_seed(seeds(8, 100), |seed| {
-            Ok(model(&generator(seed))?.format.number)
+        let is_complete = each_seed(seeds(8, 100), |seed| {
+            Ok(model(&generator(seed))?.omissions.is_empty())
         });
-        assert!(formats.contains(&fencepost_loader::FileFormat::CURRENT));
+        assert!(is_complete.contains(&true));
     }
 }
 

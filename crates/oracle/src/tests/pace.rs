@@ -18,7 +18,7 @@ use super::{assert_most_were_compared, check_program, confirm_all, effort, model
 fn safety(program: &Program) -> CheckSet {
     asked(program)
         .iter()
-        .filter(|it| !it.is_about_loops())
+        .filter(|check| !check.is_liveness())
         .collect()
 }
 

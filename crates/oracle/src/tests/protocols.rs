@@ -2,7 +2,6 @@
 
 mod clients;
 
-use fencepost_test_support::FORMAT;
 use fencepost_test_support::rng::Rng;
 
 /// Each is a table and one of its lines.
@@ -44,17 +43,11 @@ impl Protocol {
         let dice = &mut Rng::new(seed);
         let servers = dice.one(&[1, 1, 1, 1, 2]);
         let far = dice.one(&["", "", "", "network.lock", "network.store"]);
-        let is_older = dice.once_in(8);
+        let lacks_annotations = dice.once_in(8);
         let (lock, store) = (lock(dice), store(dice));
-        let clients = clients::tables(dice, servers, far, is_older);
-        let format = match is_older {
-            true => "",
-            // Only in format 4 can one mark stand for several locks.
-            false if clients.contains("hold store.door") => "format = 4\n",
-            false => FORMAT,
-        };
+        let clients = clients::tables(dice, servers, far, lacks_annotations);
         let code = format!(
-            "{format}name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{lock}\"\"\"\n\
+            "name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{lock}\"\"\"\n\
              [service.store]\ncode = \"\"\"\n{store}\"\"\"\n{clients}",
         );
         let mut protocol = Protocol {

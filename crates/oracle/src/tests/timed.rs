@@ -89,7 +89,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
             .map(|it| it.select(&model.program).unwrap());
         let safety = super::explore::asked(&model.program)
             .iter()
-            .filter(|it| !it.is_about_loops())
+            .filter(|check| !check.is_liveness())
             .collect();
         let limits = Limits {
             states: Some(1_000),

@@ -10,7 +10,7 @@ use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{IgnoredOption, Model, PartialOption};
 use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 
@@ -474,6 +474,6 @@ fn statistics(check: &CheckResult) -> String {
 }
 
 fn path(failure: &Failure, model: &Model) -> Vec<String> {
-    let product = Product::new(&model.program, PropertySet::EMPTY);
+    let product = Product::new(&model.program, CheckSet::EMPTY);
     describe_path(&Trace::of_choices(&product, &failure.choices, None))
 }

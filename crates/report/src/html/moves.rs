@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_semantics::property::{PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckSet, PropertyInfo};
 use fencepost_trace::rounding::rounded;
 use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::{capital, time};
@@ -73,30 +73,27 @@ fn numbered(steps: Range<usize>) -> String {
 }
 
 /// "; violates lost-update; tolerated: unlocked-write".
-fn suffix(case: &Replayed<'_>, violated: PropertySet) -> String {
+fn suffix(case: &Replayed<'_>, violated: CheckSet) -> String {
     labels(case, violated)
         .map(|(_, text)| format!("; {text}"))
         .collect()
 }
 
-pub(super) fn marks(case: &Replayed<'_>, violated: PropertySet) -> String {
+pub(super) fn marks(case: &Replayed<'_>, violated: CheckSet) -> String {
     labels(case, violated)
         .map(|(class, text)| format!("<strong class=\"mark {class}\">{text}</strong>"))
         .collect()
 }
 
 /// The CSS class and the text for each property.
-fn labels(
-    case: &Replayed<'_>,
-    violated: PropertySet,
-) -> impl Iterator<Item = (&'static str, String)> {
-    violated.checks().iter().map(|property| {
-        match PropertyInfo::of(case.trace.program(), property) {
+fn labels(case: &Replayed<'_>, violated: CheckSet) -> impl Iterator<Item = (&'static str, String)> {
+    violated.iter().map(
+        |property| match PropertyInfo::of(case.trace.program(), property) {
             it if it.is_goal() => ("note", format!("reaches {}", it.id)),
             it if it.has_examples() || notes(case.check).contains(&it.id) => {
                 ("note", format!("tolerated: {}", it.id))
             }
             it => ("violation", format!("violates {}", it.id)),
-        }
-    })
+        },
+    )
 }

@@ -4,7 +4,6 @@ use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, StorageAnswer};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_language::library_work;
 use fencepost_loader::{Storage, StorageWork, storage_of, work_of};
 
 /// `None` if the model has its own code for the work.
@@ -36,7 +35,7 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
         };
         format!(", and it {does} (`{}`)", known.setting)
     });
-    let store = library_work::storage(&model.program)?;
+    let store = model.program.storage?;
     let instant = if is_timed || model.program.network.delay(store).is_some() {
         ""
     } else {

@@ -699,7 +699,7 @@ fn check(seed: u64) -> usize {
         }
     }
     let reduced = self::reduced(&system, 1);
-    assert!(reduced.states <= space.len());
+    assert!(reduced.statistics.states <= space.len());
     compare(&naive, &space, &system, &reduced, seed);
     for property in [Property::TokenOrder, Property::StaleOverwrite] {
         assert_eq!(
@@ -710,8 +710,16 @@ fn check(seed: u64) -> usize {
     }
     let again = self::reduced(&system, 2);
     assert_eq!(
-        (again.states, again.transitions, again.violations),
-        (reduced.states, reduced.transitions, reduced.violations),
+        (
+            again.statistics.states,
+            again.statistics.transitions,
+            again.violations
+        ),
+        (
+            reduced.statistics.states,
+            reduced.statistics.transitions,
+            reduced.violations
+        ),
         "seed {seed}"
     );
     space.len()

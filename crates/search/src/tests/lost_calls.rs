@@ -77,9 +77,7 @@ fn random_programs_have_the_results_of_the_full_search() {
             Program::clone(&own)
         };
         for is_liveness in [false, true] {
-            let asked = all()
-                .checks()
-                .filter(|check| check.is_liveness() == is_liveness);
+            let asked = all().filter(|check| check.is_liveness() == is_liveness);
             tried += 1;
             if let Some(reduced) = reduced(&full, asked)
                 && lossy_calls(&reduced).count() < lossy_calls(&full).count()

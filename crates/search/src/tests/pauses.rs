@@ -21,7 +21,7 @@ const UNREDUCED: Fast = Fast {
 };
 
 fn safety() -> CheckSet {
-    all().iter().filter(|it| !it.is_about_loops()).collect()
+    all().iter().filter(|check| !check.is_liveness()).collect()
 }
 
 /// A complete search of the safety properties, unless it is large.

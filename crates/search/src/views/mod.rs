@@ -59,7 +59,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckId, CheckSet, Property};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 use serde::{Deserialize, Serialize};
 use web_time::Instant;

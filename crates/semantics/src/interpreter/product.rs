@@ -107,13 +107,6 @@ impl Product {
         }
     }
 
-    /// Disables the dead-variable reset.
-    #[must_use]
-    pub fn keeping_everything(mut self) -> Product {
-        self.world.keeps_everything = true;
-        self
-    }
-
     /// The monitors.
     #[must_use]
     pub fn monitors(&self) -> &Monitors {
@@ -521,8 +514,7 @@ impl stateright::Model for Product {
     }
 
     fn properties(&self) -> Vec<stateright::Property<Product>> {
-        let built_in = self.asked.iter().filter_map(CheckId::built_in);
-        built_in.filter_map(as_invariant).collect()
+        self.asked.built_in().filter_map(as_invariant).collect()
     }
 }
 

@@ -180,6 +180,11 @@ impl CheckSet {
             .chain(CheckId::OTHERS)
             .filter(move |it| self.contains(*it))
     }
+
+    /// The members that are a [`Property`].
+    pub fn built_in(self) -> impl Iterator<Item = Property> {
+        self.iter().filter_map(CheckId::built_in)
+    }
 }
 
 impl<T: Into<CheckId>> FromIterator<T> for CheckSet {

@@ -49,21 +49,6 @@ impl<'a> Uses<'a> {
             .map(|operation| self.code(operation.code))
     }
 
-    /// The code of threads and handlers, and whether it can begin again once it has ended.
-    pub(crate) fn client_codes(&self) -> Vec<(&'a Code, bool)> {
-        let mut codes = Vec::new();
-        for kind in &self.program.kinds {
-            for (number, thread) in (0..).zip(&kind.threads) {
-                codes.push((
-                    self.code(thread.code),
-                    self.program.is_started(kind, number),
-                ));
-            }
-            codes.extend(kind.other_codes().map(|code| (self.code(code), true)));
-        }
-        codes
-    }
-
     fn code(&self, code: CodeId) -> &'a Code {
         &self.program.codes[usize::from(code)]
     }

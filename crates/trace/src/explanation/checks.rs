@@ -93,7 +93,7 @@ fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact>
 /// How the operation that a step executes decides, or that it has no test.
 fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
     // The library's other tests only keep track of jobs.
-    let store = fencepost_language::library_work::storage(context.program);
+    let store = context.program.storage;
     let is_of_library =
         (context.executed(position).iter()).any(|known| Some(known.call.service) == store);
     let test = Test::of_request(context, position);

@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
-use fencepost_semantics::property::{CheckId, Property};
+use fencepost_semantics::property::CheckId;
 
 use crate::Trace;
 use crate::rounding::rounded;

@@ -36,7 +36,7 @@ fn described(
     service: ServiceId,
     is_clause: bool,
 ) -> Option<String> {
-    if fencepost_language::library_work::storage(trace.program()) == Some(service) {
+    if trace.program().storage == Some(service) {
         return Some("it is out of date".to_owned());
     }
     let (program, before) = (trace.program(), trace.before(position));

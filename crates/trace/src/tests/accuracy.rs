@@ -274,7 +274,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
 fn every_fault_and_witness_has_a_row_and_the_cause_is_short_and_true() {
     let mut checked = 0;
     for trace in random_traces() {
-        for property in trace.model.asked.iter() {
+        for property in trace.model.asked.built_in() {
             if let Some(position) = trace.violation(property) {
                 check(&trace.until(position), property);
                 checked += 1;

@@ -288,7 +288,7 @@ fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
                 return Ok(false);
             };
             match found.iter().find(|it| after.verdict(*it, &[]).is_proof()) {
-                Some(property) => Err(format!("{} becomes proved", property.name())),
+                Some(property) => Err(format!("{property:?} becomes proved")),
                 None => Ok(!after.violations.is_empty()),
             }
         },

@@ -169,7 +169,7 @@ fn table(name: &str, keys: &str, code: &str) -> String {
 }
 
 /// The tables of the clients and their nodes. That of `worker` is the last. `far` is the network with a delay.
-pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, is_older: bool) -> String {
+pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, lacks_annotations: bool) -> String {
     let (work, mut beside) = dice.one(&WORK);
     let mut state = "state\n  token: counter\n".to_owned();
     let mut keys = format!("copies = {}\n", dice.one(&[1, 2, 2, 2]));
@@ -207,7 +207,7 @@ pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, is_older: bool) 
     );
 
     // Without a `want`, progress cannot be proved.
-    let want = match dice.once_in(if is_older { 2 } else { 12 }) {
+    let want = match dice.once_in(if lacks_annotations { 2 } else { 12 }) {
         true => "token = none",
         false => "want lock.owner",
     };
@@ -224,11 +224,16 @@ pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, is_older: bool) 
         .replace(" ALL", &format!("{all}{}", within("network.lock")))
         .replace(" EACH", each)
         .replace(" WITHIN", within("network.store"));
+    let mark = if text.contains("hold store.door") {
+        "indefinitely lock.owner, store.door"
+    } else {
+        "indefinitely"
+    };
     let mut annotated = String::new();
     for line in text.lines() {
-        let line = match !is_older && !dice.once_in(3) {
+        let line = match !lacks_annotations && !dice.once_in(3) {
             true => line
-                .replace("MARK", "indefinitely")
+                .replace("MARK", mark)
                 .replace("UNDER", "under lock.owner"),
             false if line.ends_with("UNDER") => continue,
             false => line.replace(" MARK", ""),

@@ -98,7 +98,7 @@ fn compare_on_random_walk(
 /// For each acceptance condition that allows a transition, the requirements that it meets. The marks themselves can
 /// depend on the order in which a call visits the servers.
 fn relevant(system: &dyn NextState, marks: u32) -> Vec<Option<Vec<bool>>> {
-    let met = |it: &AcceptanceCondition<_>| {
+    let met = |it: &AcceptanceCondition| {
         let required = it.each.iter().chain(it.fair.iter().map(|it| &it.0));
         (marks & it.never == 0).then(|| required.map(|it| marks & it != 0).collect())
     };

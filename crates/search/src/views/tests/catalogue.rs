@@ -37,10 +37,10 @@ fn subject(name: &str, variant: Option<&str>) -> Subject {
 /// The properties in scope that a variant is expected to have.
 fn expected(subject: &Subject) -> CheckSet {
     let variant = subject.file.variant(subject.variant.as_ref().unwrap());
-    let expected = variant.unwrap().expect.iter();
-    let proved = expected.filter(|it| it.1.verdict.word().starts_with("proved"));
+    let expected = variant.unwrap().expectations.iter();
+    let proved = expected.filter(|(_, expected)| expected.word.starts_with("proved"));
     proved
-        .map(|it| *it.0)
+        .filter_map(|(id, _)| id.built_in())
         .filter(|it| PROPERTIES.contains(it))
         .collect()
 }

@@ -1,14 +1,11 @@
 //! Tests of the control-flow analyses on short instruction sequences.
 
 use fencepost_language::program::Instruction::*;
-use fencepost_language::program::{Base, Expr, PathStep, Place};
+use fencepost_language::program::{Expr, PathStep, Place};
 
 use super::*;
 use crate::property::control_flow::can_clear_others;
-use crate::property::fixtures::{
-    ACQUIRE, LOCK, RELEASE, Small, binary, call, code, grant, number, owner, owner_is, place,
-    range, unknown,
-};
+use crate::property::fixtures::{binary, code, grant, owner, owner_is, unknown};
 
 fn is_want(line: &Instruction) -> bool {
     *line == Want(0)

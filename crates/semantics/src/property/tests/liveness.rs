@@ -17,11 +17,11 @@ fn could_be_in(
     property: Property,
     history: &[Observation],
     is_running: &dyn Fn(ClientId) -> bool,
-) -> Vec<AcceptanceCondition<Property>> {
+) -> Vec<AcceptanceCondition> {
     let mut harness = Harness::new(&Small::default().program());
     harness.watch(history);
     let facts = harness.monitors.facts(&harness.memory, is_running);
-    let fits = |one: &AcceptanceCondition<Property>| {
+    let fits = |one: &AcceptanceCondition| {
         facts & one.with == one.with
             && facts & one.without == 0
             && one.fair.iter().all(|(_, fact)| facts & fact != 0)
@@ -29,7 +29,7 @@ fn could_be_in(
     let loops = harness.monitors.acceptance();
     loops
         .into_iter()
-        .filter(|one| one.property == property && fits(one))
+        .filter(|one| one.property == property.into() && fits(one))
         .collect()
 }
 
@@ -180,8 +180,8 @@ fn accepts(
         assert_eq!(facts >> harness.monitors.facts_used(), 0);
         (always, ever) = (always & facts, ever | facts);
     }
-    let is_met = |it: &AcceptanceCondition<Property>| {
-        it.property == property
+    let is_met = |it: &AcceptanceCondition| {
+        it.property == property.into()
             && always & it.with == it.with
             && ever & it.without == 0
             && marks & it.never == 0

@@ -107,7 +107,7 @@ fn violated_in(program: &Program, history: &[Observation]) -> Vec<&'static str> 
     let found = output
         .iter()
         .fold(CheckSet::EMPTY, |all, output| all.union(output.violated));
-    found.iter().map(Property::name).collect()
+    found.built_in().map(Property::name).collect()
 }
 
 /// Clients wait no longer than a tick for an answer.
@@ -138,6 +138,7 @@ fn resolved(service: &str, clients: [&str; 2], delay: Option<Delay>) -> Program 
         }],
         on: None,
         any_pace: false,
+        is_lockstep: false,
         source,
     };
     let model = ModelDecl {
