@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use fencepost_check::{Conclusion, Query, Request};
 use fencepost_document::collections::OrderBy;
-use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
@@ -93,7 +92,7 @@ impl Export {
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
         let mut plan = plan.map_err(plan_error)?;
-        if could_be_faster(&plan.model.program) {
+        if plan.model.program.could_be_faster() {
             plan.model = plan.model.without_lockstep();
         }
         print_problems(&plan.model);

@@ -4,7 +4,6 @@ use std::sync::{Arc, OnceLock};
 
 use fencepost_document::SpecError;
 use fencepost_language::analysis::shared_data::SharedData;
-use fencepost_language::pace;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::PropertyId;
 
@@ -74,11 +73,11 @@ pub struct StorageWork {
 }
 
 impl Model {
-    /// The model in which a step takes at most one tick. See [`pace::without_lockstep`].
+    /// The model in which a step takes at most one tick. See [`Program::without_lockstep`].
     #[must_use]
     pub fn without_lockstep(&self) -> Model {
         Model {
-            program: Arc::new(pace::without_lockstep(&self.program)),
+            program: Arc::new(self.program.without_lockstep()),
             ..self.clone()
         }
     }

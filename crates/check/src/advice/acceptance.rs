@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::actions::is_optional;
 use fencepost_language::analysis::constants::accesses;
 use fencepost_language::program::{Basis, DataId, Instruction};
 use fencepost_loader::CLIENT_COUNT;
@@ -54,10 +53,9 @@ fn is_lone_refusal(row: &PropertyResult) -> bool {
         }));
         // An `action` stands for the world outside the model, such as another writer.
         let has_action = trace.steps.iter().any(|step| match step.event {
-            Event::Serve { service, act, .. } => is_optional(
-                program,
-                &program.services[usize::from(service)].acts[usize::from(act)],
-            ),
+            Event::Serve { service, act, .. } => {
+                program.services[usize::from(service)].acts[usize::from(act)].is_optional
+            }
             _ => false,
         });
         trace.faults().total() > 0 || clients.len() > 1 || has_action

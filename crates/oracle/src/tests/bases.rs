@@ -8,7 +8,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Observation, Product};
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::random_data::text;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
@@ -16,7 +16,7 @@ use super::model;
 use crate::history::History;
 use crate::versions::{divergences, outdated_uses};
 
-fn asked() -> PropertySet {
+fn asked() -> CheckSet {
     [Property::LostUpdate, Property::StaleRead]
         .into_iter()
         .collect()
@@ -35,7 +35,7 @@ fn compare_walk(program: &Arc<Program>, rng: &mut Rng) -> Result<[usize; 2], Str
         let event = rng.one(&events);
         node = product.step(&node, &event).map_err(|it| it.message)?;
         execution.push(&event).map_err(|it| it.message)?;
-        monitored.extend(node.violated.iter().map(|it| (step, it)));
+        monitored.extend(node.violated.built_in().map(|it| (step, it)));
     }
     let history = History::of(&execution);
     let mut real = Vec::from_iter(outdated_uses(&history).map(|(seen, it)| match seen {

@@ -8,7 +8,7 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::driver::run_pass;
 use fencepost_search::{Abort, Cause, Engine, Limits, Pass, Restart, Task};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckId, CheckSet, Property};
+use fencepost_semantics::property::{CheckId, CheckSet};
 use tempfile::TempDir;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub(crate) enum Summary {
     Complete {
         states: usize,
         transitions: usize,
-        violated: Vec<CheckId>,
+        violated: CheckSet,
     },
     /// A model error, or a limit of the checker.
     Error,
@@ -30,7 +30,7 @@ pub(crate) struct Spin {
 
 impl Spin {
     pub(crate) fn new(program: &Program, asked: CheckSet) -> Spin {
-        let text = promela(program, asked.into(), &Head::default()).unwrap();
+        let text = promela(program, asked, &Head::default()).unwrap();
         let directory = tempfile::tempdir().unwrap();
         std::fs::write(directory.path().join("model.pml"), &text).unwrap();
         Spin { directory, text }
@@ -71,7 +71,7 @@ impl Spin {
     }
 }
 
-fn summarise(output: &str, program: &Program) -> Summary {
+fn summarise(output: &str, program: &Program, asked: CheckSet) -> Summary {
     if !output.contains("errors: 0") {
         return Summary::Error;
     }
@@ -79,13 +79,14 @@ fn summarise(output: &str, program: &Program) -> Summary {
         let line = output.lines().find(|it| it.contains(label)).unwrap();
         line.split_whitespace().next().unwrap().parse().unwrap()
     };
-    let is_violated =
-        |check: &CheckId| output.contains(&format!("violated: {}\n", check.id(program)));
-    let checks = CheckSet::from_iter(Property::ALL).union(CheckSet::selected_in(program));
+    let is_violated = |check: CheckId| {
+        let id = check.id(program);
+        output.contains(&format!("violated: {id}\n"))
+    };
     Summary::Complete {
         states: number("states, stored"),
         transitions: number("transitions (=") - 1 - output.matches("discarded: ").count(),
-        violated: checks.iter().filter(is_violated).collect(),
+        violated: asked.filter(is_violated),
     }
 }
 
@@ -129,7 +130,7 @@ pub(crate) fn compare(
         Err(abort) => return Err(format!("{abort:?}")),
     };
     let spin = Spin::new(program, asked);
-    let actual = summarise(&spin.verify("", states), program);
+    let actual = summarise(&spin.verify("", states), program, asked);
     if actual != expected {
         return Err(format!(
             "SPIN {actual:?}, checker {expected:?}; see {}",

@@ -10,7 +10,7 @@ use super::{Level, Property, PropertyId};
 /// [selects](Program::select).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum CheckId {
-    /// A member of the released enum.
+    /// A member of [`Property`].
     BuiltIn(Property),
     /// `leaked-lock`.
     LeakedLock,
@@ -72,7 +72,7 @@ impl CheckId {
         }
     }
 
-    /// The member of the released enum, if it is one.
+    /// The member of [`Property`], if it is one.
     pub fn built_in(self) -> Option<Property> {
         match self {
             CheckId::BuiltIn(property) => Some(property),
@@ -179,6 +179,11 @@ impl CheckSet {
         built_in
             .chain(CheckId::OTHERS)
             .filter(move |it| self.contains(*it))
+    }
+
+    /// The members that are a [`Property`].
+    pub fn built_in(self) -> impl Iterator<Item = Property> {
+        self.iter().filter_map(CheckId::built_in)
     }
 }
 

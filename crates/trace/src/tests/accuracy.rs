@@ -75,7 +75,7 @@ fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
 pub(super) fn check(trace: &Trace, property: Property) {
     let (explanation, lines) = (
         explain(trace, property),
-        timeline::lines(trace, trace.model.asked.checks()),
+        timeline::lines(trace, trace.model.asked),
     );
     let cause = Explanation::of(trace, property.into(), timeline::View::default()).cause;
     let kinds = assert_faults_named(trace, &cause);
@@ -274,7 +274,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
 fn every_fault_and_witness_has_a_row_and_the_cause_is_short_and_true() {
     let mut checked = 0;
     for trace in random_traces() {
-        for property in trace.model.asked.iter() {
+        for property in trace.model.asked.built_in() {
             if let Some(position) = trace.violation(property) {
                 check(&trace.until(position), property);
                 checked += 1;

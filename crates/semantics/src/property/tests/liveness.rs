@@ -17,19 +17,19 @@ fn could_be_in(
     property: Property,
     history: &[Observation],
     is_running: &dyn Fn(ClientId) -> bool,
-) -> Vec<AcceptanceCondition<Property>> {
+) -> Vec<AcceptanceCondition> {
     let mut harness = Harness::new(&Small::default().program());
     harness.watch(history);
     let facts = harness.monitors.facts(&harness.memory, is_running);
-    let fits = |one: &AcceptanceCondition<Property>| {
+    let fits = |one: &AcceptanceCondition| {
         facts & one.with == one.with
             && facts & one.without == 0
             && one.fair.iter().all(|(_, fact)| facts & fact != 0)
     };
-    let loops = harness.monitors.loops();
+    let loops = harness.monitors.acceptance();
     loops
         .into_iter()
-        .filter(|one| one.property == property && fits(one))
+        .filter(|one| one.property == property.into() && fits(one))
         .collect()
 }
 
@@ -180,8 +180,8 @@ fn accepts(
         assert_eq!(facts >> harness.monitors.facts_used(), 0);
         (always, ever) = (always & facts, ever | facts);
     }
-    let is_met = |it: &AcceptanceCondition<Property>| {
-        it.property == property
+    let is_met = |it: &AcceptanceCondition| {
+        it.property == property.into()
             && always & it.with == it.with
             && ever & it.without == 0
             && marks & it.never == 0
@@ -191,8 +191,8 @@ fn accepts(
                 .iter()
                 .all(|(mark, fact)| marks & mark != 0 || ever & fact != 0)
     };
-    let is_violated = harness.monitors.loops().iter().any(is_met);
-    assert!(!is_violated || harness.monitors.relaxed_loops().iter().any(is_met));
+    let is_violated = harness.monitors.acceptance().iter().any(is_met);
+    assert!(!is_violated || harness.monitors.relaxed_acceptance().iter().any(is_met));
     is_violated
 }
 

@@ -106,8 +106,8 @@ fn violated_in(program: &Program, history: &[Observation]) -> Vec<&'static str> 
     let output = Harness::new(program).watch(history);
     let found = output
         .iter()
-        .fold(PropertySet::EMPTY, |all, output| all.union(output.violated));
-    found.iter().map(Property::name).collect()
+        .fold(CheckSet::EMPTY, |all, output| all.union(output.violated));
+    found.built_in().map(Property::name).collect()
 }
 
 /// Clients wait no longer than a tick for an answer.
@@ -138,6 +138,7 @@ fn resolved(service: &str, clients: [&str; 2], delay: Option<Delay>) -> Program 
         }],
         on: None,
         any_pace: false,
+        is_lockstep: false,
         source,
     };
     let model = ModelDecl {
