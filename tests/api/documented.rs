@@ -2,7 +2,7 @@
 
 #![allow(dead_code, reason = "type-checked and never run")]
 
-use std::fmt::{Debug, Display};
+use std::fmt::Display;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -219,7 +219,7 @@ macro_rules! actor_names {
             system
         }
 
-        fn error(error: Error) -> impl std::error::Error + Debug {
+        fn error(error: Error) -> impl std::error::Error {
             error
         }
     };
