@@ -53,7 +53,7 @@ pub(crate) fn storage(options: &Options) -> Fallible<()> {
     let catalogue = fencepost_catalogue::entries().iter();
     let files = catalogue.filter_map(|(name, text)| fencepost_catalogue::parse(name, text).ok());
     let locks = files
-        .filter(fencepost_loader::takes_storage)
+        .filter(fencepost_loader::ModelFile::takes_storage)
         .map(|file| file.name);
     let columns = [
         "`sql`, until the timeline (s)",

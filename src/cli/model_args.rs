@@ -150,7 +150,7 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 /// For the commands whose output has no place for warnings.
 pub(super) fn print_problems(model: &Model) {
     print_omissions(&model.omissions);
-    for limit in model.broken_limits {
+    for limit in &model.broken_limits {
         emit_stderr(&warning::line(&limit.warning));
     }
 }

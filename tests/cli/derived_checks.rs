@@ -33,7 +33,7 @@ fn purposes(settings: &[&str], limits: &Limits) -> Vec<Vec<Purpose>> {
     let result =
         fencepost_pipeline::check::<()>(&[&file], &with_sql(settings), start, |_, _| Ok(()));
     let (reports, _) = result.unwrap();
-    let entries = reports.checks[0].plan().meter().entries().into_iter();
+    let entries = reports.checks[0].plan.meter.entries().into_iter();
     entries.map(|entry| entry.purposes).collect()
 }
 
@@ -66,7 +66,7 @@ fn a_failure_is_shown_before_its_table_and_outlasts_an_interruption() {
         });
     let (reports, _) = result.unwrap();
     assert_eq!(reports.conclusion(), Conclusion::Fails);
-    let rows = &reports.checks[0].storage_answer().unwrap().rows;
+    let rows = &reports.checks[0].storage_answer.as_ref().unwrap().rows;
     assert_eq!(rows[0].as_it_is, Cell::Undecided);
     assert!(parts[0].contains("<-- lost update"), "{}", parts[0]);
     assert!(

@@ -492,7 +492,7 @@ fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
     let range = plan.range(None, None, None).unwrap();
     let mut session = session();
     let margin = plan.bisect(range, |plan| session.check_one(plan, None).map(Some));
-    let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()));
+    let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()), true);
     assert!(text.contains("At 8, belief-overlap fails"), "{text}");
 }
 

@@ -86,7 +86,7 @@ pub(crate) fn long_run(settings: &[&str], steps: usize) -> CheckResult {
     check.properties.retain(|other, _| *other == id);
     let row = check.properties.get_mut(&id).expect("the property applies");
     // The real counterexample would otherwise be the witness of the arbitrary path.
-    let mut findings = row.search.found().clone();
+    let mut findings = row.search.found.clone();
     findings.violations.clear();
     row.search = Arc::new(Search::new(row.search.query.clone(), findings));
     row.verdict = Verdict::Reached(varied_path(&row.search.product(), steps));

@@ -270,8 +270,8 @@ fn validating_an_entry_does_not_change_its_variants() {
             let described = file.variants.iter().map(|variant| {
                 let model = file.model(Some(&variant.name), &[]).unwrap();
                 let required = Property::ALL.map(|property| model.requires(property.into()));
-                let expected = (variant.expect.clone(), variant.expectations.clone());
-                (expected, required, model.warnings().len(), model.program)
+                let expected = variant.expectations.clone();
+                (expected, required, model.warnings().len(), model.omissions, model.program)
             });
             described.collect::<Vec<_>>()
         });

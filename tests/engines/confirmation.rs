@@ -29,7 +29,7 @@ fn a_sweep_confirms_its_counterexamples() {
     let file = catalogue::get("pause-against-lease").unwrap();
     let axes = vec![Axis::of_model("ttl=2..3", &file).unwrap()];
     let asked = [Property::StaleOverwrite.into()];
-    let plan = Plan::for_properties(&file, None, &[], axes, &asked, &Limits::default()).unwrap();
+    let plan = Plan::new(&file, None, &[], axes, &asked, &Limits::default()).unwrap();
     let options = SweepOptions {
         engine: &Forger,
         limits: Limits::default(),

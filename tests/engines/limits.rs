@@ -44,7 +44,7 @@ fn ends_in_violation(
             .step(&node, &event)
             .expect("it was found by a search");
     }
-    node.violated.checks().contains(property)
+    node.violated.contains(property)
 }
 
 fn stops_at(limits: &Limits, expected: Limit) {

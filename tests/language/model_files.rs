@@ -102,7 +102,7 @@ fn a_variant_applies_its_settings_and_records_source_locations() {
             + 1
     };
     assert_eq!((variant.line, variant.column), (line("[[variant]]"), 1));
-    let expected: Vec<_> = variant.expect.values().collect();
+    let expected = Vec::from_iter(variant.expectations.values().map(|entry| entry.expected));
     assert_eq!(expected[0].verdict, ExpectedVerdict::ProvedWithinBounds);
     assert_eq!(expected[1].verdict, ExpectedVerdict::Reached);
     assert_eq!((expected[0].line, expected[0].column), (line("expect"), 31));

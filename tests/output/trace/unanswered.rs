@@ -1,6 +1,5 @@
 //! How timelines and explanations describe partitions, lost messages and grants by only some servers.
 
-use fencepost_language::failed_calls::fix_failure_times;
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::Property::*;
@@ -146,9 +145,7 @@ fn a_first_lease_is_not_described_as_a_renewal() {
 /// Replays the cheapest `double-grant` violation of `redis-failover`. The path is given because the
 /// search is slow.
 fn failover(variant: &str, choices: &[usize]) -> Trace {
-    let mut model = of_catalogue("redis-failover", variant, &[]);
-    // The indices do not count the early failures of lost calls.
-    fix_failure_times(std::sync::Arc::make_mut(&mut model.program));
+    let model = of_catalogue("redis-failover", variant, &[]);
     let trace = Trace::of_choices(&checked(&model), choices, None);
     assert!(trace.violation(DoubleGrant).is_some(), "{variant}");
     trace

@@ -141,7 +141,7 @@ fn json_lines(events: &[Event<'_>]) -> String {
 
 /// Audits the events after they have been written as JSON Lines and read again.
 fn verdicts(events: &[Event<'_>], skew: Option<Nanos>) -> audit::Report {
-    let mut reader = audit::Reader::new(None);
+    let mut reader = audit::Reader::new(None, audit::Dialect::default());
     let text = json_lines(events);
     reader.read("export", text.as_bytes()).unwrap();
     let options = Options {
@@ -149,7 +149,7 @@ fn verdicts(events: &[Event<'_>], skew: Option<Nanos>) -> audit::Report {
         explicit_holds: true,
         ..Options::default()
     };
-    audit::check(&reader.finish(), &options).unwrap()
+    audit::check(&reader.finish().unwrap(), &options).unwrap()
 }
 
 /// Each counterexample of the search and the empty execution, alone and with random continuations.

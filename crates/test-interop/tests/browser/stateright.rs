@@ -76,7 +76,7 @@ fn markup_in_a_model_stays_text() {
     let server = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
     let link = stateright_address(
         server.addr(),
-        &run.searches()[0].found().violations[&Property::LostUpdate.into()],
+        &run.searches[0].found.violations[&Property::LostUpdate.into()],
     );
     std::thread::spawn(move || server.serve_with(&stateright, &AtomicBool::new(false)));
 
