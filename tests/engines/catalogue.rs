@@ -271,7 +271,13 @@ fn validating_an_entry_does_not_change_its_variants() {
                 let model = file.model(Some(&variant.name), &[]).unwrap();
                 let required = Property::ALL.map(|property| model.requires(property.into()));
                 let expected = variant.expectations.clone();
-                (expected, required, model.warnings().len(), model.omissions, model.program)
+                (
+                    expected,
+                    required,
+                    model.warnings().len(),
+                    model.omissions,
+                    model.program,
+                )
             });
             described.collect::<Vec<_>>()
         });
