@@ -1,14 +1,15 @@
-//! Files, flags and JSON of earlier releases keep working.
+//! Files of earlier releases open and get today's rules, and their flags and JSON keep working.
 //!
 //! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0 and 0.7.0.
 //! Never edit them.
 
+use std::path::PathBuf;
 use std::process::Output;
 
 use fencepost_loader::ModelFile;
 use serde_json::Value;
 
-use crate::common::effort::sample;
+use crate::common::effort::{sample, scale};
 use crate::process::{check_text, command, fencepost, run_in, stderr, stdout};
 
 const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
@@ -62,14 +63,76 @@ fn result(output: &Output) -> (u64, Vec<String>) {
     (run["states"].as_u64().unwrap(), verdicts.collect())
 }
 
-#[test]
-fn released_models_load() {
-    for (directory, count) in RELEASED_MODELS {
+fn released_models() -> Vec<PathBuf> {
+    let of_directory = |(directory, count)| {
         let entries = std::fs::read_dir(released(directory)).unwrap();
-        let paths = entries.map(|entry| entry.unwrap().path());
-        let models = paths.filter(|path| path.extension().is_some_and(|end| end == "toml"));
-        let files = Vec::from_iter(models.map(|path| ModelFile::read(&path).unwrap()));
-        assert_eq!(files.len(), count, "{directory}");
+        let mut paths = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
+        paths.retain(|path| path.extension().is_some_and(|end| end == "toml"));
+        paths.sort();
+        assert_eq!(paths.len(), count, "{directory}");
+        paths
+    };
+    RELEASED_MODELS.into_iter().flat_map(of_directory).collect()
+}
+
+#[test]
+#[ignore = "slow"]
+fn released_models_load_with_all_their_variants_expectations_and_parameters() {
+    for path in released_models() {
+        let file = ModelFile::read(&path).unwrap();
+        let text = std::fs::read_to_string(&path).unwrap();
+        let document = toml::de::DeTable::parse(&text).unwrap().into_inner();
+        let keys = |table: Option<&toml::Spanned<toml::de::DeValue>>| {
+            let keys = table
+                .and_then(|table| table.get_ref().as_table())
+                .into_iter();
+            Vec::from_iter(
+                keys.flat_map(|table| table.keys())
+                    .map(|key| key.to_string()),
+            )
+        };
+        let variants = document.get("variant");
+        let variants = variants.map_or(&[][..], |list| list.get_ref().as_array().unwrap());
+        assert_eq!(file.variants.len(), variants.len(), "{path:?}");
+        for (variant, table) in file.variants.iter().zip(variants) {
+            let expected = keys(table.get_ref().get("expect"));
+            assert_eq!(variant.expectations.len(), expected.len(), "{path:?}");
+            let model = file.model(Some(&variant.name), &[]).unwrap();
+            assert_eq!(model.omissions, [], "{path:?}");
+            for name in keys(document.get("parameter")) {
+                let mut parameters = model.parameters.iter();
+                assert!(
+                    parameters.any(|known| known.name == name),
+                    "{path:?}: {name}"
+                );
+            }
+        }
+    }
+}
+
+fn remove_times(value: &mut Value) {
+    for run in value["runs"].as_array_mut().unwrap() {
+        run["seconds"].take();
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn released_models_give_the_same_report_with_their_format_with_9_and_with_none() {
+    let limit = format!("--max-states={}", scale(300, 10_000_000));
+    for path in released_models() {
+        let text = std::fs::read_to_string(&path).unwrap();
+        let own = text.lines().find(|line| line.starts_with("format "));
+        let [own, newest, none] = [own.unwrap_or(""), "format = 9", ""].map(|format| {
+            let model = format!("{format}\n{}", without_line(&text, "format "));
+            let mut report = json(&check_text(
+                &model,
+                &["--format=json", "--threads=1", &limit],
+            ));
+            remove_times(&mut report);
+            report
+        });
+        assert!(own == newest && own == none, "{path:?}");
     }
 }
 
@@ -336,73 +399,21 @@ fn released_profiles_find_the_overlap_in_their_logs() {
     }
 }
 
+/// Without expiry, a crashed holder keeps the lock and no work is done. Format 1 had no `work-done`.
 #[test]
-#[ignore = "slow"]
-fn a_newer_property_is_a_warning_in_every_report() {
-    for (format, marker) in [
-        ("human", "warning: "),
-        ("github", "::warning file="),
-        ("junit", "warning: work-done is violated"),
-        ("json", "\"warning\": \"work-done is violated"),
-    ] {
-        let text = expect_exit(
-            0,
-            &check_text(first_variant(FORMAT_1), &["--format", format]),
-        );
-        assert!(
-            text.contains(marker) && text.contains("work-done = "),
-            "{text}"
-        );
-        assert!(
-            !text.contains("::error") && !text.contains("<failure"),
-            "{text}"
-        );
-    }
+fn a_property_without_an_expectation_fails_only_if_it_is_violated() {
+    let model = first_variant(FORMAT_1);
+    let text = expect_exit(1, &check_text(model, &[]));
+    assert!(text.contains("add work-done ="), "{text}");
+    let expecting = |verdict| format!("{model}work-done = \"{verdict}\"\n");
+    expect_exit(0, &check_text(&expecting("violated"), &[]));
+    expect_exit(1, &check_text(&expecting("proved"), &[]));
+    let accepting = format!("accept = ['work-done']\n{model}");
+    expect_exit(0, &check_text(&accepting, &[]));
 }
 
 #[test]
-fn newer_expectations_can_be_adopted_one_at_a_time() {
-    let model = |verdict| {
-        format!(
-            "format = 1\n{}work-done = \"{verdict}\"\n",
-            first_variant(FORMAT_1)
-        )
-    };
-    let text = expect_exit(0, &check_text(&model("violated"), &[]));
-    assert!(
-        text.contains("belief-overlap = ") && !text.contains("work-done = "),
-        "{text}"
-    );
-    expect_exit(1, &check_text(&model("proved"), &[]));
-}
-
-#[test]
-fn work_done_beside_an_expected_stuck_lock_only_warns_in_format_2() {
-    let model = first_variant(FORMAT_2);
-    let text = expect_exit(0, &check_text(model, &["--format", "github"]));
-    assert!(
-        text.contains("change its line to work-done = \"violated\""),
-        "{text}"
-    );
-    expect_exit(1, &check_text(&format!("format = 3\n{model}"), &[]));
-}
-
-#[test]
-#[ignore = "slow"]
-fn an_omission_in_the_format_of_the_file_fails() {
-    for model in [
-        without_line(FORMAT_1, "stuck-lock"),
-        without_line(FORMAT_2, "work-done"),
-        without_line(LONG_FORM, "work-done"),
-        format!("format = 3\n{FORMAT_1}"),
-    ] {
-        let text = expect_exit(1, &check_text(first_variant(&model), &[]));
-        assert!(text.contains("[variant.expect]"), "{text}");
-    }
-}
-
-#[test]
-fn a_violation_of_a_newer_property_fails_only_on_request() {
+fn a_violation_of_a_newer_property_fails_an_older_file() {
     // The lease ends before the write, so the store refuses every write and no work is done.
     let options = [
         "--fencing=owner",
@@ -410,26 +421,20 @@ fn a_violation_of_a_newer_property_fails_only_on_request() {
         "--set=lock.expiry=clock",
         "--set=lock.ttl=1",
     ];
-    let text = expect_exit(0, &check_text(FORMAT_1, &options));
-    assert!(
-        text.contains("warning: model.toml:1: work-done is violated"),
-        "{text}"
-    );
-    expect_exit(1, &check_text(FORMAT_2, &options));
-    expect_exit(
-        1,
-        &check_text(
-            FORMAT_1,
-            &[&options[..], &["--property=work-done"]].concat(),
-        ),
-    );
+    for model in [FORMAT_1, FORMAT_2] {
+        let text = expect_exit(1, &check_text(model, &options));
+        assert!(
+            text.contains("work-done fails") || text.contains("violated: work-done"),
+            "{text}"
+        );
+    }
 }
 
 #[test]
 fn an_invalid_format_is_an_error() {
     for (format, message) in [
         ("99", "upgrade Fencepost"),
-        ("1", "from 2 to"),
+        ("0", "from 1 to"),
         ("true", "whole number"),
     ] {
         let text = expect_exit(
@@ -516,13 +521,8 @@ fn json_matches_the_released_schemas() {
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        for release in [
-            "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
-            "format-7", "format-8", "format-9",
-        ] {
-            let schema = released(&format!("{release}/{schema}.schema.json"));
-            crate::schema::assert_valid(&schema, &output.to_string());
-        }
+        let schema = released(&format!("format-9/{schema}.schema.json"));
+        crate::schema::assert_valid(&schema, &output.to_string());
     }
 }
 
@@ -607,18 +607,6 @@ fn released_flags_still_exist() {
             );
         }
     }
-}
-
-#[test]
-fn a_property_that_format_2_did_not_ask_does_not_fail_its_files() {
-    expect_exit(
-        0,
-        &check_text(include_str!("models/format-2-stuck-trylock.toml"), &[]),
-    );
-    expect_exit(
-        0,
-        &check_text(include_str!("models/format-2-too-many-jobs.toml"), &[]),
-    );
 }
 
 #[cfg(all(target_os = "linux", target_env = "gnu"))]

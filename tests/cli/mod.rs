@@ -44,6 +44,7 @@ mod margin;
 mod margin_remedies;
 mod messages;
 mod model_directories;
+mod omissions;
 mod options;
 mod overwriting;
 mod pace;

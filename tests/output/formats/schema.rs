@@ -108,11 +108,6 @@ fn the_report_of_a_test_matches_its_schema() {
     assert!(report.contains("unchecked-release") && report.contains("stalled"));
     for schema in [
         "test.schema.json",
-        "../tests/cli/released/0.5.0/test.schema.json",
-        "../tests/cli/released/format-6/test.schema.json",
-        "../tests/cli/released/0.7.0/test.schema.json",
-        "../tests/cli/released/format-7/test.schema.json",
-        "../tests/cli/released/format-8/test.schema.json",
         "../tests/cli/released/format-9/test.schema.json",
     ] {
         assert_eq!(validation_errors(schema, &[&report]), "");

@@ -310,7 +310,9 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
     }
     if let Some(limit) = check.cut_off() {
         lines.push(format!("cut off by {limit}"));
-    } else if check.rows().any(|row| row.status == Status::Unknown) {
+    } else if check.plan.model.omissions.is_empty()
+        && check.rows().any(|row| row.status == Status::Unknown)
+    {
         lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
     }
     text.extend(
