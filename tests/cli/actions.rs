@@ -1,6 +1,6 @@
 //! Actions, models without clients, and quantifiers in code.
 
-use super::format_6::{assert_check, model};
+use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run, run_in, shows};
 use crate::server::{browse, request};
 

@@ -1,53 +1,47 @@
-//! `indefinitely`, `under` and `want` in files of format 4 and in older ones.
+//! `indefinitely`, `under` and `want` in models that have or lack them.
 
-use crate::process::{check_text, stderr, stdout, unwrapped};
+use crate::process::{check_text, shows, unwrapped};
 
-const LEADER: &str = include_str!("older/healthy-leader.toml");
+const LEADER: &str = include_str!("models/healthy-leader.toml");
 
 /// The exit code, and the output with its lines unwrapped.
 fn check(model: &str) -> (i32, String) {
     unwrapped(&check_text(model, &[]))
 }
 
+fn marked_leader() -> String {
+    LEADER.replace("wait any", "wait any indefinitely")
+}
+
 #[test]
-fn a_missing_annotation_names_its_line_and_fails_only_format_4() {
-    let models = [
+fn a_missing_annotation_names_its_line() {
+    for (model, advice, code) in [
         (LEADER, "with `indefinitely`", 1),
         (
-            include_str!("older/ordered-locks.toml"),
+            include_str!("models/ordered-locks.toml"),
             "stays at `wait any` (model.toml:",
             1,
         ),
         (
-            include_str!("older/hold-while-in-loop.toml"),
+            include_str!("models/hold-while-in-loop.toml"),
             "add `want` before `lock.acquire`",
             3,
         ),
-    ];
-    for (model, advice, code) in models {
-        let (older, text) = check(model);
-        assert_eq!(older, 0, "{text}");
-        assert!(
-            text.contains("warning: ") && text.contains(advice),
-            "{text}"
-        );
-        let (current, text) = check(&format!("format = 4\n{model}"));
-        assert_eq!(current, code, "{text}");
-        assert!(
-            !text.contains("does not fail a file of format 4:") && text.contains(advice),
-            "{text}"
+    ] {
+        shows(
+            &check_text(model, &["--property", "stuck-lock"]),
+            code,
+            &[advice],
         );
     }
 }
 
 #[test]
 #[ignore = "slow"]
-fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
+fn a_branching_loop_and_a_shared_release_need_their_annotations() {
     let leader = include_str!("../../models/cases/released-while-the-work-runs.toml");
-    // Only format 6 has this violation.
-    let leader = &*leader.replace("release    = \"violated\"", "release = \"proved\"");
     let heartbeat = include_str!("../../models/cases/heartbeat-revives-a-released-lock.toml");
-    for (current, annotation, advice) in [
+    for (model, annotation, advice) in [
         (leader, " indefinitely", "with `indefinitely`"),
         (
             heartbeat,
@@ -55,22 +49,17 @@ fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
             "add `under` before `table.release(mine)`",
         ),
     ] {
-        let (code, text) = check(&current.replace("format  = 9", "").replace(annotation, ""));
-        assert_eq!(code, 0, "{text}");
-        assert!(
-            text.contains("warning: ") && text.contains(advice),
-            "{text}"
+        shows(
+            &check_text(&model.replace(annotation, ""), &[]),
+            1,
+            &[advice],
         );
     }
 }
 
 #[test]
 fn a_marked_leader_passes_without_a_warning() {
-    let marked = LEADER.replace("wait any", "wait any indefinitely");
-    let (code, text) = unwrapped(&check_text(
-        &format!("format = 4\n{marked}"),
-        &["--verbose"],
-    ));
+    let (code, text) = unwrapped(&check_text(&marked_leader(), &["--verbose"]));
     assert_eq!(code, 0, "{text}");
     assert!(
         text.contains("stuck-lock never") && !text.contains("warning"),
@@ -79,8 +68,8 @@ fn a_marked_leader_passes_without_a_warning() {
 }
 
 #[test]
-fn a_holder_that_hangs_in_a_call_fails_an_older_file() {
-    let hangs = LEADER
+fn a_holder_that_hangs_in_a_call_is_not_healthy() {
+    let hangs = marked_leader()
         .replace("  read value", "  refuse")
         .replace("load: store.read", "load: retry store.read");
     let (code, text) = check(&hangs);
@@ -92,10 +81,11 @@ fn a_holder_that_hangs_in_a_call_fails_an_older_file() {
 fn the_annotations_remain_valid_names() {
     let variables =
         "  indefinitely = 2\n  under = 1\n  wait indefinitely\n  wait under\n  wait any";
-    let procedure = LEADER
+    let leader = LEADER.replace("\nloop\n", "\nloop indefinitely\n");
+    let procedure = leader
         .replace("  wait any", "  wait any\n  under")
         .replace("acquire: want", "procedure under\n  wait 2\nacquire: want");
-    for model in [LEADER.replace("  wait any", variables), procedure] {
+    for model in [leader.replace("  wait any", variables), procedure] {
         let (code, text) = check(&model);
         assert_eq!(code, 0, "{text}");
     }
@@ -115,10 +105,10 @@ fn a_mark_on_a_statement_that_cannot_wait_is_an_error() {
 }
 
 #[test]
-fn a_request_that_waits_at_the_server_leaves_an_older_file_undecided() {
+fn a_request_that_waits_at_the_server_without_a_want_leaves_progress_unknown() {
     let model = include_str!("../soundness/sent-acquisition-waits.toml");
-    let (code, text) = check(model);
-    assert_eq!(code, 3, "{text}");
+    let output = check_text(model, &["--property", "stuck-lock"]);
+    shows(&output, 3, &["add `want` before `ask: send lock.acquire`"]);
 }
 
 #[test]
@@ -132,20 +122,12 @@ fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
 
 #[test]
 #[ignore = "slow"]
-fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
-    let current = include_str!("../../models/consul.toml");
-    let older = current
-        .replace("format  = 9", "")
-        .replace("\nkind    =", "\n# kind =")
-        .replace(" indefinitely", "");
-    let output = check_text(
-        &older,
-        &["--variant", "defaults", "--property", "stuck-lock"],
-    );
-    let text = stdout(&output) + &stderr(&output);
-    assert_eq!(output.status.code(), Some(0), "{text}");
-    assert!(
-        text.contains("warning: ") && text.contains("`indefinitely`"),
-        "{text}"
+fn a_timed_leader_with_a_long_loop_needs_its_mark() {
+    let unmarked = include_str!("../../models/consul.toml").replace(" indefinitely", "");
+    let options = ["--variant", "defaults", "--property", "stuck-lock"];
+    shows(
+        &check_text(&unmarked, &options),
+        1,
+        &["with `indefinitely`"],
     );
 }

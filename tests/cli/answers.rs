@@ -2,7 +2,7 @@
 
 use fencepost_loader::template;
 
-use super::format_6::model;
+use super::fixtures::model;
 use crate::process::{
     check_text, command, directory_with, field, run, run_in, shows, stdout, words,
 };

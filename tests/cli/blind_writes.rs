@@ -1,11 +1,11 @@
 //! What a pass may claim about blind writes, and when they excuse two holders.
 
-use super::format_6::{assert_check, in_format, model};
+use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
 const FAILED: &str = "FAILED (violated: belief-overlap)";
 const NO_GRANT: &str = "the store accepts a blind write without a grant";
-const FENCED: &str = "format = 6\nname = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
+const FENCED: &str = "name = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
         [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
         refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
         [client.job]\ncopies = 2\npace = 'any'\ncode = '''\nwant\nretry token = lock.acquire\nhold with token\n\
@@ -73,9 +73,7 @@ fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
         .replace("pace = 'any'\n", "")
         .replace("free:", "wait 5\nfree:");
     let reason = "the store never refuses an earlier holder's write";
-    shows(&check_text(&idle, &["--deny-warnings"]), 1, &[reason]);
-    assert_check(&idle, 0, &["does not fail a file of format 6", reason]);
-    assert_check(&in_format(7, &idle), 1, &[FAILED, reason]);
+    assert_check(&idle, 1, &[FAILED, reason]);
 }
 
 #[test]
@@ -155,17 +153,14 @@ fn a_tolerated_overlap_does_not_end_the_search_for_a_margin() {
     let fence = "  refuse if token < seen\n  seen = token\n  write note blind";
     let directory = directory_with(&[
         ("m.toml", &text),
-        ("older.toml", &in_format(7, &text)),
         ("fenced.toml", &text.replace("  write note blind", fence)),
     ]);
     let margin = |file: &str| {
         let line = format!("margin {file} lock.ttl --from 10s --to 10s");
         run_in(&directory, &line)
     };
-    for file in ["m.toml", "older.toml"] {
-        let phrases = ["violated at 10 s", "stale-overwrite fails"];
-        shows(&margin(file), 0, &phrases);
-    }
+    let phrases = ["violated at 10 s", "stale-overwrite fails"];
+    shows(&margin("m.toml"), 0, &phrases);
     // The list of properties lacks `belief-overlap`, which does not hold.
     let phrases = ["safe at 10 s", "token-order, stale-overwrite"];
     shows(&margin("fenced.toml"), 0, &phrases);
@@ -176,21 +171,17 @@ fn accepting_stale_overwrites_hides_no_overlap_from_margins_or_tried_faults() {
     let accept = "accept = ['stale-overwrite']\n";
     let fails_open = model("cli/models/fail-open");
     let timed = fails_open.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
-    let never_refuses = in_format(9, FENCED)
+    let never_refuses = FENCED
         .replace("pace = 'any'\n", "")
         .replace("free:", "wait 5\nfree:");
-    for text in [
-        in_format(9, &fails_open),
-        in_format(9, &timed),
-        never_refuses,
-    ] {
+    for text in [fails_open.clone(), timed, never_refuses] {
         let directory = directory_with(&[("m.toml", &format!("{accept}{text}"))]);
         shows(&run_in(&directory, "check m.toml"), 1, &[FAILED]);
         let margin = run_in(&directory, "margin m.toml pause");
         shows(&margin, 0, &["violated from 0", "belief-overlap fails"]);
     }
     let without_loss = fails_open.replace("[network.lock.acquire]\nloss = \"any\"", "");
-    let directory = directory_with(&[("m.toml", &in_format(9, &without_loss))]);
+    let directory = directory_with(&[("m.toml", &without_loss)]);
     let line = "check m.toml --accept stale-overwrite --try-faults";
     let row = "1 lost request to lock breaks: belief-overlap";
     shows(&run_in(&directory, line), 0, &[row]);

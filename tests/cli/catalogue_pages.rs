@@ -145,16 +145,13 @@ fn a_summary_leaves_out_historical_and_hypothetical_variants() {
 }
 
 #[test]
-fn a_kind_is_one_of_four_words_and_needs_format_4() {
-    let parse = |format: u16, kind: &str| {
+fn a_kind_is_one_of_four_words() {
+    let parse = |kind: &str| {
         let text = catalogue::text("get-then-del").unwrap();
-        let text = text.replace("format  = 9", &format!("format = {format}"));
         let text = format!("{text}\n[[variant]]\nname = \"new\"\nkind = \"{kind}\"\n");
         let file = ModelFile::parse("my.toml", &text).map_err(|errors| errors[0].to_string())?;
         Ok::<_, String>(file.variant("new").unwrap().kind)
     };
-    assert_eq!(parse(4, "historical"), Ok(Some(VariantKind::Historical)));
-    assert!(parse(4, "shipped").unwrap_err().contains("`as-shipped`"));
-    let error = parse(3, "historical").unwrap_err();
-    assert!(error.contains("`kind` needs format 4"), "{error}");
+    assert_eq!(parse("historical"), Ok(Some(VariantKind::Historical)));
+    assert!(parse("shipped").unwrap_err().contains("`as-shipped`"));
 }

@@ -13,7 +13,7 @@ use fencepost_search::{Fast, Limits};
 use serde_json::Value;
 
 use super::timed_search::remove_times;
-use crate::process::{run, shows, stdout, unwrapped};
+use crate::process::{run, shows, stdout};
 
 fn with_sql(settings: &[&str]) -> Options {
     let settings = ["resource.storage=sql"].iter().chain(settings);
@@ -148,16 +148,4 @@ fn reports_and_counted_work_do_not_depend_on_the_number_of_threads() {
         assert!(!one["runs"][0][table].is_null(), "{one}");
         assert_eq!(one, three, "{options}");
     }
-}
-
-#[test]
-#[ignore = "slow"]
-fn an_older_file_that_fails_by_its_own_rules_is_not_searched_by_them_again() {
-    let output = run("check tests/cli/older/token-in-memory.toml --verbose");
-    shows(&output, 1, &["lost-update", "for a fix"]);
-    let (_, text) = unwrapped(&output);
-    assert!(
-        !text.contains("by the rules of the file's format"),
-        "{text}"
-    );
 }

@@ -1,9 +1,7 @@
 //! What a property sees of the locals of a thread that no longer runs.
 
-use super::format_6::{in_format, model};
+use super::fixtures::named;
 use crate::process::{check_text, shows};
-
-const RESET: &str = "only because format 6 resets a thread's locals";
 
 /// Checks on the compiled model, on the interpreter, and with real durations.
 #[track_caller]
@@ -19,16 +17,14 @@ fn assert_everywhere(text: &str, code: i32, phrase: &str) {
 
 fn client(code: &str, invariant: &str) -> String {
     format!(
-        "format = 6\nname = 'locals'\n[service.db]\ncode = '''\nstate\n  gone: yes/no\noperation delete\n  gone = yes\n'''\n\
+        "name = 'locals'\n[service.db]\ncode = '''\nstate\n  gone: yes/no\noperation delete\n  gone = yes\n'''\n\
          [client.app]\ncode = '''\n{code}\n'''\n[property.kept]\nalways = '{invariant}'\n"
     )
 }
 
 #[test]
 fn a_property_sees_the_values_of_the_last_step() {
-    let older = model("cli/models/ended-local");
-    assert_everywhere(&older, 0, RESET);
-    let text = in_format(7, &older);
+    let text = named("ended-local");
     assert_everywhere(&text, 1, "violated: committed-file-exists");
     let fixed = text.replace("table.delete(mine)", "stop");
     assert_everywhere(&fixed, 0, "committed-file-exists proved");
@@ -42,39 +38,37 @@ fn every_kind_of_last_step_counts() {
         "thread job\n  used = yes\n  db.delete\n  stop job",
     ] {
         let text = client(code, "not (app.used and db.gone)");
-        assert_everywhere(&text, 0, RESET);
-        assert_everywhere(&in_format(7, &text), 1, "violated: kept");
+        assert_everywhere(&text, 1, "violated: kept");
     }
 }
 
 #[test]
-fn a_later_violation_fails_and_is_a_warning_in_format_6() {
+fn a_local_keeps_its_value_after_its_thread_has_ended() {
     for code in [
         "thread job\n  used = yes\n  wait any\nthread main\n  wait 2\n  stop job\n  db.delete",
         "thread job\n  used = yes\nthread main\n  wait until job is stopped\n  db.delete",
     ] {
         let text = client(code, "not (app.used and db.gone)");
-        assert_everywhere(&text, 0, RESET);
-        assert_everywhere(&in_format(7, &text), 1, "FAILED");
+        assert_everywhere(&text, 1, "FAILED");
     }
 }
 
 #[test]
-fn a_goal_of_an_older_file_can_need_the_last_step() {
+fn a_goal_can_need_the_last_step() {
     let text = client("used = yes\ndb.delete", "app.used and db.gone");
     assert_everywhere(&text.replace("always", "reachable"), 0, "kept reached");
 }
 
 fn mutex(property: &str) -> String {
     format!(
-        "format = 6\nname = 'mutex'\n[service.lock]\nuse = 'library/lock'\nexpiry = 'never'\n[client.job]\ncopies = 2\n\
+        "name = 'mutex'\n[service.lock]\nuse = 'library/lock'\nexpiry = 'never'\n[client.job]\ncopies = 2\n\
          code = '''\nwant\nretry lock.acquire\nhold\ninside = yes\nfree: drop\nlock.release\n'''\n[property.own]\n{property}\n"
     )
 }
 
 #[test]
 #[ignore = "slow"]
-fn a_property_that_relies_on_the_reset_passes_with_advice_that_works() {
+fn a_property_that_needs_a_reset_passes_once_the_last_step_clears_the_local() {
     for property in [
         "always = '(count c in job: c.inside) <= 1'",
         "always = 'A.inside implies A holds'",
@@ -83,25 +77,19 @@ fn a_property_that_relies_on_the_reset_passes_with_advice_that_works() {
         "whenever = 'A.inside'\neventually = 'not A.inside'",
     ] {
         let text = mutex(property);
-        assert_everywhere(&text, 0, RESET);
-        shows(&check_text(&text, &["--deny-warnings"]), 1, &[RESET]);
+        assert_everywhere(&text, 1, "FAILED");
         let cleared = text.replace("lock.release", "lock.release\ninside = no");
         shows(&check_text(&cleared, &["--deny-warnings"]), 0, &["passed"]);
     }
 }
 
 #[test]
-fn relying_on_the_reset_hides_no_other_violation() {
-    let in_last_step =
+fn a_local_of_an_ended_thread_counts_beside_a_running_one() {
+    let exclusion =
         "always = 'not (A.inside and B.inside or A.inside and A at free and B at free)'";
-    assert_everywhere(&mutex(in_last_step), 0, RESET);
-    assert_everywhere(&in_format(7, &mutex(in_last_step)), 1, "violated: own");
-    // The `when` rule ends the only state that violates it.
-    let by_reset = client("used = yes\ndb.delete", "db.gone implies app.used").replace(
-        "operation delete",
-        "when gone\n  gone = no\noperation delete",
-    );
-    assert_everywhere(&by_reset, 1, "violated: kept");
+    assert_everywhere(&mutex(exclusion), 1, "violated: own");
+    let text = named("ended-thread");
+    assert_everywhere(&text, 1, "violated: inside-needs-the-lock");
 }
 
 #[test]

@@ -4,13 +4,9 @@ use fencepost_analyses::margin;
 use fencepost_loader::ModelFile;
 use fencepost_report::ReportOptions;
 
-use super::format_6::{in_format, model};
+use super::fixtures::named;
 use crate::process::{check_text, directory_with, run_in, shows};
 use crate::runs::{invocation, session};
-
-fn named(name: &str) -> String {
-    model(&format!("cli/models/{name}"))
-}
 
 /// The model with these replacements, each of which must apply.
 #[track_caller]
@@ -43,8 +39,6 @@ fn a_write_that_is_refused_for_ever_is_failing_work_whoever_sends_it() {
         shows(&check_text(&text, &[]), 1, &["violated: work-done", cause]);
         assert_silent(&text, &["--set", "ttl=9"], "work-done");
     }
-    let older = in_format(8, &named("status-first"));
-    shows(&check_text(&older, &[]), 0, &["`format = 9` enforces this"]);
 }
 
 #[test]
@@ -406,7 +400,6 @@ fn data_that_no_two_clients_write_excuses_no_overlap() {
         shows(&check_text(&text, &["--accept", "belief-overlap"]), 0, &[]);
         shows(&check_text(&text, &["--set", "ttl=12"]), 0, &[]);
     }
-    shows(&check_text(&in_format(8, &named(name)), &[]), 0, &[]);
     let one_row = edited(name, &[(" per client", ""), ("[caller]", "")]);
     shows(
         &check_text(&one_row, &[]),
@@ -442,7 +435,6 @@ fn only_data_that_two_holders_write_excuses_an_overlap() {
         shows(&check_text(&text, &[]), 1, &phrases);
         shows(&check_text(&text, &["--accept", "belief-overlap"]), 0, &[]);
         shows(&check_text(&text, &["--set", "ttl=14"]), 0, &[]);
-        shows(&check_text(&in_format(8, &text), &[]), 0, &[]);
     }
     let held = with(("  free:", "  count: db.count\n  free:"));
     shows(

@@ -45,7 +45,7 @@ fn an_unacknowledged_write_is_to_be_repeated() {
 
 #[test]
 fn a_follower_redirects_with_a_word() {
-    let model = super::format_6::in_format(7, &model("follower-refusal"));
+    let model = model("follower-refusal");
     assert_hint(
         &model,
         1,
@@ -76,56 +76,29 @@ fn a_replicated_write_is_one_call() {
 }
 
 #[test]
-fn a_hidden_section_and_a_late_callback_only_warn_in_format_4() {
-    for (name, hint) in [
-        (
-            "job-drop-ends-sibling",
-            "can be at work while another holds",
-        ),
-        (
-            "callback-drops-and-releases",
-            "(model.toml:25), a callback releases",
-        ),
+fn a_thread_at_work_during_a_release_is_to_be_stopped() {
+    for (name, thread) in [
+        ("callback-drops-and-releases", "main"),
+        ("job-calls-the-lock", "long"),
+        ("job-or-timeout", "other"),
     ] {
-        assert_hint(&model(name), 3, hint);
-        assert_passes(&model(name).replace("format  = 5", "format = 4"));
+        assert_hint(&model(name), 1, &format!("Stop `{thread}` (model.toml:"));
     }
 }
 
 #[test]
-fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
-    let told = model("callback-tells-the-holder");
-    assert_hint(
-        &told,
-        0,
-        "foreign-release is unknown, which does not fail a file of format 5",
-    );
-    assert_hint(&told, 0, "`main` can be at work when its client releases");
-    assert_hint(
-        &model("callback-shares-a-variable"),
-        3,
-        "a callback releases",
-    );
+fn a_thread_that_is_only_a_timeout_is_to_be_declared_background() {
+    let (text, fix) = (model("job-or-timeout"), "thread other, stopped, background");
+    assert_hint(&text, 1, fix);
+    assert_passes(&text.replace("thread other, stopped", fix));
 }
 
 #[test]
-fn a_thread_that_may_be_a_timeout_keeps_its_exit_code_but_gets_no_proof() {
-    let text = model("job-or-timeout");
-    assert_hint(&text, 0, "belief-overlap is unknown");
-    assert_hint(&text, 0, "`other` can be at work while another holds");
-    assert_hint(
-        &model("job-calls-the-lock"),
-        3,
-        "`long` can be at work while another holds",
-    );
-}
-
-#[test]
-fn a_margin_is_not_safe_where_a_warning_replaces_a_proof() {
+fn a_margin_is_not_safe_while_a_thread_is_at_work() {
     let text = model("job-or-timeout").replace("wait 6", "wait work") + "[parameter]\nwork = 6\n";
     let line = "margin model.toml work --from 5 --to 7 --property belief-overlap";
     let output = with_file("model.toml", &text, &Vec::from_iter(line.split(' ')));
-    shows(&output, 0, &["unknown from 5"]);
+    shows(&output, 0, &["violated from 5"]);
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn pauses_and_delays_are_monotone() {
         ("network.delay --set network.delay=[0,'50ms']", "50 ms"),
     ] {
         let (code, text) = run(&format!(
-            "margin MODEL {arguments} --property belief-overlap --resolution 100ms"
+            "margin MODEL {arguments} --property belief-overlap --resolution 100ms --verbose"
         ));
         assert_eq!(code, 0, "{text}");
         assert!(

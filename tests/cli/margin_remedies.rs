@@ -60,7 +60,7 @@ fn an_inequality_is_left_out_if_the_violation_remains_beyond_it() {
     // The holder ignores the notice.
     let model = LATE_NOTICE.replace(
         "  drop\n  stop main\n",
-        "  start other\n\nthread other, stopped\n  wait beat\n",
+        "  start other\n\nthread other, stopped, background\n  wait beat\n",
     );
     let found = report(&model, OVERLAP);
     assert_eq!(found["points"][0]["verdict"], "violated");
@@ -117,7 +117,7 @@ fn a_flag_or_a_variant_can_be_the_remedy() {
 #[ignore = "slow"]
 fn suggestions_stay_within_the_limits() {
     let tolerate = |pause| format!("{OVERLAP} --set require=['belief-overlap'] --tolerate {pause}");
-    let model = "format = 5".to_owned() + &with_limits(["ttl <= 4s", "work >= 500ms"]);
+    let model = with_limits(["ttl <= 4s", "work >= 500ms"]);
     let found = report(&model, &tolerate("2.5s"));
     assert_eq!(suggestions(&found), json!(["ttl=4s"]));
     assert_eq!(found["tolerate"]["beyond_limits"][0]["set"], "work=470ms");
@@ -140,7 +140,7 @@ fn suggestions_stay_within_the_limits() {
 #[test]
 #[ignore = "slow"]
 fn a_pair_can_move_both_sides_of_a_limit() {
-    let model = "format = 5".to_owned() + &with_limits(["ttl <= 3 * work", "work >= 1s"]);
+    let model = with_limits(["ttl <= 3 * work", "work >= 1s"]);
     let found = report(
         &model,
         &format!("{OVERLAP} --set require=['belief-overlap'] --tolerate 3.2s"),

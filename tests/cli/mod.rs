@@ -1,10 +1,12 @@
 //! The `fencepost` command, run as a process.
 
+mod acceptance;
 mod actions;
 mod algorithms;
 mod annotations;
 mod answers;
 mod any_clients;
+mod any_clients_obstacles;
 mod applications;
 mod audit;
 mod audit_libraries;
@@ -29,16 +31,17 @@ mod ended_threads;
 mod explain;
 mod explore;
 mod explore_variants;
+mod findings;
 mod fix;
-mod format_5;
-mod format_6;
-mod format_8;
-mod format_9;
+mod fixtures;
 mod hidden_defects;
 mod hints;
+mod ineffective_options;
 mod informational;
 mod laws;
+mod leaked_locks;
 mod limits;
+mod lost_calls;
 mod lsp;
 mod margin;
 mod margin_remedies;
@@ -71,6 +74,7 @@ mod sweep;
 #[cfg(target_os = "linux")]
 mod terminal;
 mod text_report;
+mod threads_at_work;
 mod timed;
 mod timed_search;
 mod toml_files;
@@ -84,3 +88,4 @@ mod user_properties;
 mod usual_repairs;
 mod warnings;
 mod watch;
+mod work_done;

@@ -2,7 +2,7 @@
 
 use fencepost_semantics::property::PropertyId;
 
-use super::format_6::{assert_check, in_format, model};
+use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
 use crate::server::{browse, request};
 
@@ -21,21 +21,18 @@ fn repaired(text: &str) -> String {
 /// One client with this code, and a service that counts to 3.
 fn with_code(code: &str, tables: &str) -> String {
     format!(
-        "format = 8\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..3\noperation add\n  if n < 3\n    n = n + 1\n'''\n\
+        "format = 9\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..3\noperation add\n  if n < 3\n    n = n + 1\n'''\n\
          [client.c]\ncode = '''\n{code}\n'''\n{tables}\n"
     )
 }
 
 #[test]
-fn without_time_an_overtaking_client_fails_since_format_7() {
+fn without_time_an_overtaking_client_fails() {
     let with_steps = WITHOUT_TIME.replace(
         "  unlock:",
         "  one: lock.acquire\n  two: lock.acquire\n  unlock:",
     );
-    for text in [WITHOUT_TIME, &in_format(7, &with_steps)] {
-        for format in [3, 6] {
-            assert_check(&in_format(format, text), 0, &["VIOLATED with faster steps"]);
-        }
+    for text in [WITHOUT_TIME, &with_steps] {
         assert_check(
             text,
             1,
@@ -51,52 +48,19 @@ fn without_time_an_overtaking_client_fails_since_format_7() {
 }
 
 #[test]
-fn with_time_it_fails_and_only_warns_in_an_older_file() {
+fn with_time_an_overtaking_client_fails() {
     assert_check(
         &with_lease(),
         1,
         &["FAILED (violated: stale-overwrite", "less than a tick"],
     );
-    let older = in_format(6, &with_lease());
-    let output = check_text(&older, &[]);
-    shows(
-        &output,
-        0,
-        &[
-            "check model.toml --property stale-overwrite",
-            "put `format = 8`",
-            "Writes can still be stale",
-        ],
-    );
-    let report = stdout(&output);
-    assert!(
-        report
-            .lines()
-            .next()
-            .unwrap()
-            .contains("VIOLATED with faster steps"),
-        "{report}"
-    );
-    shows(
-        &check_text(&older, &["--deny-warnings"]),
-        1,
-        &["FAILED BY WARNINGS"],
-    );
 }
 
 #[test]
-fn an_expected_proof_of_an_older_file_gets_the_warning() {
+fn an_expected_proof_must_hold_with_faster_steps() {
     let text = with_lease() + "[[variant]]\nname = 'v'\nexpect = { stale-overwrite = 'proved' }";
     let options = ["--property", "stale-overwrite"];
     shows(&check_text(&text, &options), 1, &["NOT AS EXPECTED"]);
-    shows(
-        &check_text(&in_format(6, &text), &options),
-        0,
-        &[
-            "(VIOLATED with faster steps: stale-overwrite; `format = 8` enforces this)",
-            "counterexample to stale-overwrite",
-        ],
-    );
 }
 
 #[test]
@@ -191,15 +155,10 @@ fn only_an_endless_burst_of_messages_bounds_the_proof() {
 }
 
 #[test]
-fn a_model_error_that_needs_faster_steps_only_warns_in_an_older_file() {
+fn a_model_error_that_needs_faster_steps_is_reported() {
     let code = "state\n  t: timer\n  tries: 0..5\nstart t for 2\nloop\n  a: s.add\n  tries = tries + 1\n  if t is over\n    break\nassert tries > 0";
     let text = with_code(code, "");
     assert_check(&text, 2, &["6 is outside the bounds", "less than a tick"]);
-    assert_check(
-        &in_format(6, &text),
-        0,
-        &["assertions unknown", "6 is outside the bounds"],
-    );
 }
 
 #[test]
@@ -209,7 +168,6 @@ fn a_search_that_is_cut_off_proves_nothing() {
     let (text, options) = (with_code(code, ""), ["--max-states", "300"]);
     let phrases = ["assertions unknown", "CUT OFF by the limit of 300 states"];
     shows(&check_text(&text, &options), 3, &phrases);
-    shows(&check_text(&in_format(6, &text), &options), 0, &phrases);
 }
 
 #[test]
@@ -268,12 +226,6 @@ fn a_check_has_the_counterexample_of_fast_steps_beside_those_of_lockstep() {
         assert!(trace.unwrap().violation(property).is_some());
     }
     assert!(check.properties.contains_key(&PropertyId::from(StuckLock)));
-}
-
-#[test]
-fn no_fault_is_tried_on_a_violation_that_only_warns() {
-    let output = check_text(&in_format(6, &with_lease()), &["--try-faults"]);
-    shows(&output, 0, &["stale-overwrite is already violated"]);
 }
 
 #[test]

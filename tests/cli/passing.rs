@@ -89,7 +89,7 @@ fn user_properties_and_goals_count_unless_require_leaves_them_out() {
 
 #[test]
 #[ignore = "slow"]
-fn a_parameter_called_fencing_matters_only_in_older_files() {
+fn a_parameter_called_fencing_tolerates_nothing() {
     let model = fenced_writes("")
         .replace(
             "fenced = true",
@@ -97,22 +97,6 @@ fn a_parameter_called_fencing_matters_only_in_older_files() {
         )
         .replace("if fenced", "if fencing is on");
     assert_all_agree(&model, false);
-    let (code, text) = run(&model.replace("format  = 9", "format = 3"), "check");
-    assert_eq!(code, 0, "{text}");
-}
-
-#[test]
-fn an_older_file_keeps_its_exit_code_and_learns_why() {
-    let model = fenced("").replace("format  = 9", "");
-    for (line, expected) in [
-        ("check", 1),
-        ("margin ttl --to 3", 0),
-        ("sweep ttl=2..3", 0),
-    ] {
-        let (code, text) = run(&model, line);
-        assert_eq!(code, expected, "{text}");
-        assert!(text.contains("with `format = 4` it is tolerated"), "{text}");
-    }
 }
 
 #[test]
@@ -121,13 +105,9 @@ fn a_note_needs_no_verdict_and_a_requirement_that_does_not_apply_is_named() {
     assert_eq!(run(&model(""), "check").0, 3);
     assert_eq!(run(&model("require = ['lost-update']"), "check").0, 0);
     let unchecked = model("require = ['lost-update', 'stale-read']");
-    assert_eq!(run(&unchecked, "check").0, 2);
-    let (code, text) = run(&unchecked.replace("format  = 9", "format = 7"), "check");
-    assert_eq!(code, 0, "{text}");
-    assert!(
-        text.contains("stale-read not asked required, but no client"),
-        "{text}"
-    );
+    let (code, text) = run(&unchecked, "check");
+    assert_eq!(code, 3, "{text}");
+    assert!(text.contains("has a `serve`"), "{text}");
 }
 
 #[test]
@@ -164,10 +144,6 @@ fn an_invalid_require_is_one_located_error() {
         (fenced("require = ['unlocked-write']"), "cannot be required"),
         (fenced("require = []"), "no required property applies"),
         (fenced("require = ['stale-read']"), "has a `serve`"),
-        (
-            fenced("require = ['lost-update']").replace("format  = 9", ""),
-            "needs format 4",
-        ),
     ] {
         let (code, text) = run(&model, "check");
         assert_eq!((code, text.matches("error:").count()), (2, 1), "{text}");
@@ -180,69 +156,41 @@ fn an_invalid_require_is_one_located_error() {
 
 #[test]
 fn margin_checks_a_configuration_that_is_none_of_its_values() {
-    let model = include_str!("older/lost-call-taken-for-a-grant.toml");
-    let (code, text) = run(model, "margin network.delay --property belief-overlap");
+    // One pause of one tick is harmless, but the model allows any length.
+    let model = fenced("").replace("pauses = \"any\"", "pauses = { count = 1, length = 'any' }");
+    let line = "margin pause --set fenced=no --set ttl=6 --to 1";
+    let (code, text) = run(&model, line);
     assert_eq!(code, 0, "{text}");
     assert!(
-        text.contains("violated as configured; safe up to 40 ms"),
+        text.contains("As configured, stale-overwrite fails"),
         "{text}"
     );
-    assert!(
-        text.contains("The check as configured") && text.contains("FAILED"),
-        "{text}"
-    );
-    // One pause of one tick is harmless, but the model allows any length.
-    let unbounded = "margin pause --set fenced=no --set ttl=6 --to 1 --format json";
-    let report = json(
-        &fenced("").replace("pauses = \"any\"", "pauses = { count = 1, length = 'any' }"),
-        unbounded,
-    );
+    let report = json(&model, &format!("{line} --format json"));
     assert_eq!(report["summary"], "violated as configured; safe up to 1");
     assert_eq!(report["as_configured"]["check"]["exit_code"], 1);
 }
 
 #[test]
-fn sweep_and_margin_warn_about_the_missing_annotations_of_an_older_file() {
-    for (model, advice, kind) in [
-        (
-            include_str!("older/healthy-leader.toml"),
-            "with `indefinitely`",
-            "other",
-        ),
-        (
-            include_str!("older/hold-while-in-loop.toml"),
-            "add `want` before",
-            "unknown",
-        ),
+fn a_sweep_is_not_clean_if_an_annotation_is_missing() {
+    for (model, kind) in [
+        (include_str!("models/healthy-leader.toml"), "other"),
+        (include_str!("models/hold-while-in-loop.toml"), "unknown"),
     ] {
-        let sweep = "sweep network.lock.loss=0..0 --property stuck-lock";
-        let margin = "margin network.lock.loss --to 0 --property stuck-lock";
-        for (line, result) in [(sweep, "clean, apart from warnings"), (margin, "safe at 0")] {
-            let (code, text) = run(model, line);
-            assert_eq!(code, 0, "{text}");
-            assert!(
-                text.contains(result) && text.contains("warning: ") && text.contains(advice),
-                "{text}"
-            );
-        }
-        let current = json(
-            &format!("format = 4\n{model}"),
-            &format!("{sweep} --json -"),
+        let sweep = json(
+            model,
+            "sweep network.lock.loss=0..0 --property stuck-lock --json -",
         );
-        assert_eq!(current["cells"][0]["kind"], kind);
-        assert_eq!(current["warnings"], serde_json::json!([]));
+        assert_eq!(sweep["cells"][0]["kind"], kind);
+        assert_eq!(sweep["warnings"], serde_json::json!([]));
     }
 }
 
 #[test]
-fn the_margin_of_an_older_file_counts_progress_as_its_check_does() {
+fn a_margin_counts_progress_as_its_check_does() {
     let model = include_str!("../../docs/examples/left-over.toml");
-    for format in ["", "format = 2\n", "format = 3\n", "format = 4\n"] {
-        let model = format!("{format}{model}");
-        assert_eq!(run(&model, "check --variant default").0, 1);
-        let report = json(&model, "margin pause --variant default --format json");
-        assert_eq!(report["summary"], "violated from 0; configured 0");
-    }
+    assert_eq!(run(model, "check --variant default").0, 1);
+    let report = json(model, "margin pause --variant default --format json");
+    assert_eq!(report["summary"], "violated from 0; configured 0");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs;
 
 use tempfile::TempDir;
 
-use crate::process::{check_text, directory_with, field, run, run_in, shows};
+use crate::process::{check_text, directory_with, run, run_in, shows};
 
 const MODEL: &str = include_str!("models/plain-lock.toml");
 const VARIANTS: &str = r#"
@@ -86,15 +86,11 @@ fn the_encoding_and_the_line_endings_are_kept() {
 }
 
 #[test]
-fn a_file_without_variants_gets_one_and_keeps_its_format() {
-    let model = MODEL.replace("format = 6\n", "# Mine.\n");
-    let after = saved(
-        &model,
-        &["added the variant `default`", "added `format = 3`"],
-    );
-    let start = model.replace("# Mine.\n", "# Mine.\nformat = 3\n");
+fn a_file_without_variants_gets_one() {
+    let model = MODEL.replace("format = 9\n", "# Mine.\n");
+    let after = saved(&model, &["added the variant `default`"]);
     assert!(
-        after.starts_with(&(start + "\n[[variant]]\nname = \"default\"\n")),
+        after.starts_with(&(model + "\n[[variant]]\nname = \"default\"\n")),
         "{after}"
     );
 }
@@ -110,7 +106,7 @@ fn a_newly_expected_violation_is_pointed_out() {
 
 #[test]
 fn expectations_that_no_longer_load_are_repaired() {
-    let model = MODEL.replace("format = 6", "format = 6\nbounds = ['one round']");
+    let model = MODEL.replace("format = 9", "format = 9\nbounds = ['one round']");
     let variant =
         "[[variant]]\nname = 'v'\nexpect = { lost-update = 'violated', stuck-lock = 'proved' }\n";
     let parts = [
@@ -162,19 +158,14 @@ fn nothing_is_saved_after_an_error_or_an_empty_check() {
 }
 
 #[test]
-fn a_variant_without_expect_says_so() {
-    let output = check_text(&format!("{MODEL}[[variant]]\nname = 'v'\n"), &[]);
-    let report = shows(&output, 1, &["the variant has no `expect`"]);
-    assert_eq!(
-        field(&report, "Cause").unwrap(),
-        "plain-lock, variant v: it has no `expect`"
-    );
-    assert!(
-        field(&report, "FAILED")
-            .unwrap()
-            .starts_with("No expectation is recorded yet")
-    );
-    assert!(report.contains("Next    fencepost check model.toml --variant v --save-expect\n"));
+fn a_variant_without_expect_fails_only_for_a_violation() {
+    let model = format!("{MODEL}[[variant]]\nname = 'v'\n");
+    shows(&check_text(&model, &[]), 0, &["no violation"]);
+    let parts = [
+        "if that is intended, add belief-overlap = \"violated\"",
+        "Next fencepost check model.toml --variant v --save-expect",
+    ];
+    shows(&check_text(&model.replace("retry ", ""), &[]), 1, &parts);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::process::Output;
 use fencepost::Checker;
 use serde_json::Value;
 
-use super::format_6::{assert_check, in_format, model};
+use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, fencepost, run_in, shows, stdout, unwrapped};
 
 const RULES: [(&str, &[&str]); 3] = [
@@ -145,23 +145,17 @@ fn a_saved_counterexample_keeps_its_storage() {
 
 #[test]
 #[ignore = "slow"]
-fn a_version_column_passes_by_its_verdicts_in_format_8() {
-    let older = in_format(8, OWN_MODEL);
-    assert_check(&older, 1, &["`--fencing cas` (checked)"]);
-    let text = older.replace("'off'", "'cas'");
-    assert_check(
-        &text,
-        0,
-        &["stale-overwrite tolerated", "Format 9 would fail"],
-    );
-    assert_check(&in_format(7, &text), 1, &["--accept stale-overwrite"]);
-    assert_check(&format!("require = ['stale-overwrite']\n{text}"), 1, &[]);
+fn a_version_column_passes_only_if_its_stale_writes_are_accepted() {
+    let text = OWN_MODEL.replace("'off'", "'cas'");
+    assert_check(&text, 1, &["--accept stale-overwrite"]);
+    let accepted = format!("accept = ['stale-overwrite', 'false-rejection']\n{text}");
+    assert_check(&accepted, 0, &["stale-overwrite tolerated"]);
     shows(
-        &check_text(&text, &["--property", "lost-update,stale-overwrite"]),
+        &check_text(&accepted, &["--property", "lost-update,stale-overwrite"]),
         1,
         &[],
     );
-    let directory = directory_with(&[("m.toml", &text)]);
+    let directory = directory_with(&[("m.toml", &accepted)]);
     let margin = stdout(&run_in(&directory, "margin m.toml pause"));
     assert!(
         margin.contains("MARGIN") && !margin.contains("violated from"),
@@ -401,7 +395,7 @@ fn the_proof_without_the_lock_does_not_cover_a_model_that_touches_the_store() {
 
 #[test]
 fn a_write_returns_its_version_and_a_key_is_separate_from_its_job() {
-    let two_puts = super::format_6::model("cli/models/two-puts").replace(
+    let two_puts = super::fixtures::model("cli/models/two-puts").replace(
         "first:   store.write(loaded)",
         "first:   loaded = store.write(loaded)\n           if loaded is none\n             go to release",
     );
@@ -410,7 +404,7 @@ fn a_write_returns_its_version_and_a_key_is_separate_from_its_job() {
         0,
         &[],
     );
-    let api = super::format_6::model("cli/models/version-column")
+    let api = super::fixtures::model("cli/models/version-column")
         .replace("library/sql", "library/api")
         .replace("\"cas\"", "\"idempotency-key\"");
     let as_job = api.replace("store.write(loaded)", "store.call(token)");

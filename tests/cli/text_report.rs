@@ -108,8 +108,9 @@ fn verbose_and_named_properties_show_every_counterexample() {
 #[test]
 fn lost_data_comes_before_overlapping_beliefs() {
     let model = template::text("t");
-    let older = model.replace("format  = 9", "format = 3");
-    let printed = stdout(&check_text(&older, &["--variant", "unfenced"]));
+    let required = "require = ['belief-overlap', 'lost-update', 'stale-overwrite']";
+    let strict = format!("{required}\n{model}");
+    let printed = stdout(&check_text(&strict, &["--variant", "unfenced"]));
     assert!(
         printed.contains("(violated: stale-overwrite, lost-update,"),
         "{printed}"

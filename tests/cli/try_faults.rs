@@ -8,7 +8,7 @@ use crate::process::{check_text, directory_with, field, run, run_in, shows, stdo
 
 /// A lock without expiry or faults. Nobody calls `idle`, and nobody waits for `log`.
 const PLAIN: &str = r#"
-format = 6
+format = 9
 name = "plain"
 [service.lock]
 use = "library/lock"
@@ -299,7 +299,7 @@ fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
 #[test]
 #[ignore = "slow"]
 fn a_fault_that_makes_a_client_fail_open_breaks_it() {
-    let text = super::format_6::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
+    let text = super::fixtures::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
     let rows = [
         "1 lost request to lock breaks: belief-overlap",
         "1 restart of bucket survives",

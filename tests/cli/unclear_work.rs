@@ -1,6 +1,6 @@
 //! An annotation counts, or the report says that it does not.
 
-use super::format_6::{assert_check, assert_proved, in_format, model};
+use super::fixtures::{assert_check, assert_proved, model};
 use crate::process::{check_text, shows};
 
 fn warning_at(text: &str, line: &str, message: &str) -> String {
@@ -19,33 +19,23 @@ fn a_reader_beside_a_writer_fails() {
 }
 
 #[test]
-fn a_handler_at_work_fails_and_only_warns_in_an_older_file() {
+fn a_handler_at_work_fails() {
     let text = model("soundness/work-in-a-handler");
     assert_check(
         &text,
         1,
         &["A's handler does its work", "remove its `under`"],
     );
-    assert_check(
-        &in_format(5, &text),
-        0,
-        &["belief-overlap unknown", "warning: "],
-    );
 }
 
 #[test]
-fn a_request_for_another_lock_is_work_and_only_warns_in_an_older_file() {
+fn a_request_for_another_lock_is_work() {
     for name in [
         "work-in-a-handler-that-takes-another-lock",
         "work-on-another-lock-after-an-inner-section",
     ] {
         let text = model(&format!("soundness/{name}"));
         assert_check(&text, 1, &["belief-overlap violated"]);
-        assert_check(
-            &in_format(5, &text),
-            0,
-            &["belief-overlap unknown", "warning: "],
-        );
     }
 }
 
@@ -54,7 +44,7 @@ fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
     let text =
         model("cli/models/remote-job").replace("work: under", "work: under\n      lock.release");
     let warning = warning_at(&text, "work: under", "this `under` begins no work");
-    assert_check(&text, 0, &[&warning, "belief-overlap unknown"]);
+    assert_check(&text, 3, &[&warning, "belief-overlap unknown"]);
     let only_releases = text.replace(
         "      wait 1..9\ndone: drop\n",
         "      drop\ndone: wait 1\n",
@@ -67,7 +57,7 @@ fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
 }
 
 #[test]
-fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
+fn a_job_without_end_fails() {
     let text = model("soundness/work-without-end");
     assert_check(
         &text,
@@ -78,13 +68,8 @@ fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
             "Stop `job`",
         ],
     );
-    let phrases = [
-        "belief-without-end unknown",
-        "can be at work for ever without the lock",
-    ];
-    assert_check(&in_format(5, &text), 0, &phrases);
     let fixed = model("soundness/work-without-end-fixed");
-    assert_proved(&in_format(5, &fixed), "belief-without-end");
+    assert_proved(&fixed, "belief-without-end");
 }
 
 #[test]
@@ -104,7 +89,7 @@ fn an_under_without_effect_warns_and_prevents_a_proof() {
         );
         assert_check(
             &text,
-            0,
+            3,
             &[
                 &warning,
                 "foreign-release unknown",
@@ -129,7 +114,7 @@ fn a_check_of_all_variants_counts_the_unknown_verdicts_and_states_the_assumption
         "3 of 7 verdicts in 1 variant are unknown",
         "the background thread `keeper` does no work",
     ];
-    assert_check(&text, 0, &phrases);
+    assert_check(&text, 3, &phrases);
 }
 
 #[test]
@@ -153,7 +138,7 @@ fn the_annotation_that_a_warning_suggests_for_a_second_lock_decides_the_check() 
     let message = "the thread `pool` does not say whether it works under `lock.lead`";
     assert_check(
         &text,
-        0,
+        3,
         &[
             &warning_at(&text, "thread pool", message),
             "belief-overlap unknown",
@@ -236,7 +221,7 @@ fn a_lock_that_is_taken_while_a_job_runs_must_be_stated() {
         let message = "the thread `flusher` does not say whether it works under `lock.writer`";
         assert_check(
             text,
-            0,
+            3,
             &[
                 &warning_at(text, "thread flusher", message),
                 "belief-overlap unknown",

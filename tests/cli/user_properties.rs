@@ -148,7 +148,6 @@ fn exit_codes_follow_the_selected_property() {
     }
 }
 
-/// The file is of format 2, which must not turn a missing expectation into a warning.
 #[test]
 fn expectations_are_enforced() {
     let check = |from, to| check_text(&(POOL.to_owned() + &VARIANTS.replace(from, to)), &["-v"]);
@@ -172,7 +171,7 @@ fn expectations_are_enforced() {
     assert_output(
         &check("full = \"unreachable\",", ""),
         1,
-        &["no expectation for some", "full = \"unreachable\""],
+        &["if that is intended, add full = \"unreachable\""],
     );
     assert_output(
         &check("unreachable", "proved"),

@@ -1,6 +1,6 @@
 //! An unchecked repair is printed only if the counterexample shows that the design lacks it.
 
-use super::format_6::model;
+use super::fixtures::model;
 use crate::process::{check_text, field, run, shows, stdout};
 
 const ONE_SOURCE: &str = "(not checked): Use one source of tokens";
@@ -128,7 +128,7 @@ fn an_expiry_is_advised_only_for_a_grant_without_one() {
 #[test]
 fn two_grants_with_one_token_are_named_and_need_one_source() {
     let same = "The grants of A and B have the same token";
-    let output = check_text(&model("cli/older/token-in-memory"), &[]);
+    let output = check_text(&model("cli/models/token-in-memory"), &[]);
     let report = shows(&output, 1, &[same, ONE_SOURCE]);
     assert!(!repair(&report).unwrap().contains("on reads"), "{report}");
 }

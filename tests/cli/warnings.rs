@@ -18,18 +18,13 @@ stuck-lock = "proved"
 "#;
 
 /// A model for each kind, with a part of its message.
-fn models() -> [(&'static str, String, &'static str); 3] {
+fn models() -> [(&'static str, String, &'static str); 2] {
     [
         ("vacuous", MODEL.replace(r#"["A", "B"]"#, "1"), "acuous"),
         (
             "code",
             format!("{MODEL}[time]\nstep = '1ms'\n"),
             "has no unit",
-        ),
-        (
-            "older-format",
-            include_str!("models/fewer-properties.toml").to_owned(),
-            "format 1",
         ),
     ]
 }

@@ -21,7 +21,7 @@ operation release
 /// A model whose service is in `code/service.lock`, with this label on the client's first step.
 pub(crate) fn with_code_file(label: &str) -> String {
     format!(
-        "format = 4\nname = 'saved'\n[service.lock]\nfile = 'code/service.lock'\n\
+        "format = 9\nname = 'saved'\n[service.lock]\nfile = 'code/service.lock'\n\
          [client.worker]\ncopies = 2\ncode = '''\n\
          {label}: want\n  retry lock.acquire\n  hold\ndone: drop\n  lock.release\n'''\n"
     )

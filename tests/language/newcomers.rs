@@ -7,7 +7,7 @@ const STATE: &str = "record job\n  who: client\n  due: timer\n\
 
 fn model(service: &str, client: &str, rest: &str) -> String {
     format!(
-        "format = 4\nname = 'm'\n[service.lock]\nservers = 2\nquorum = 1\ncode = '''\n{service}\n'''\n\
+        "format = 9\nname = 'm'\n[service.lock]\nservers = 2\nquorum = 1\ncode = '''\n{service}\n'''\n\
          [client.A]\ncode = '''\n{client}\n'''\n{rest}"
     )
 }

@@ -6,7 +6,7 @@ use std::process::{Command, Output};
 
 use tempfile::TempDir;
 
-/// A model with one unmet and one missing expectation, and with text that attempts injection.
+/// A model with one unmet expectation, one violation without an expectation, and with text that attempts injection.
 const HOSTILE: &str = r#"# A model
 name    = "hostile"
 summary = "]]></failure><script>alert(1)</script> & \"quoted\" %0A::error::x \u001b[2J \u202e \uffff"
@@ -41,7 +41,7 @@ grant-overlap   = "proved within bounds"
 double-grant    = "proved within bounds"
 token-order     = "proved within bounds"
 stale-overwrite = "proved within bounds"
-lost-update     = "violated"
+unlocked-write  = "reached"
 stuck-lock      = "proved within bounds"
 belief-overlap     = "violated"
 belief-without-end = "proved within bounds"
@@ -140,7 +140,7 @@ fn junit_has_a_suite_per_model_and_a_case_per_property() {
     let of_hostile = |name: &str| ("hostile.unfenced".to_string(), name.to_string());
     assert_eq!(
         failed,
-        [of_hostile("stale-overwrite"), of_hostile("unlocked-write")]
+        [of_hostile("stale-overwrite"), of_hostile("lost-update")]
     );
     assert!(xml.contains("time=\""));
 }
@@ -167,13 +167,13 @@ fn unknown_is_an_error_in_junit_and_a_warning_on_github() {
         lines.lines().all(|line| line.starts_with("::warning ")),
         "{lines}"
     );
-    // The file has no expectation for `unlocked-write`. That is not reported while the verdict is
+    // The file has no expectation for `lost-update`. That is not reported while the verdict is
     // unknown.
     let output = workspace.run(&check);
     assert_eq!(output.status.code(), Some(3));
     let text = String::from_utf8(output.stdout).unwrap();
     for report in [xml, lines, text] {
-        assert!(report.contains("unlocked-write"), "{report}");
+        assert!(report.contains("lost-update"), "{report}");
         assert!(!report.contains("`expect`"), "{report}");
     }
 }

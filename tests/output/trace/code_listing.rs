@@ -85,7 +85,7 @@ fn the_lines_of_a_short_form_are_those_of_its_expansion() {
     }
 }
 
-const SPLIT: &str = "format = 6\nname = \"split\"\n\
+const SPLIT: &str = "format = 9\nname = \"split\"\n\
                      [service.lock]\nuse = \"library/lock\"\nttl = 3\n\
                      [client.worker]\ncopies = 2\nfile = \"worker.lock\"\n";
 const WORKER: &str = "# Never lets go.\ntake: want\n      retry lock.acquire\n      hold\n\

@@ -153,7 +153,7 @@ fn failover(variant: &str, choices: &[usize]) -> Trace {
 
 #[test]
 fn a_replicated_promise_counts_towards_a_grant() {
-    let choices = [0, 0, 4, 0, 0, 0, 0, 3, 0, 2, 2, 3, 1, 0, 0, 1, 2];
+    let choices = [0, 0, 4, 0, 0, 0, 0, 3, 0, 2, 2, 3, 1, 0, 0, 2, 2];
     let violation_text = trace_text(&failover("wait-for-one", &choices), DoubleGrant);
     assert_mentions(
         &violation_text,
