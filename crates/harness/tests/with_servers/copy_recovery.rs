@@ -84,7 +84,10 @@ fn a_stalled_copy_fails_in_any_format_unless_it_is_accepted() {
 fn a_copy_may_back_off_lose_to_its_rival_or_run_out_of_work() {
     for (options, program) in [
         ("--schedule A:1:refuse", "backs-off"),
-        ("--kinds pause,crash", "exits-if-taken"),
+        (
+            "--kinds pause,crash --accept unexpected-exit",
+            "exits-if-taken",
+        ),
         ("--schedule A:1:lose-reply --recovery 1m", "drains-backlog"),
     ] {
         let report = test(options, "", program);

@@ -17,11 +17,19 @@ fn released_worker(options: &str) -> Report {
     )
 }
 
+/// `seeded.py` takes an error for a grant, and the search that saved this file had no error replies.
 #[test]
 #[ignore = "needs Redis and Python"]
-fn a_released_expectations_file_still_passes() {
+fn a_released_expectations_file_fails_only_for_the_defect_that_it_lacks() {
     let report = seeded(&format!("--expect {RELEASED}/expectations.toml"), "");
-    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    let text = report.text();
+    assert_eq!(report.status(), Status::Failed, "{text}");
+    assert_eq!(
+        json(&report)["failures"],
+        serde_json::json!(["error-as-grant"]),
+        "{text}"
+    );
+    assert!(!text.contains("Gone:"), "{text}");
 }
 
 #[test]
