@@ -249,7 +249,10 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
         } else {
             ""
         };
-        let result = run(&format!("{fork} --threads 1 --faults 0 --yields 0"), &file);
+        // Some of these copies also exit or stall. Accepting that must not lead to a pass.
+        let accept = "--accept unexpected-exit,stalled-copy,crash-loop";
+        let options = format!("{fork} --threads 1 --faults 0 --yields 0 {accept}");
+        let result = run(&options, &file);
         let error = result.map(|it| it.text()).unwrap_err().to_string();
         assert!(error.contains("copy B cannot work"), "{file}: {error}");
     }
@@ -285,24 +288,33 @@ fn a_request_that_a_lone_copy_does_not_repeat_is_no_evidence() {
 #[test]
 #[ignore = "needs Redis"]
 fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
-    for file in [
-        // B cannot finish what A has claimed.
-        script(
-            ":",
-            r#"$redis SET owner $HOSTNAME NX; test "$($redis GET owner)" != $HOSTNAME || $redis SET n 1"#,
+    for (accept, file) in [
+        // B cannot finish what A has claimed, and the claim never ends.
+        (
+            "--accept stalled-copy",
+            script(
+                ":",
+                r#"$redis SET owner $HOSTNAME NX; test "$($redis GET owner)" != $HOSTNAME || $redis SET n 1"#,
+            ),
         ),
         // The requests name the copy.
-        script(
-            ":",
-            "$redis SET seen:$HOSTNAME $$; $redis RPUSH log $TMPDIR $FENCEPOST_DIR $(date +%s); $redis SET n 1",
+        (
+            "",
+            script(
+                ":",
+                "$redis SET seen:$HOSTNAME $$; $redis RPUSH log $TMPDIR $FENCEPOST_DIR $(date +%s); $redis SET n 1",
+            ),
         ),
         // A shared file says that the work is done.
-        script(
-            "mkdir $FENCEPOST_DIR/state",
-            "cd $FENCEPOST_DIR/state; test -f done || $redis SET n 1; touch done; $redis INCR ends",
+        (
+            "",
+            script(
+                "mkdir $FENCEPOST_DIR/state",
+                "cd $FENCEPOST_DIR/state; test -f done || $redis SET n 1; touch done; $redis INCR ends",
+            ),
         ),
     ] {
-        let report = run("--kinds pause", &file).unwrap();
+        let report = run(&format!("--kinds pause {accept}"), &file).unwrap();
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
     }
 }
