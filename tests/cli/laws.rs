@@ -1,6 +1,5 @@
 //! Laws between faults, commands and the two kinds of time, on seeded random models.
 
-use fencepost_test_support::FORMAT;
 use fencepost_test_support::rng::{Rng, seeds};
 use serde_json::Value;
 
@@ -27,7 +26,7 @@ fn store_model(rng: &mut Rng, leases: &[&str]) -> String {
          {start}free: drop\nlock.release"
     );
     format!(
-        "{FORMAT}name = 'm'\nrequire = ['lost-update']\n\
+        "name = 'm'\nrequire = ['lost-update']\n\
          [service.lock]\nuse = 'library/lock'\n{lease}\n\
          [service.db]\ncode = '''\nstate\n  row: data\n\
          operation select\n  read row\noperation update\n  write row\n'''\n\
@@ -38,7 +37,7 @@ fn store_model(rng: &mut Rng, leases: &[&str]) -> String {
 
 /// Two clients take two locks in random orders, after random numbers of steps.
 fn two_locks_model(rng: &mut Rng) -> String {
-    let mut text = format!("{FORMAT}name = 'm'\n");
+    let mut text = "name = 'm'\n".to_owned();
     for lock in ["x", "y"] {
         text += &format!(
             "[service.{lock}]\ncode = '''\nstate\n  owner: grant\noperation ping\n  return\n\

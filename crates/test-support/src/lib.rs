@@ -19,9 +19,6 @@ pub mod random_threads;
 pub mod random_work;
 pub mod rng;
 
-/// The first line of a random model in the current format.
-pub const FORMAT: &str = "format = 9\n";
-
 // Tests and benchmarks use the command's allocator, with which the interpreter is about a quarter faster.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

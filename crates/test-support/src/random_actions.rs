@@ -2,7 +2,6 @@
 //!
 //! The action `audit` evaluates each quantifier again with a loop, so the assertions always hold. The property `random` may not.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 /// A type of members, a statement that changes the variable `x` of that type, and conditions on a member `v`.
@@ -46,7 +45,7 @@ pub fn text(seed: u64) -> String {
         ("volatile state", "s.crash = 1"),
     ]);
     format!(
-        "{FORMAT}name = \"actions-{seed}\"
+        "name = \"actions-{seed}\"
 [service.s]
 code = '''
 record entry

@@ -3,7 +3,6 @@
 //!
 //! A client enters, writes and leaves. One or two features add variables, and statements and conditions that use them.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 /// Variables, with the code that uses them.
@@ -194,7 +193,7 @@ pub fn text(seed: u64) -> String {
         ""
     };
     format!(
-        "{FORMAT}name = \"random-{seed}\"\n\n[service.lock]\ncode = '''\n{service}\n'''\n\n\
+        "name = \"random-{seed}\"\n\n[service.lock]\ncode = '''\n{service}\n'''\n\n\
          [client.worker]\ncopies = 2\ncode = '''\n{client}\n'''\n\n{faults}\n"
     )
 }

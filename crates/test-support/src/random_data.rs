@@ -1,7 +1,6 @@
 //! Generates small models without a lock, whose clients read, write and serve one value in every way: replicated or
 //! not, through caches, snapshots and notices, in several threads and in handlers.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 const STORE: &str = "
@@ -89,7 +88,7 @@ pub fn text(seed: u64) -> String {
         ""
     };
     let mut text = format!(
-        "{FORMAT}name = 'data-{seed}'\n[service.store]\nservers = {servers}\ncode = '''\n{block}\n  value: data{STORE}{snapshots}'''\n"
+        "name = 'data-{seed}'\n[service.store]\nservers = {servers}\ncode = '''\n{block}\n  value: data{STORE}{snapshots}'''\n"
     );
     for name in ["A", "B"].iter().take(generator.rng.one(&[1, 2, 2])) {
         text += &format!("[client.{name}]\ncode = '''\n{}'''\n", generator.client());

@@ -2,7 +2,6 @@
 //!
 //! Every duration is a whole number of seconds, so that a coarse grid covers the executions.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 const REQUESTS: [&str; 5] = [
@@ -48,7 +47,7 @@ pub fn timed(seed: u64) -> String {
     let arrival = rng.one(&["", "wait any\n"]);
     let faults = rng.one(&FAULTS);
     format!(
-        "{FORMAT}name = \"random-{seed}\"\n[time]\nstep = \"1s\"\n[parameter]\nttl = \"{ttl}s\"\n\
+        "name = \"random-{seed}\"\n[time]\nstep = \"1s\"\n[parameter]\nttl = \"{ttl}s\"\n\
          [service.lock]\ncode = '''\nstate\n  owner: grant\n\
          operation acquire\n  refuse unless owner is nobody\n  owner = caller for ttl\n{ping}'''\n\
          [client.worker]\ncopies = 2\ncode = '''\n{state}{arrival}want\n{request}\n{work}\ndrop\n'''\n{faults}\n"

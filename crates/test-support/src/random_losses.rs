@@ -1,6 +1,5 @@
 //! Random leases whose calls can be lost, with unlimited pauses and many reactions to a failure.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 const SERVICES: &str = "[service.lock]
@@ -71,7 +70,7 @@ pub fn text(seed: u64) -> String {
         .to_owned();
     let (kind, count) = (rng.one(&["loss", "lost-answers"]), rng.one(&["1", "'any'"]));
     format!(
-        "{FORMAT}name = 'losses-{seed}'
+        "name = 'losses-{seed}'
 {SERVICES}
 [client.worker]
 copies = 2

@@ -1,6 +1,5 @@
 //! Generates nearly correct read-write locks, semaphores, lock tables and locks without a grant.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 /// A valid model file. Consecutive seeds cycle through the four kinds.
@@ -39,21 +38,21 @@ pub fn text(seed: u64) -> String {
         ""
     };
     let is_polling_fair = rng.once_in(2);
-    let (format, work) = match rng.below(6) {
-        0 => ("", work.to_owned()),
-        1 | 2 => (FORMAT, work.to_owned()),
-        // Only in format 4 can one mark stand for several locks.
-        3 => (
-            "format = 4\n",
-            format!(
-                "either\n  {}\nor\n  loop indefinitely\n    wait 1",
-                work.replace('\n', "\n  ")
-            ),
+    let mark = match seed % 4 {
+        0 => "indefinitely lock.readers, lock.writer",
+        2 => "indefinitely lock.slot[i]",
+        _ => "indefinitely",
+    };
+    let work = match rng.below(6) {
+        0..=2 => work.to_owned(),
+        3 => format!(
+            "either\n  {}\nor\n  loop {mark}\n    wait 1",
+            work.replace('\n', "\n  ")
         ),
-        _ => ("format = 4\n", "wait any indefinitely".to_owned()),
+        _ => format!("wait any {mark}"),
     };
     format!(
-        "{format}name = 'random'\nfair-polling = {is_polling_fair}\n\
+        "name = 'random'\nfair-polling = {is_polling_fair}\n\
          [service.lock]\nservers = {servers}\nquorum = 'majority'\ncode = \"\"\"\n{block}\n{}\n\"\"\"\n\
          [client.worker]\ncopies = {copies}\ncode = \"\"\"\n{state}loop\n  wait any\n  {}\n\"\"\"\n{faults}\n",
         service.replace(" LEASE", lease),

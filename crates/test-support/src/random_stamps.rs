@@ -1,7 +1,6 @@
 //! Generates small timed locks whose verdicts depend on instants, `left of`, clock offsets and jumps, pause gaps and
 //! the number of messages in flight. All durations are whole seconds.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 /// When the service considers the lock free. `time` is its own reading or the caller's.
@@ -131,7 +130,7 @@ pub fn text(seed: u64) -> String {
         ],
     };
     format!(
-        "{FORMAT}name = \"stamps-{seed}\"
+        "name = \"stamps-{seed}\"
 
 [time]
 step = \"1s\"

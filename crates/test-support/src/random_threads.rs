@@ -1,6 +1,5 @@
 //! Random models in which threads of one client compete for locks.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 fn indented(code: &str) -> String {
@@ -13,7 +12,7 @@ pub fn twins(seed: u64) -> [String; 2] {
     let lease = rng.one(&["", "", " for 3"]);
     let check = rng.one(&["by[i] is who", "by[i] is who", "by[i] is who or by[i] > 0"]);
     let head = format!(
-        "{FORMAT}name = 'twins'\n[service.lock]\ncode = '''\nstate\n  owner: grant per 0..1\n  by: 0..2 per 0..1\n\
+        "name = 'twins'\n[service.lock]\ncode = '''\nstate\n  owner: grant per 0..1\n  by: 0..2 per 0..1\n\
          operation acquire(i: 0..1, who: 1..2)\n  refuse unless owner[i] is nobody\n  owner[i] = caller{lease}\n  by[i] = who\n\
          operation release(i: 0..1, who: 1..2)\n  if {check}\n    owner[i] = nobody\n'''\n"
     );
@@ -94,7 +93,7 @@ pub fn text(seed: u64) -> String {
         "[adversary]\npauses = { count = 1, length = 3 }",
     ]);
     format!(
-        "{FORMAT}name = 'threads'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+        "name = 'threads'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
          operation acquire\n  refuse unless owner is nobody{reentry}\n  owner = caller{lease}\n\
          operation release\n  if owner is caller\n    owner = nobody\n'''\n\
          [service.db]\ncode = '''\nstate\n  value: data\noperation get\n  return value\n\

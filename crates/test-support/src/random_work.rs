@@ -2,7 +2,6 @@
 //!
 //! Each thread records in a variable whether it is at work, and the invariant `exclusive` restates `belief-overlap`.
 
-use crate::FORMAT;
 use crate::rng::Rng;
 
 /// A comment that stands where a test may insert further steps.
@@ -67,7 +66,7 @@ pub fn text(seed: u64, is_timed: bool) -> String {
         " and c.valid is running"
     };
     format!(
-        "{FORMAT}name = 'work'
+        "name = 'work'
 [service.lock]
 code = '''
 state

@@ -1,6 +1,5 @@
 //! Random clients that call `work-on-storage`, with sound and broken locks.
 
-use fencepost_test_support::FORMAT;
 use fencepost_test_support::rng::Rng;
 
 /// Something that the work alone does not have, so that its proof may not cover the model.
@@ -200,7 +199,7 @@ pub(super) fn text(seed: u64, departure: Option<Departure>) -> String {
     };
     let (compute, after) = (indented(&compute, 1), indented(after, 2));
     format!(
-        "{FORMAT}name = 'random-work'
+        "name = 'random-work'
 parameter.storage-timeout = 3
 service.store = {{ use = 'library/{storage}', fencing = '{rule}' }}
 {faults}

@@ -7,8 +7,8 @@ use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits};
 use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::effort::scale;
+use fencepost_test_support::random_model;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
-use fencepost_test_support::{FORMAT, random_model};
 
 use super::explore::{asked, concrete_violations};
 use super::protocols::Protocol;
@@ -77,7 +77,7 @@ fn the_search_finds_every_violation_of_lockstep_and_of_concrete_executions() {
 /// Two clients that run once. Each duration is followed by `UNIT`.
 fn with_client(ttl: u8, code: &str, tables: &str) -> String {
     format!(
-        "{FORMAT}name = 'm'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+        "name = 'm'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
          operation acquire\n  refuse unless owner is nobody\n  owner = caller for {ttl}UNIT\n\
          operation release\n  if owner is caller\n    owner = nobody\n'''\n\
          [service.db]\ncode = '''\nstate\n  row: data\noperation load\n  read row\noperation save\n  write row\n'''\n\

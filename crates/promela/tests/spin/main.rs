@@ -145,6 +145,18 @@ fn the_header_states_the_limits_of_a_proof() {
 }
 
 #[test]
+fn the_header_warns_of_an_undeclared_thread() {
+    let warning = "not a proof, because a thread does not say";
+    let text = |role| {
+        format!(
+            "name = 'threads'\n[client.worker]\ncopies = 2\ncode = '''\nthread main\n  want\n  hold\n  wait 1\n  drop\nthread helper{role}\n  wait 1\n'''"
+        )
+    };
+    assert!(export(&model(&text(""))).text.contains(warning));
+    assert!(!export(&model(&text(", background"))).text.contains(warning));
+}
+
+#[test]
 #[ignore = "needs spin and cc"]
 fn cutoffs_fail_an_assertion() {
     for (name, reason) in [

@@ -1,7 +1,6 @@
 //! Resetting the dead variables of a service changes no verdict and no path.
 
 use fencepost_semantics::property::CheckSet;
-use fencepost_test_support::FORMAT;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::{findings, load};
@@ -35,7 +34,7 @@ fn processes(seed: u64) -> String {
     }
     actions += "action look for any p in 0..1, when phase[p] is 2\n  assert x[p] + common > 0\n";
     format!(
-        "{FORMAT}name = 'processes'\n[service.s]\ncode = '''\nstate\n  phase: 0..3 per 0..1\n  \
+        "name = 'processes'\n[service.s]\ncode = '''\nstate\n  phase: 0..3 per 0..1\n  \
          x: 0..2 per 0..1 = 2\n  common: 0..2\n{actions}'''\n"
     )
 }

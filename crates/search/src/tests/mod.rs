@@ -8,6 +8,7 @@ mod forgotten_grants;
 mod initial_state;
 mod lost_calls;
 mod mutated;
+mod omissions;
 mod parallel;
 mod pauses;
 mod regressions;

@@ -18,7 +18,6 @@ use std::ops::Range;
 use faults::Faults;
 use fragments::Fragment;
 
-use crate::FORMAT;
 use crate::rng::{Rng, each_seed};
 
 /// A tick model.
@@ -156,14 +155,9 @@ impl Generator {
         }
 
         let mut text = format!("name = \"random-{}\"\n", self.seed);
-        // The other files have an older format, without annotations.
+        // The other models lack annotations.
         let mut rng = Rng::new(!self.seed);
         if !rng.once_in(6) {
-            text += if self.seed % 5 == 4 {
-                "format = 4\n"
-            } else {
-                FORMAT
-            };
             for item in &mut worker {
                 *item = annotations::annotated(item, &mut rng);
             }
