@@ -38,6 +38,16 @@ impl ModelDecl {
             .map_or(&[], |source| source.code.items.as_slice())
     }
 
+    /// The actions of a source text, each with the span of its first line.
+    pub(crate) fn actions(&self, source: u16) -> impl Iterator<Item = (&ast::Action, &ast::Span)> {
+        self.items(source)
+            .iter()
+            .filter_map(|item| match &item.node {
+                ast::Item::Action(action) => Some((action, &item.span)),
+                _ => None,
+            })
+    }
+
     /// The variables that a source text declares.
     pub(crate) fn state_fields(&self, source: u16) -> Vec<(ast::StateKind, &ast::Declaration)> {
         let blocks = self

@@ -20,7 +20,6 @@ use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing,
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, StateKind};
 use crate::syntax::limits;
-use crate::syntax::parse::parse_actions;
 
 pub(super) fn declare<'p>(
     decl: &'p ModelDecl,
@@ -101,7 +100,6 @@ pub(super) fn declare<'p>(
             state: Vec::new(),
             shared: Vec::new(),
             operations: Vec::new(),
-            actions: actions(decl, service.source).into(),
         });
     }
     clients(&mut env, decl, report);
@@ -246,6 +244,7 @@ fn kind<'p>(
             Item::Thread {
                 name,
                 stopped,
+                background,
                 body,
             } => {
                 if let Some(name) = name {
@@ -258,6 +257,7 @@ fn kind<'p>(
                 threads.push(ThreadEnv {
                     name: named.clone(),
                     stopped: *stopped,
+                    background: *background,
                     body,
                 });
             }
@@ -284,20 +284,14 @@ fn kind<'p>(
     }
 }
 
-fn actions(decl: &ModelDecl, source: u16) -> Vec<ast::Action> {
-    let source = decl.sources.get(usize::from(source));
-    source.map_or_else(Vec::new, |it| parse_actions(&it.text))
-}
-
 /// Reports the actions in the code of a client or node. Returns whether there are any.
 fn reject_actions(decl: &ModelDecl, source: u16, report: &mut Diagnostics) -> bool {
-    let actions = actions(decl, source);
-    for action in &actions {
+    for (_, header) in decl.actions(source) {
         report
-            .error(&action.header, "an action belongs to a service")
+            .error(header, "an action belongs to a service")
             .help("in a client, write a thread with `wait any` in a `loop`");
     }
-    !actions.is_empty()
+    decl.actions(source).next().is_some()
 }
 
 fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
@@ -795,7 +789,7 @@ fn node_state(
     let decl = env.decl;
     reject_actions(decl, node.source, report);
     for item in decl.items(node.source) {
-        if !matches!(item.node, Item::State { .. }) {
+        if !matches!(item.node, Item::State { .. } | Item::Action(_)) {
             misplaced(
                 item,
                 "does not belong to a node, which has `state` only",

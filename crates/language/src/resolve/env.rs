@@ -1,7 +1,6 @@
 //! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::rc::Rc;
 
 use super::annotation_sites::Sites;
 use super::constant::Parameters;
@@ -109,7 +108,6 @@ pub(super) struct ServiceEnv<'p> {
     pub state: Vec<VariableEnv>,
     pub shared: Vec<VariableEnv>,
     pub operations: Vec<OperationEnv<'p>>,
-    pub actions: Rc<[ast::Action]>,
 }
 
 pub(super) struct OperationEnv<'p> {
@@ -144,6 +142,7 @@ pub(super) struct KindEnv<'p> {
 pub(super) struct ThreadEnv<'p> {
     pub name: String,
     pub stopped: bool,
+    pub background: bool,
     pub body: &'p ast::Block,
 }
 
@@ -258,7 +257,9 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
 impl Env<'_> {
     /// Whether the model has actions in place of clients.
     pub(super) fn has_only_actions(&self) -> bool {
-        self.clients.is_empty() && self.services.iter().any(|it| !it.actions.is_empty())
+        let mut services = self.decl.services.iter();
+        self.clients.is_empty()
+            && services.any(|service| self.decl.actions(service.source).next().is_some())
     }
 
     pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {

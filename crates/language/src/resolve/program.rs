@@ -23,7 +23,6 @@ use crate::program::{
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
-use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 
 /// The domains, the guard and the maximum delay of a rule, action or fault.
@@ -238,11 +237,11 @@ impl ProgramBuilder<'_, '_, '_> {
                 break;
             }
         }
-        for action in &*self.env.services[service].actions.clone() {
-            self.optional_action(service, &mut built, action);
+        for (action, header) in decl.actions(source) {
+            self.optional_action(service, &mut built, action, header);
             if !self
                 .report
-                .within(limits::DECLARATIONS, built.acts.len(), &action.header)
+                .within(limits::DECLARATIONS, built.acts.len(), header)
             {
                 break;
             }
@@ -346,11 +345,17 @@ impl ProgramBuilder<'_, '_, '_> {
         );
     }
 
-    fn optional_action(&mut self, service: usize, built: &mut Service, action: &ast::Action) {
+    fn optional_action(
+        &mut self,
+        service: usize,
+        built: &mut Service,
+        action: &ast::Action,
+        header: &ast::Span,
+    ) {
         let code = self.add_action(
             service,
             built,
-            action.header.clone(),
+            header.clone(),
             &action.body,
             true,
             &|lower| lower.action_header(&action.binders, action.condition.as_ref(), None),
@@ -517,7 +522,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
-            if body.first().map(|it| StmtKind::of(&it.node)) == Some(StmtKind::Background) {
+            if self.env.kinds[kind].threads[thread].background {
                 self.env.annotations.background.push(code);
             }
             threads.push(ThreadKind {

@@ -20,7 +20,6 @@ use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt, at};
-use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 use grants::Lease;
 
@@ -29,13 +28,9 @@ impl Lower<'_, '_> {
         self.depth += 1;
         let mut marked = Vec::new();
         for statement in block {
-            match StmtKind::of(&statement.node) {
-                StmtKind::Background => continue,
-                StmtKind::Indefinitely(locks) => {
-                    marked.push((&statement.span, locks));
-                    continue;
-                }
-                StmtKind::Executable => {}
+            if let Stmt::Indefinitely(locks) = &statement.node {
+                marked.push((&statement.span, locks));
+                continue;
             }
             self.report
                 .within(limits::INLINED_DEPTH, self.depth, &statement.span);
@@ -150,6 +145,7 @@ impl Lower<'_, '_> {
             Stmt::Drop(lock) => self.want_or_drop(lock.as_ref(), "drop", Instruction::Drop, span),
             Stmt::Serve(what) => self.serve(what, span),
             Stmt::Effect { name, job } => self.effect(name, job.as_ref(), span),
+            Stmt::Indefinitely(_) => unreachable!("`Lower::block` takes the marks"),
             Stmt::Error => self.report.invalid_statement(),
         }
     }

@@ -93,12 +93,14 @@ pub enum Item {
         /// The body.
         body: Block,
     },
-    /// `thread heart[, stopped][, background]`. See [`Formula::Background`].
+    /// `thread heart[, stopped][, background]`.
     Thread {
         /// Its name; `None` for the only thread of a client that names none.
         name: Option<Name>,
         /// Whether it is initially stopped.
         stopped: bool,
+        /// Whether it does no work under a lock.
+        background: bool,
         /// The body.
         body: Block,
     },
@@ -113,19 +115,21 @@ pub enum Item {
     },
     /// `on restart`.
     OnRestart(Block),
+    /// `action collect`: an optional internal action of a server.
+    Action(Action),
 }
 
-/// `action collect [for any n in 0..3,] [when C]`. The released [`Item`] has no variant for it, so the parser lists
-/// actions beside the [`Code`].
-#[derive(Debug)]
-pub(crate) struct Action {
+/// `action collect [for any n in 0..3,] [when C]`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Action {
+    /// Its name.
     pub name: Name,
+    /// `for any client c`, …
     pub binders: Vec<Binder>,
     /// The guard; always enabled if absent.
     pub condition: Option<SpannedExpr>,
+    /// The body.
     pub body: Block,
-    /// Its first line.
-    pub header: Span,
 }
 
 /// The storage class of a block of variables.
@@ -408,6 +412,8 @@ pub enum Stmt {
         /// The job that it belongs to.
         job: Option<SpannedExpr>,
     },
+    /// `indefinitely [LOCKS]`. It precedes the statement that it marks, and its span is the marked line.
+    Indefinitely(Vec<SpannedExpr>),
     /// A placeholder for a reported syntax error.
     Error,
 }
@@ -582,7 +588,7 @@ pub enum Expr {
     Error,
 }
 
-/// The operators of properties and assertions, and the other constructs for which [`Expr`] and [`Stmt`] have no variant.
+/// The expressions that only some places allow: properties, assertions, clients, or a `retry`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Formula {
@@ -594,16 +600,12 @@ pub enum Formula {
     Holds(SpannedExpr, Option<SpannedExpr>),
     /// `c at LABEL`.
     At(SpannedExpr, Name),
-    /// `indefinitely [LOCKS]`. Its span is the marked line.
-    Indefinitely(Vec<SpannedExpr>),
     /// `call was refused`.
     CallWasRefused,
     /// `call timed out`.
     CallTimedOut,
     /// The interval `FIRST doubling to CAP` of a `retry`.
     Doubling(SpannedExpr, SpannedExpr),
-    /// `background` in the declaration of a thread.
-    Background,
 }
 
 /// A quantifier.

@@ -2,7 +2,6 @@
 
 pub mod ast;
 pub mod diagnostic;
-pub(crate) mod extensions;
 pub mod format;
 pub mod function;
 pub mod hints;

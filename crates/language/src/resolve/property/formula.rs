@@ -64,9 +64,6 @@ impl Lower<'_, '_> {
             Formula::Holds(client, lock) => self.holds(client, lock.as_ref(), span),
             Formula::At(client, label) => self.is_at(client, label),
             Formula::Doubling(..) => unreachable!("`Lower::begin_backoff` takes the interval"),
-            Formula::Indefinitely(_) | Formula::Background => {
-                unreachable!("`Lower::block` takes the marks")
-            }
         };
         typed.unwrap_or_else(Typed::unknown)
     }

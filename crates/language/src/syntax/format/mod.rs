@@ -26,7 +26,7 @@ use self::comments::OutputLine;
 use self::rows::Row;
 use crate::syntax::ast::{Code, Item};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::parse::{parse, parse_actions, token};
+use crate::syntax::parse::{parse, token};
 
 /// Formats code.
 ///
@@ -39,7 +39,7 @@ pub fn format(code: &str) -> Result<String, Vec<Diagnostic>> {
     }
     let (lines, _) = token::lines(code);
     let rows = rows::rows(code, &lines);
-    let layout = Layout::of(&rows, &lines, &heads(code, &tree));
+    let layout = Layout::of(&rows, &lines, &heads(&tree));
     let drafts = drafts(code, &rows, &layout);
     let line_end = if code.contains("\r\n") { "\r\n" } else { "\n" };
     let lines = comments::align(&drafts).into_iter();
@@ -47,17 +47,14 @@ pub fn format(code: &str) -> Result<String, Vec<Diagnostic>> {
 }
 
 /// The block kind of each declaration, by start offset.
-fn heads(code: &str, tree: &Code) -> HashMap<usize, BlockKind> {
+fn heads(tree: &Code) -> HashMap<usize, BlockKind> {
     let items = tree.items.iter();
     let opening = items.filter_map(|item| match &item.node {
         Item::Thread { name: None, .. } => None,
         Item::State { .. } | Item::Record { .. } => Some((item.span.start, BlockKind::Fields)),
         _ => Some((item.span.start, BlockKind::NewGroup)),
     });
-    let actions = parse_actions(code).into_iter();
-    opening
-        .chain(actions.map(|it| (it.header.start, BlockKind::NewGroup)))
-        .collect()
+    opening.collect()
 }
 
 fn drafts<'a>(code: &str, rows: &[Row<'a>], layout: &Layout) -> Vec<OutputLine<'a>> {

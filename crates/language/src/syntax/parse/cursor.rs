@@ -4,7 +4,7 @@ use fencepost_document::help::{Change, Help};
 
 use super::reserved::is_reserved;
 use super::token::{Lexeme, Token};
-use crate::syntax::ast::{Formula, Name, Span, Spanned, at};
+use crate::syntax::ast::{Name, Span, Spanned, Stmt, at};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::{hints, limits};
 
@@ -186,7 +186,7 @@ impl<'a> Cursor<'a> {
 
     /// Takes `indefinitely` and its locks if they are all that is left. The span is that of the line up to the word,
     /// which is not reserved: where a name can stand, it has already been taken as one.
-    pub(super) fn take_indefinitely(&mut self) -> ParseResult<Option<Spanned<Formula>>> {
+    pub(super) fn take_indefinitely(&mut self) -> ParseResult<Option<Spanned<Stmt>>> {
         if !self.take(&["indefinitely"]) {
             return Ok(None);
         }
@@ -196,7 +196,7 @@ impl<'a> Cursor<'a> {
             locks.push(self.place()?);
         }
         self.end()?;
-        let node = Formula::Indefinitely(locks);
+        let node = Stmt::Indefinitely(locks);
         Ok(Some(Spanned { node, span }))
     }
 

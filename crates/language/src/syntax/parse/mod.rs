@@ -24,17 +24,16 @@ use self::cursor::{Cursor, ParseResult};
 use self::stmt::Parser;
 use self::token::{Line, Token};
 use crate::syntax::ast::{
-    Action, Binder, Block, Code, Declaration, Domain, Formula, Item, Spanned, StateKind, at,
+    Action, Binder, Block, Code, Declaration, Domain, Item, Spanned, StateKind, at,
 };
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::extensions::annotation;
 
 /// Parses code into a syntax tree and all syntax errors, in source order.
 #[must_use]
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let (lines, errors) = token::lines(text);
     let mut parser = Parser::default();
-    let (code, _) = items(&lines, &mut parser);
+    let code = items(&lines, &mut parser);
     let mut all = errors;
     all.extend(parser.errors);
     all.extend(parser.increments.into_iter().map(|it| it.error(&code)));
@@ -43,26 +42,15 @@ pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     (code, all)
 }
 
-/// The actions of code, which its [`Code`] leaves out. [`parse`] reports their syntax errors.
-pub(crate) fn parse_actions(text: &str) -> Vec<Action> {
-    if !text.contains("action") {
-        return Vec::new();
-    }
-    items(&token::lines(text).0, &mut Parser::default()).1
-}
-
-fn items(lines: &[Line], parser: &mut Parser) -> (Code, Vec<Action>) {
+fn items(lines: &[Line], parser: &mut Parser) -> Code {
     let trees = trees(lines, &mut parser.errors);
-    let (mut code, mut actions) = (Code::default(), Vec::new());
+    let mut code = Code::default();
     let mut next = 0;
     while next < trees.len() {
         let tree = &trees[next];
         let begins_item = begins_item(tree);
         if begins_item {
-            match is_action(tree) {
-                true => actions.extend(action(tree, parser)),
-                false => code.items.extend(item(tree, parser)),
-            }
+            code.items.extend(item(tree, parser));
             next += 1;
             continue;
         }
@@ -85,12 +73,13 @@ fn items(lines: &[Line], parser: &mut Parser) -> (Code, Vec<Action>) {
         let thread = Item::Thread {
             name: None,
             stopped: false,
+            background: false,
             body,
         };
         code.items.push(at(thread, span));
         next = end;
     }
-    (code, actions)
+    code
 }
 
 fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
@@ -127,15 +116,7 @@ fn is_action(tree: &Tree<'_>) -> bool {
     line.is_at(&["action"]) && line.word_ahead(1).is_some()
 }
 
-fn action(tree: &Tree<'_>, parser: &mut Parser) -> Option<Action> {
-    let head = action_head(&mut Cursor::new(tree.lexemes));
-    let head = head.map_err(|error| parser.errors.push(error)).ok();
-    let body = body_of(tree, head.is_none(), parser);
-    Some(Action { body, ..head? })
-}
-
 fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
-    let start = line.start();
     line.advance();
     if line.is_at(&["when"]) || line.is_at(&["for", "any"]) {
         return Err(line.unexpected("the name of the action"));
@@ -168,14 +149,18 @@ fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
         binders,
         condition,
         body: Vec::new(),
-        header: line.since(start),
     })
 }
 
 fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
     let mut line = Cursor::new(tree.lexemes);
     let start = line.start();
-    match head(&mut line) {
+    let head = if is_action(tree) {
+        action_head(&mut line).map(Item::Action)
+    } else {
+        head(&mut line)
+    };
+    match head {
         Ok(head) => {
             let span = line.since(start);
             Some(at(with_body(head, tree, parser), span))
@@ -238,13 +223,12 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     }
     if line.take(&["thread"]) {
         let name = Some(line.name("the name of the thread")?);
-        let (mut stopped, mut body) = (false, body);
+        let (mut stopped, mut background) = (false, false);
         while line.eat_symbol(",") {
-            let span = line.here();
             if line.take(&["stopped"]) {
                 stopped = true;
             } else if line.take(&["background"]) {
-                body = vec![annotation(at(Formula::Background, span))];
+                background = true;
             } else {
                 return Err(line.unexpected("`stopped` or `background`"));
             }
@@ -252,6 +236,7 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
         return Ok(Item::Thread {
             name,
             stopped,
+            background,
             body,
         });
     }
@@ -276,7 +261,7 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
         });
     }
     if line.take(&["rule"]) {
-        // The released `Item::When` has no field for the name. See `InternalAction::given_name`.
+        // `InternalAction::given_name` reads the name from the header.
         line.name("the name of the rule")?;
         line.eat_symbol(",");
     }
@@ -340,9 +325,10 @@ fn with_body(mut item: Item, tree: &Tree<'_>, parser: &mut Parser) -> Item {
         | Item::OnRestart(body)
         | Item::OnNotice { body, .. }
         | Item::Fault { body, .. }
-        | Item::When { body, .. } => body,
+        | Item::When { body, .. }
+        | Item::Action(Action { body, .. }) => body,
     };
-    body.extend(body_of(tree, can_be_empty, parser));
+    *body = body_of(tree, can_be_empty, parser);
     item
 }
 

@@ -6,9 +6,8 @@ use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::increment::{self, Increment};
 use super::token::{Line, Token};
-use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt, at};
+use crate::syntax::ast::{Binder, Block, Span, Spanned, Stmt, at};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::extensions::annotation;
 
 #[derive(Default)]
 pub(super) struct Parser {
@@ -17,7 +16,7 @@ pub(super) struct Parser {
     pub(super) increments: Vec<Increment>,
     depth: usize,
     /// The lines of the statement just parsed that end in `indefinitely`.
-    marked: Vec<Spanned<Formula>>,
+    marked: Block,
 }
 
 impl Parser {
@@ -31,7 +30,7 @@ impl Parser {
         let mut next = 0;
         while next < trees.len() {
             let (statement, used) = self.statement(&trees[next..]);
-            block.extend(self.marked.drain(..).map(annotation));
+            block.append(&mut self.marked);
             block.extend(statement);
             next += used;
         }
