@@ -48,7 +48,7 @@ pub(crate) fn source_of_write(
             Instruction::Set(place, Expr::Load(source)) if place == variable => {
                 (owner, variable) = (code, source);
             }
-            Instruction::Call(call) if call.into.contains(variable) => {
+            Instruction::Call(call) if call.destinations().any(|place| place == variable) => {
                 let reads = |seen: &Observation| match *seen {
                     Observation::Read(thread, read) => {
                         read == data && program.client_of(thread) == client

@@ -242,7 +242,7 @@ impl<'a> Builder<'a> {
             });
             let (values, outcome) = (self.save_value(&values), self.variable(status::NONE));
             self.with_awaited(messages, |b, message| {
-                if call.failure().is_some() {
+                if call.failure.is_some() {
                     let is_refused = b.get(message.stage).is(stage::NO);
                     b.assign(outcome, is_refused.if_else(status::NO, status::SILENCE));
                 }

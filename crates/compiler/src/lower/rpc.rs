@@ -262,7 +262,7 @@ impl<'a> Builder<'a> {
             );
         }
         let has_values = !self.program.callee(call).answers.is_empty();
-        for (index, place) in call.results().iter().enumerate() {
+        for (index, place) in call.results.iter().enumerate() {
             let values: Vec<_> = positive
                 .iter()
                 .zip(replies.iter().map(|it| it.values.item(index).1))
@@ -288,7 +288,7 @@ impl<'a> Builder<'a> {
             let address = self.address(scope, place);
             self.store(&address, &result);
         }
-        if let Some(place) = call.failure() {
+        if let Some(place) = &call.failure {
             let address = self.address(scope, place);
             self.store(&address, &failure(call, replies));
         }

@@ -88,7 +88,7 @@ impl Program {
                 has_kind(&place.ty) && *member != Expr::First(place.clone(), None)
             }
             Instruction::Call(call) => {
-                call.answer == ReplyMode::Same && call.into.iter().any(|it| has_kind(&it.ty))
+                call.answer == ReplyMode::Same && call.results.iter().any(|it| has_kind(&it.ty))
             }
             _ => false,
         };
@@ -122,7 +122,7 @@ impl Program {
     fn buffers_during_call(&self, call: &Call) -> bool {
         let operation = self.callee(call);
         let gets_snapshot =
-            !call.results().is_empty() && self.has_snapshot_or_version(&operation.answers);
+            !call.results.is_empty() && self.has_snapshot_or_version(&operation.answers);
         let mut written = operation.can_write.iter();
         let writes_shared = written.any(|data| self.data[usize::from(*data)].server.is_none());
         writes_shared && (gets_snapshot || self.passes_snapshot_or_version(call))

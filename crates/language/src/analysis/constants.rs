@@ -368,7 +368,7 @@ impl Analysis<'_> {
             }
             Instruction::Set(_, value) => self.value(run, locals, value),
             Instruction::Call(call) if self.follow == Follow::Parameters => {
-                let position = call.results().iter().position(|result| result == place);
+                let position = call.results.iter().position(|result| result == place);
                 position
                     .and_then(|position| self.answer(run, locals, call, position))
                     .unwrap_or(Known::Unknown)

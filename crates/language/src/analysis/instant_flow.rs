@@ -158,7 +158,7 @@ impl<'a, T: Facts> Flow<'a, T> {
                 for (local, argument) in (0..).zip(&call.args) {
                     self.add(Node::Local(callee, local), self.value(code, argument));
                 }
-                for place in &call.into {
+                for place in &call.results {
                     self.add(
                         self.node(code, place),
                         self.known.get(&Node::Answer(callee)).cloned(),

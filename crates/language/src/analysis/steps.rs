@@ -48,7 +48,7 @@ impl Program {
                 line.operands().any(can_change)
             }
             // The arguments were read before the thread waited. The indexes of the destinations are read now.
-            Instruction::Call(call) => call.into.iter().any(|place| {
+            Instruction::Call(call) => call.results.iter().any(|place| {
                 let place = Operand::Place(place, Access::Overwrite);
                 place.subtree().skip(1).any(can_change)
             }),

@@ -70,7 +70,7 @@ impl Program {
     /// Whether a reply can change the result of a call that already has enough.
     pub fn uses_surplus_replies(&self, call: &Call) -> bool {
         self.can_reach_several_servers(call)
-            && (call.answer != ReplyMode::YesNo && !call.results().is_empty()
+            && (call.answer != ReplyMode::YesNo && !call.results.is_empty()
                 || !self.callee(call).can_read.is_empty()
                 || self.returns_stored_snapshot(self.callee(call)))
     }

@@ -12,32 +12,20 @@ pub enum Failure {
     TimedOut,
 }
 
-/// No model can declare the second word.
-const WORDS: [&str; 2] = ["refused", "timed out"];
-
 impl Failure {
     /// The type of the local. Its value is `none` unless the last call has failed.
     pub(crate) fn ty() -> Type {
         Type::Choice {
-            words: WORDS.map(String::from).into(),
+            words: ["refused", "timed out"].map(String::from).into(),
             optional: true,
         }
     }
 }
 
 impl Call {
-    /// The destinations of the returned values; empty if they are ignored.
-    #[must_use]
-    pub fn results(&self) -> &[Place] {
-        &self.into[..self.into.len() - usize::from(self.failure().is_some())]
-    }
-
-    /// The local that receives the [`Failure`], if the caller tests it.
-    #[must_use]
-    pub fn failure(&self) -> Option<&Place> {
-        let is_failure =
-            |it: &&Place| matches!(&it.ty, Type::Choice { words, .. } if *words == WORDS);
-        self.into.last().filter(is_failure)
+    /// The places that it assigns: its results, and then its failure.
+    pub fn destinations(&self) -> impl Iterator<Item = &Place> {
+        self.results.iter().chain(&self.failure)
     }
 
     /// Whether it waits for further answers even if they cannot be enough.

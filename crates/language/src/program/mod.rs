@@ -821,8 +821,10 @@ pub struct Call {
     pub enough: u8,
     /// How the replies are combined into a result.
     pub answer: ReplyMode,
-    /// The destinations of its [results](Call::results), and then that of its [failure](Call::failure).
-    pub into: Vec<Place>,
+    /// The destinations of the returned values; empty if they are ignored.
+    pub results: Vec<Place>,
+    /// The local that receives the [`Failure`](call_failure::Failure), if the caller tests it.
+    pub failure: Option<Place>,
     /// The timeout, in ticks of the local clock.
     pub within: Option<Expr>,
 }
@@ -831,7 +833,7 @@ impl Call {
     /// Whether the result goes to a `state` variable. Others can see it there, so a label after a late reply starts a step.
     #[must_use]
     pub fn stores_in_state(&self) -> bool {
-        self.into
+        self.results
             .iter()
             .any(|it| !matches!(it.base, Base::Local(_)))
     }

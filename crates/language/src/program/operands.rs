@@ -105,7 +105,7 @@ macro_rules! traversal {
             }
 
             fn of_call(call: &'a $($mut)? Call) -> Vec<Self> {
-                let Call { service: _, operation: _, args, to, enough: _, answer: _, into, within } = call;
+                let Call { service: _, operation: _, args, to, enough: _, answer: _, results, failure, within } = call;
                 let servers = match to {
                     CallTarget::AnyOne | CallTarget::All | CallTarget::Others => Vec::new(),
                     CallTarget::One(server) => vec![Self::Expr(server)],
@@ -114,7 +114,8 @@ macro_rules! traversal {
                 Self::each(args, Self::Expr)
                     .chain(servers)
                     .chain(Self::each(within, Self::Expr))
-                    .chain(Self::each(into, |it| Self::Place(it, Access::Overwrite)))
+                    .chain(Self::each(results, |place| Self::Place(place, Access::Overwrite)))
+                    .chain(Self::each(failure, |place| Self::Place(place, Access::Overwrite)))
                     .collect()
             }
 

@@ -33,7 +33,7 @@ impl Prepared {
         matches!(self.to, CallTarget::One(_) | CallTarget::AnyOne)
     }
 
-    fn line(self, answer: ReplyMode, into: Vec<Place>) -> program::Call {
+    fn line(self, answer: ReplyMode, results: Vec<Place>) -> program::Call {
         program::Call {
             service: self.service,
             operation: to_id(self.operation),
@@ -41,7 +41,8 @@ impl Prepared {
             to: self.to,
             enough: self.enough,
             answer,
-            into,
+            results,
+            failure: None,
             within: self.within,
         }
     }

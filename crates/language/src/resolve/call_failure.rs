@@ -33,7 +33,7 @@ impl Lower<'_, '_> {
         };
         let mut has_call = false;
         for call in self.emit.calls() {
-            call.into.push(place.clone());
+            call.failure = Some(place.clone());
             has_call = true;
         }
         // A type that is not inferred yet, or another error, may have left the call out.

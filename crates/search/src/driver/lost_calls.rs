@@ -81,7 +81,7 @@ fn fails_unobserved(program: &Program, thread: ThreadId, line: usize) -> bool {
             },
             Some(Instruction::Set(place, Expr::Value(_)))
                 if is_private(place)
-                    && call.into.iter().all(|result| result.base != place.base) =>
+                    && call.destinations().all(|result| result.base != place.base) =>
             {
                 waiting.push(line + 1);
             }
@@ -99,7 +99,7 @@ fn is_candidate(program: &Program, call: &Call) -> bool {
         && fails_at_any_time(program, call)
         && forgets_timeout(program, call)
         && !call.waits_for_all()
-        && call.into.iter().all(is_private)
+        && call.destinations().all(is_private)
 }
 
 /// A hold can depend on a local timer.
@@ -122,11 +122,7 @@ fn has_signal(program: &Program, thread: ThreadId, line: usize) -> bool {
 fn value_after_failure(test: &Expr, call: &Call) -> Option<bool> {
     let is_result = |expr: &Expr| match expr {
         Expr::Load(place) => {
-            place.path.is_empty()
-                && call
-                    .results()
-                    .iter()
-                    .any(|result| result.base == place.base)
+            place.path.is_empty() && call.results.iter().any(|result| result.base == place.base)
         }
         _ => false,
     };

@@ -275,7 +275,7 @@ impl Run<'_> {
             .collect();
         let is_enough = positive.len() >= usize::from(call.enough);
         self.signal_all(self.agent(frame).map(|it| Signal::Answered(it, is_enough)));
-        for (at, place) in call.results().iter().enumerate() {
+        for (at, place) in call.results.iter().enumerate() {
             let all = positive
                 .iter()
                 .map(|values| values.get(at).cloned().unwrap_or(Value::None));
@@ -299,7 +299,7 @@ impl Run<'_> {
             };
             self.store(frame, place, result)?;
         }
-        if let Some(place) = call.failure() {
+        if let Some(place) = &call.failure {
             let negative = outcomes.iter().filter(|it| it.1 == Outcome::No).count();
             let silent = outcomes.len() - positive.len() - negative;
             let failure = call.failure_of(positive.len(), negative, silent);

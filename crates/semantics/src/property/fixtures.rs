@@ -58,7 +58,8 @@ pub(crate) fn call(service: ServiceId, operation: u8, into: Option<Place>) -> In
         } else {
             ReplyMode::YesNo
         },
-        into: into.into_iter().collect(),
+        results: into.into_iter().collect(),
+        failure: None,
         within: None,
     })
 }

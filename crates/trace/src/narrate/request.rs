@@ -24,7 +24,7 @@ struct Request<'a> {
 
 /// Whether the caller tests `call timed out`, and finds it true although some servers may have answered.
 pub(super) fn finds_timeout(call: &program::Call, yes: usize, no: usize, silent: usize) -> bool {
-    call.failure().is_some() && call.failure_of(yes, no, silent) == Some(Failure::TimedOut)
+    call.failure.is_some() && call.failure_of(yes, no, silent) == Some(Failure::TimedOut)
 }
 
 impl Narrator<'_> {
@@ -221,7 +221,7 @@ impl Request<'_> {
                 .count()
         };
         let (_, line) = self.narrator.call_site(self.calls[0])?;
-        let needs_quorum = !line.into.is_empty() && !line.waits_for_all();
+        let needs_quorum = line.destinations().next().is_some() && !line.waits_for_all();
         let (yes, no) = (count(Response::Yes), count(Response::No));
         let silent = self.servers.len().saturating_sub(yes + no);
         let later = count(Response::Later);

@@ -322,7 +322,7 @@ impl Narrator<'_> {
             }
         })?;
         let place = line
-            .into
+            .results
             .get(index)
             .filter(|it| it.path.is_empty() && line.answer == ReplyMode::Value)?;
         let (variables, index) = match place.base {

@@ -154,9 +154,9 @@ impl LiveSets<'_> {
                 let (positive, negative) = self.flow.outcomes(at, call, &self.lines);
                 let mut live = positive;
                 live.add(&negative);
-                call.into.iter().for_each(|place| live.set(place));
+                call.destinations().for_each(|place| live.set(place));
                 // The indices of the results are evaluated when the reply arrives.
-                let results = call.into.iter();
+                let results = call.results.iter();
                 live.add_reads(
                     results.flat_map(|it| Operand::Place(it, Access::Overwrite).subtree()),
                 );
@@ -311,7 +311,7 @@ impl Flow<'_> {
 
     /// If the next instruction branches on the call's success, the condition's value on success.
     fn tested(&self, at: usize, call: &Call) -> Option<bool> {
-        let place = call.results().first()?;
+        let place = call.results.first()?;
         let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
             return None;
         };
