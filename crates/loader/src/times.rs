@@ -156,12 +156,6 @@ impl Times {
         }
     }
 
-    /// The gap of the pause rule at this position, if it has one.
-    pub(crate) fn gap_of(&self, rule: usize) -> Option<String> {
-        let gap = self.timing.as_ref()?.pause_gaps.get(rule)?;
-        (*gap > 0).then(|| duration::format(*gap))
-    }
-
     fn duration(&self, time: Ticks) -> Option<Nanos> {
         self.timing.as_ref().map(|timing| timing.duration(time))
     }

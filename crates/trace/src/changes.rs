@@ -183,7 +183,7 @@ pub(crate) fn part<'a>(program: &'a Program, location: &Location) -> (String, &'
     let whole = (plain(&variable.name), &variable.ty);
     path.iter().fold(whole, |(name, ty), &at| match ty {
         Type::Table(_, of) => {
-            let index = variables::describe_index(program, Some(&name), ty, at);
+            let index = variables::describe_index(program, ty, at);
             (format!("{name}[{index}]"), &**of)
         }
         Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),

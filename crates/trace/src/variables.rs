@@ -251,7 +251,7 @@ pub(super) fn describe(
                     ),
                     _ => describe(trace, now, of, value, server),
                 };
-                format!("{} {value}", describe_index(program, None, ty, index))
+                format!("{} {value}", describe_index(program, ty, index))
             });
             parts.collect::<Vec<_>>().join(", ")
         }
@@ -268,25 +268,17 @@ pub(super) fn describe(
     }
 }
 
-/// An index of a table. `name` is that of its variable or row, if it is known.
-pub(super) fn describe_index(
-    program: &Program,
-    name: Option<&str>,
-    table: &Type,
-    index: usize,
-) -> String {
+/// An index of a table.
+pub(super) fn describe_index(program: &Program, table: &Type, index: usize) -> String {
     let Type::Table(domain, _) = table else {
         return index.to_string();
     };
-    let variable = name.and_then(|it| it.split('[').next());
     let number = u8::try_from(index).unwrap_or(u8::MAX);
     match domain {
         Domain::Client => phrase::name(program, number),
         Domain::Server(_) => format!("server {}", index + 1),
         Domain::Number(low, _) => (i64::from(*low) + i64::from(number)).to_string(),
-        Domain::Choice(_) => program
-            .index_word(variable, table, index)
-            .map_or_else(|| format!("choice {}", index + 1), plain),
+        Domain::Choice(words) => plain(&words[index]),
         Domain::YesNo if index == 0 => "no".to_string(),
         Domain::YesNo => "yes".to_string(),
     }
@@ -453,7 +445,7 @@ pub(super) fn leaves<'a>(
         return vec![(name, ty, value)];
     };
     let entry = |(index, value)| {
-        let index = describe_index(program, Some(&name), ty, index);
+        let index = describe_index(program, ty, index);
         leaves(program, format!("{name}[{index}]"), of, value)
     };
     entries.iter().enumerate().flat_map(entry).collect()

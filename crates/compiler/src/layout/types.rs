@@ -169,7 +169,7 @@ impl Shapes<'_> {
                 0..self.program.services[usize::from(service)].servers.into()
             }
             Domain::Number(low, high) => low..high + 1,
-            Domain::Choice(count) => 0..count.into(),
+            Domain::Choice(ref words) => 0..words.len().try_into().unwrap_or(i32::MAX),
             Domain::YesNo => 0..2,
         }
     }

@@ -54,7 +54,7 @@ impl Program {
                 self.services[usize::from(*it)].servers.into()
             }
             PathStep::Index(_, Domain::Number(low, high)) => (*low..=*high).count(),
-            PathStep::Index(_, Domain::Choice(words)) => usize::from(*words),
+            PathStep::Index(_, Domain::Choice(words)) => words.len(),
             PathStep::Index(_, Domain::YesNo) => 2,
             PathStep::Field(_) => 1,
         });

@@ -8,7 +8,6 @@ pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
-pub(crate) mod index_words;
 pub mod initial_state;
 pub mod network;
 pub mod operands;
@@ -24,6 +23,7 @@ pub mod timing;
 pub mod work;
 
 use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
 
 use fencepost_document::collections::IntoTree;
 
@@ -328,8 +328,8 @@ pub enum Domain {
     Server(ServiceId),
     /// The numbers from the first to the second.
     Number(i32, i32),
-    /// A choice with this many words.
-    Choice(u8),
+    /// The words of a choice.
+    Choice(Arc<[String]>),
     /// `yes`, `no`.
     YesNo,
 }
@@ -343,7 +343,7 @@ impl Domain {
             Domain::Client => program.clients.len(),
             Domain::Server(service) => program.services[usize::from(service)].servers.into(),
             Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(0),
-            Domain::Choice(words) => words.into(),
+            Domain::Choice(ref words) => words.len(),
             Domain::YesNo => 2,
         }
     }
@@ -1150,6 +1150,8 @@ pub struct PauseRule {
     pub count: Bound,
     /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
+    /// In a timed program, the shortest time from the end of a pause to the next one of the same thread, or 0.
+    pub gap: timing::Nanos,
 }
 
 /// The target of a pause.

@@ -112,13 +112,10 @@ impl Program {
     /// The time after a pause of this target in which its threads are not paused again; `None` if there is none.
     #[must_use]
     pub fn pause_gap(&self, target: PauseTarget) -> Option<Nanos> {
-        let mut rules = self
-            .adversary
-            .pauses
-            .iter()
-            .zip(&self.timing.as_ref()?.pause_gaps);
-        let (_, gap) = rules.find(|(rule, _)| rule.of.contains(&target))?;
-        (*gap > 0).then_some(*gap)
+        self.timing.as_ref()?;
+        let mut rules = self.adversary.pauses.iter();
+        let gap = rules.find(|rule| rule.of.contains(&target))?.gap;
+        (gap > 0).then_some(gap)
     }
 
     /// Whether two pauses stop the same thread.
@@ -130,13 +127,14 @@ impl Program {
 
     /// A pause rule with a gap that can stop a thread which another rule can stop too.
     pub(crate) fn ambiguous_pause_gap(&self) -> Option<usize> {
-        let (rules, gaps) = (&self.adversary.pauses, &self.timing.as_ref()?.pause_gaps);
+        let rules = &self.adversary.pauses;
         let overlap = |one: usize, other: usize| {
             let mut targets = rules[one].of.iter();
             targets.any(|a| rules[other].of.iter().any(|b| self.pauses_overlap(*a, *b)))
         };
-        (0..gaps.len())
-            .find(|at| gaps[*at] > 0 && (0..rules.len()).any(|it| it != *at && overlap(*at, it)))
+        (0..rules.len()).find(|at| {
+            rules[*at].gap > 0 && (0..rules.len()).any(|it| it != *at && overlap(*at, it))
+        })
     }
 
     /// The node on which a pause happens.

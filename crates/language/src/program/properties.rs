@@ -28,8 +28,6 @@ pub struct Properties {
     pub selected: Option<Selection>,
     /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
     pub(crate) counter_keys: BTreeMap<ClassId, u16>,
-    /// For the names of table entries in counterexamples.
-    pub(crate) index_words: Vec<super::index_words::IndexWords>,
     /// For remarks on code that never runs.
     pub(crate) parameter_uses: super::parameter_uses::ParameterUses,
 }

@@ -25,8 +25,6 @@ pub struct Timing {
     /// The capacity of a link without `under-way`. A thread can take any number of steps at one instant, so none
     /// follows from the delay.
     pub in_flight: u8,
-    /// For each pause rule, the shortest time from the end of a pause to the next one of the same thread, or 0.
-    pub pause_gaps: Vec<Nanos>,
     /// What its instants are compared with.
     pub stamps: Stamps,
     /// How the texts about a trace round its times. Without it they are exact. No search reads it.
@@ -44,7 +42,6 @@ impl Timing {
             longest_stated: durations.iter().copied().max().unwrap_or(0),
             durations,
             in_flight: IN_FLIGHT[0],
-            pause_gaps: Vec::new(),
             stamps: Stamps::default(),
             precision: None,
         }

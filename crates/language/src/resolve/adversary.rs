@@ -56,6 +56,7 @@ pub(super) fn adversary(
             of,
             count: rule.count,
             length: rule.length,
+            gap: rule.gap,
         });
     }
     for rule in &decl.adversary.losses {

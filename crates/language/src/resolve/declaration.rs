@@ -8,6 +8,7 @@ use fencepost_document::fraction::Fraction;
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::Nanos;
+use crate::program::timing::Nanos;
 use crate::program::{Bound, Delay, LossKind, Ticks};
 use crate::settings::amount::Amount;
 use crate::syntax::ast;
@@ -254,6 +255,8 @@ pub struct PauseDecl {
     pub count: Bound,
     /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
+    /// See [`PauseRule::gap`](crate::program::PauseRule::gap).
+    pub gap: Nanos,
     /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
 }

@@ -35,7 +35,6 @@ pub(super) fn declare<'p>(
         clients: Vec::new(),
         locks: Vec::new(),
         sharing: Sharing::default(),
-        index_words: Vec::new(),
         data: Vec::new(),
         shapes: BTreeMap::new(),
         notices: Vec::new(),
@@ -414,7 +413,7 @@ fn names_of(
             Domain::Number(low, high) => (*low..=*high).map(|n| n.to_string()).collect(),
             Domain::YesNo => vec!["no".to_string(), "yes".to_string()],
             Domain::Server(_) => (1..=members(env, domain)).map(|n| n.to_string()).collect(),
-            Domain::Choice(words) => (0..*words).map(|n| n.to_string()).collect(),
+            Domain::Choice(words) => (0..words.len()).map(|n| n.to_string()).collect(),
         };
         names = names
             .iter()
@@ -520,16 +519,8 @@ fn variable(
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
-        let (domain, member) = type_exprs::domain(env, owner, per, report)?;
+        let (domain, _) = type_exprs::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
-        if let Type::Choice { words, .. } = member {
-            env.index_words
-                .push(crate::program::index_words::IndexWords {
-                    variable: field.name.node.clone(),
-                    dimensions: ty.dimensions(),
-                    words,
-                });
-        }
     }
     let values = size::values(env, &ty);
     env.state_size = env.state_size.saturating_add(values);

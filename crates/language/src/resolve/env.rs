@@ -24,7 +24,6 @@ pub(super) struct Env<'p> {
     pub clients: Vec<ClientEnv>,
     pub locks: Vec<Lock>,
     pub sharing: Sharing,
-    pub index_words: Vec<crate::program::index_words::IndexWords>,
     pub data: Vec<DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,
@@ -214,7 +213,7 @@ pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
         Domain::Number(low, high) => {
             usize::try_from(i64::from(*high) - i64::from(*low) + 1).unwrap_or(0)
         }
-        Domain::Choice(words) => usize::from(*words),
+        Domain::Choice(words) => words.len(),
         Domain::YesNo => 2,
     }
 }

@@ -277,13 +277,13 @@ impl Lower<'_, '_> {
             Domain::Server(service) => Type::Server(*service),
             Domain::Number(low, high) => number(*low, *high),
             Domain::YesNo => Type::YesNo,
-            Domain::Choice(count) => {
-                // The domain only has a count; the words come from the declaration.
+            Domain::Choice(all) => {
+                // Only the words of the declaration can be written as an index.
                 let words = variable
                     .map(|variable| self.env.index_words(variable).to_vec())
-                    .filter(|words| words.len() == usize::from(*count));
+                    .filter(|words| words.len() == all.len());
                 Type::Choice {
-                    words: words.unwrap_or_else(|| vec![String::new(); usize::from(*count)]),
+                    words: words.unwrap_or_else(|| vec![String::new(); all.len()]),
                     optional: false,
                 }
             }

@@ -98,7 +98,6 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         timing: env.durations.map(|it| it.timing.clone()),
         network,
         properties: crate::program::properties::Properties {
-            index_words: env.index_words.clone(),
             parameter_uses,
             ..Default::default()
         },

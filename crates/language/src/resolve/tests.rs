@@ -565,6 +565,7 @@ fn collections_choices_and_several_locks_resolve() {
         place: 0,
     });
     decl.adversary.pauses.push(PauseDecl {
+        gap: 0,
         of: vec!["w".to_string()],
         count: Some(1),
         length: Some(3),
@@ -1328,6 +1329,7 @@ fn declaration_diagnostics() {
     text += &format!("== a parameter that nothing uses\n{}\n", errors(&unused));
     let mut pauses = reading_room("nothing");
     pauses.adversary.pauses.push(PauseDecl {
+        gap: 0,
         of: vec!["raeder".to_string(), "A".to_string()],
         count: None,
         length: None,

@@ -38,7 +38,7 @@ pub(super) fn as_domain(ty: &Type) -> Option<Domain> {
         Type::Client => Domain::Client,
         Type::Server(service) => Domain::Server(*service),
         Type::Number { low, high, .. } => Domain::Number(*low, *high),
-        Type::Choice { words, .. } if !is_duration(ty) => Domain::Choice(to_id(words.len())),
+        Type::Choice { words, .. } if !is_duration(ty) => Domain::Choice(words[..].into()),
         Type::YesNo => Domain::YesNo,
         _ => return None,
     })
@@ -108,7 +108,12 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
                     .all(|((name, ty), (other, given))| name == other && is_assignable(ty, given))
         }
         (Type::Table(domain, one), Type::Table(other, given)) => {
-            domain == other && is_assignable(one, given)
+            let has_same_indices = match (domain, other) {
+                // The entries are copied by position.
+                (Domain::Choice(words), Domain::Choice(others)) => words.len() == others.len(),
+                _ => domain == other,
+            };
+            has_same_indices && is_assignable(one, given)
         }
         (Type::Copy(one), Type::Copy(other) | Type::Data(other))
         | (Type::Version(one), Type::Version(other)) => one == other,

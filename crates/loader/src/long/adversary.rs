@@ -63,18 +63,15 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
                 }
                 rule.of.extend(shared_nodes_within(reader, &rule.of));
             }
-            push(reader, rule, gap);
+            push(reader, rule);
         }
     }
 }
 
 /// Adds a rule, unless it allows nothing.
-fn push(reader: &mut Reader<'_>, rule: PauseDecl, gap: Nanos) {
+fn push(reader: &mut Reader<'_>, rule: PauseDecl) {
     if rule.count != Some(0) {
         reader.decl.adversary.pauses.push(rule);
-        if let Some(timing) = &mut reader.times.timing {
-            timing.pause_gaps.push(gap);
-        }
     }
 }
 
@@ -176,7 +173,7 @@ fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
         if rule.of.is_empty() {
             rule.of = vec![target.to_string()];
         }
-        push(reader, rule, gap);
+        push(reader, rule);
     }
 }
 
@@ -213,17 +210,17 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     }
 }
 
-/// Each rule with its gap.
-fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> {
+fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<PauseDecl> {
     match &field.node.value {
         Value::Text(word) if word == "any" || word == "none" => {
             let rule = PauseDecl {
                 of: Vec::new(),
                 count: (word == "none").then_some(0),
                 length: None,
+                gap: 0,
                 place: reader.place(&field.node.place),
             };
-            vec![(rule, 0)]
+            vec![rule]
         }
         Value::Table(_) => table(reader, field).map_or_else(Vec::new, |rule| vec![rule]),
         Value::List(list) => {
@@ -242,7 +239,7 @@ fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> 
     }
 }
 
-fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Nanos)> {
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<PauseDecl> {
     let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
     let count = fields
         .required("count")
@@ -257,13 +254,13 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Nanos
         .map_or_else(Vec::new, |field| targets(reader, &field));
     let gap = reader.times.pause_gap(&fields, &mut reader.decl.parameters);
     let gap = reader.errors.take(gap);
-    let rule = PauseDecl {
+    Some(PauseDecl {
         of,
         count: count?,
         length: length?,
+        gap: gap?,
         place: reader.place(&field.node.place),
-    };
-    Some((rule, gap?))
+    })
 }
 
 /// `of = "heart"`, `of = ["A", "worker.heart"]`.

@@ -20,12 +20,13 @@ pub(super) fn of(adversary: &AdversaryDecl, times: &Times) -> Vec<String> {
     let gaps = adversary
         .pauses
         .iter()
-        .enumerate()
-        .filter_map(|(at, rule)| {
-            let (gap, of) = (times.gap_of(at)?, owner_suffix(rule));
-            Some(format!(
-                "no pause{of} within {gap} of the same thread's last one"
-            ))
+        .filter(|rule| rule.gap > 0)
+        .map(|rule| {
+            let (gap, of) = (
+                fencepost_document::duration::format(rule.gap),
+                owner_suffix(rule),
+            );
+            format!("no pause{of} within {gap} of the same thread's last one")
         });
     let all = counts
         .chain(lengths)

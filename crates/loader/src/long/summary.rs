@@ -144,12 +144,11 @@ fn pauses(adversary: &AdversaryDecl, times: &Times) -> String {
     if rules.is_empty() {
         return "no pauses".to_string();
     }
-    let rule = |(at, rule): (usize, &PauseDecl)| {
-        let gap = times.timing.as_ref().map_or(0, |it| it.pause_gaps[at]);
-        crate::short::pauses(rule.count, rule.length, gap, times) + &bounds::owner_suffix(rule)
+    let rule = |rule: &PauseDecl| {
+        crate::short::pauses(rule.count, rule.length, rule.gap, times) + &bounds::owner_suffix(rule)
     };
     let apart = adversary.apart.iter().map(|name| format!("{name} apart"));
-    all(rules.iter().enumerate().map(rule).chain(apart))
+    all(rules.iter().map(rule).chain(apart))
 }
 
 fn fault(rule: &FaultDecl) -> Option<String> {

@@ -90,21 +90,19 @@ impl Run<'_> {
                     name = format!("(first of {name})");
                     ty = member;
                 }
-                (PathStep::Index(index, domain), Type::Table(_, entry)) => {
+                (PathStep::Index(index, domain), Type::Table(declared, entry)) => {
                     let index_type = match (index, domain) {
                         (_, Domain::Server(service)) => &Type::Server(*service),
                         (Expr::Load(place), _) => &place.ty,
                         _ => ty,
                     };
                     let index = self.eval(frame, index).ok()?;
-                    let word = match index {
-                        Value::Choice(at) => {
-                            program.index_word(Some(&declared.name), ty, at.into())
+                    let index = match (&index, declared) {
+                        (Value::Choice(at), Domain::Choice(words)) => {
+                            words[usize::from(*at)].clone()
                         }
-                        _ => None,
+                        _ => text(program, index_type, &index),
                     };
-                    let index =
-                        word.map_or_else(|| text(program, index_type, &index), String::from);
                     name += &format!("[{index}]");
                     ty = entry;
                 }
