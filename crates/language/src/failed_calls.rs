@@ -101,13 +101,7 @@ pub fn fails_at_any_time(program: &Program, call: &Call) -> bool {
         && (can_lose_reply(program, call) || lines.contains(&Instruction::NoAnswer))
 }
 
-/// Lets a call that the instant network has lost time out at once. This is for proofs in which
-/// pauses, or clients at any pace, can delay the caller for as long as the timeout would.
-pub fn forget_timeouts(program: &mut Program) {
-    program.properties.annotations.forgets_timeouts = true;
-}
-
-/// Whether [`forget_timeouts`] applies to a call on the instant network. Pauses are faults, so they
+/// Whether [`forgets_timeouts`](crate::program::mode::SearchMode::forgets_timeouts) applies to a call on the instant network. Pauses are faults, so they
 /// cannot stand for timeouts that recur without a fault.
 #[must_use]
 pub fn forgets_timeout(program: &Program, call: &Call) -> bool {
@@ -118,7 +112,7 @@ pub fn forgets_timeout(program: &Program, call: &Call) -> bool {
             && !program.can_be_cut_off(call.service)
             && !lines.contains(&Instruction::NoAnswer)
     };
-    program.annotations().forgets_timeouts
+    program.mode.forgets_timeouts
         && !callee.waits
         && (adversary.pauses.is_empty() || needs_a_loss())
 }

@@ -76,7 +76,7 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Wa
         warn(site, None, message)
     });
     let mut warnings = Vec::from_iter(mark);
-    for (&site @ (code, _, lock), why) in &program.annotations().work.unclear {
+    for (&site @ (code, _, lock), why) in &program.annotations.work.unclear {
         let declaration = Declaration::in_sources(program, sources, code);
         let thread = declaration
             .as_ref()

@@ -14,7 +14,7 @@ impl Model {
     #[must_use]
     pub fn with_shared_holds(&self) -> Model {
         let mut model = self.clone();
-        let annotations = &mut Arc::make_mut(&mut model.program).properties.annotations;
+        let annotations = &mut Arc::make_mut(&mut model.program).annotations;
         annotations.under.extend(shared_holds(&self.program));
         model
     }
@@ -24,7 +24,7 @@ impl Model {
 /// that needs no `want`, and after a `want` as holder.
 fn shared_holds(program: &Program) -> Vec<Site> {
     let mut sites = Vec::new();
-    for (&(code, lock), contender) in &program.annotations().contenders {
+    for (&(code, lock), contender) in &program.annotations.contenders {
         let lines = lines(program, code);
         let wants = program.codes[usize::from(code)].inner_wants(lock);
         sites.extend(wants.into_iter().map(|pc| (code, pc + 1, lock)));

@@ -66,7 +66,7 @@ impl Declaration {
 
 /// One omission for each thread that may never be at work, and does not say `background`.
 pub(crate) fn undeclared(model: &Model) -> Vec<SpecError> {
-    let undeclared = model.program.annotations().work.undeclared.iter();
+    let undeclared = model.program.annotations.work.undeclared.iter();
     let mut threads: Vec<_> = undeclared
         .filter_map(|it| Declaration::of(model, *it))
         .collect();

@@ -260,7 +260,7 @@ impl<'a> Cycle<'a> {
         let lines: Vec<Pc> = lines.map(|it| it.1).chain([state.pc]).collect();
         let is_marked = lines
             .iter()
-            .any(|it| program.annotations().is_marked(own, *it));
+            .any(|it| program.annotations.is_marked(own, *it));
         let last = lines.into_iter().max()?;
         (state.running && !self.is_paused(thread) && !is_marked).then_some((thread, last))
     }

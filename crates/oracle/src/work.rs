@@ -91,7 +91,7 @@ impl History<'_> {
     /// Whether a thread with an inner section has inherited work, or begun some by `under`, since its start or its last outer `drop`.
     fn has_outer_work(&self, all: &[Interval], worker: Worker, before: Position) -> bool {
         let (agent, lock) = (Agent::of_worker(&worker), worker.lock);
-        let (codes, work) = (agent.codes(self.program), &self.program.annotations().work);
+        let (codes, work) = (agent.codes(self.program), &self.program.annotations.work);
         if !codes.iter().any(|it| work.has_inner_section(*it, lock)) {
             return false;
         }

@@ -34,7 +34,7 @@ pub fn text(
     if !overrides.is_empty() {
         let _ = writeln!(text, "set     = {{ {} }}", settings(overrides).join(", "));
     }
-    if model.program.has_fast_steps() {
+    if model.program.mode.has_fast_steps {
         text += "lockstep = false\n";
     }
     let (mut walk, end) = (Walk::new(model), trace.steps.len());

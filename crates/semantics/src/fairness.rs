@@ -8,7 +8,7 @@ pub const IDLE_HANDLERS_BIT: usize = 63;
 /// The fact that no handler is ready, if a tick does not wait for that.
 #[must_use]
 pub fn idle_handlers_fact(program: &Program) -> Option<u64> {
-    let is_needed = program.annotations().has_slow_handlers
+    let is_needed = program.mode.has_slow_handlers
         && program.timing.is_none()
         && program.kinds.iter().any(|kind| !kind.handlers.is_empty());
     is_needed.then_some(1 << IDLE_HANDLERS_BIT)

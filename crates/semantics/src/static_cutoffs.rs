@@ -9,7 +9,7 @@ use crate::property::{CheckId, CheckSet, Monitors, Property, Workers};
 
 /// Those that apply to a check of these properties.
 pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
-    let work = &program.annotations().work;
+    let work = &program.annotations.work;
     let guards =
         [
             (Cutoff::InstantRange, program.instants_overflow()),

@@ -291,7 +291,7 @@ impl PropertyResult {
 
     /// Whether its counterexample or example has steps that take less than a tick.
     pub fn needs_fast_steps(&self) -> bool {
-        self.verdict.counterexample().is_some() && self.model().program.has_fast_steps()
+        self.verdict.counterexample().is_some() && self.model().program.mode.has_fast_steps
     }
 
     /// Whether it is unknown only because the check had failed already.

@@ -90,7 +90,8 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
 /// For a counterexample or a model error that no search in lockstep has found.
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
     program
-        .has_fast_steps()
+        .mode
+        .has_fast_steps
         .then(|| match program.measures_time() {
             true => "This needs steps that take less than a tick, which is no fault.",
             false => "This needs one client or thread to overtake another, which is no fault.",

@@ -221,11 +221,7 @@ impl Allocator<'_> {
             let threads = program.clients[usize::from(client)].threads.clone();
             let workers = threads.filter(|it| {
                 let code = program.threads[usize::from(*it)].code;
-                program
-                    .annotations()
-                    .work
-                    .beliefs
-                    .contains_key(&(code, lock))
+                program.annotations.work.beliefs.contains_key(&(code, lock))
             });
             // In the order in which the interpreter follows them.
             for of in workers

@@ -82,7 +82,7 @@ impl<'a> Builder<'a> {
 
     /// Lowers the `under` at an instruction, if there is one.
     pub(super) fn share_holds(&mut self, scope: &Scope, pc: Pc) {
-        for lock in self.program.annotations().under_at(scope.code, pc) {
+        for lock in self.program.annotations.under_at(scope.code, pc) {
             if let Some((thread, own)) = self.contender(scope, lock) {
                 self.set(self.slot_of(thread, own.mode), Mode::Sharing.number());
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));

@@ -87,7 +87,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn overflow(&mut self, link: usize) {
-        match self.delay_of(link).under_way.is_some() || self.program.has_fast_steps() {
+        match self.delay_of(link).under_way.is_some() || self.program.mode.has_fast_steps {
             true => self.emit(Stmt::Discard(Some(Cutoff::InFlightBound))),
             false => self.fail("too many messages are in flight"),
         }

@@ -166,7 +166,7 @@ impl<'a> Builder<'a> {
                     b.update_beliefs();
                 },
             );
-            if !self.program.annotations().has_slow_handlers {
+            if !self.program.mode.has_slow_handlers {
                 self.urgent(true, |b| b.can_handle(client, handler));
             }
         }

@@ -11,7 +11,7 @@ use crate::layout::Believer;
 
 impl Builder<'_> {
     fn worker(&self, scope: &Scope, lock: LockId) -> Option<ThreadId> {
-        let workers = &self.program.annotations().work.workers;
+        let workers = &self.program.annotations.work.workers;
         workers.get(&(scope.code, lock))?;
         scope.actor.agent()?.thread()
     }
@@ -20,7 +20,7 @@ impl Builder<'_> {
     pub(super) fn change_work(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let change = self
             .program
-            .annotations()
+            .annotations
             .work
             .changes
             .get(&(scope.code, pc, lock));

@@ -162,11 +162,7 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     let restarts = program.is_started(kind, it.number)
         || program.adversary.can_restart(Machine::Node(client.node));
     let with_steps_of = |step| max_sent(program, thread, weights, ticks, restarts, step);
-    let own = match program
-        .annotations()
-        .has_fast_steps
-        .then(|| with_steps_of(0))
-    {
+    let own = match program.mode.has_fast_steps.then(|| with_steps_of(0)) {
         None => with_steps_of(1),
         Some(MAX_IN_FLIGHT) => with_steps_of(1) + BURST,
         Some(fast) => fast,

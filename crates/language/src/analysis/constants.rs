@@ -206,7 +206,7 @@ impl Analysis<'_> {
 
     /// Whether only parameters are followed, and the code names none.
     fn ignores_literals(&self, code: CodeId) -> bool {
-        let uses = &self.program.properties.parameter_uses;
+        let uses = &self.program.parameter_uses;
         self.follow == Follow::Parameters && !uses.codes.contains(&code)
     }
 
@@ -395,10 +395,7 @@ impl Analysis<'_> {
         };
         let variable @ Variable { ty, initial, .. } = &variables[usize::from(index)];
         let is_plain = matches!(ty, Type::YesNo | Type::Number { .. } | Type::Choice { .. });
-        let (uses, source) = (
-            &program.properties.parameter_uses,
-            program.code(run.code).source,
-        );
+        let (uses, source) = (&program.parameter_uses, program.code(run.code).source);
         let is_followed =
             || self.follow == Follow::Constants || uses.may_control(source, place.base, variable);
         if is_plain && is_followed() && !self.events.contains(&Event::Changes(owner, place.base)) {

@@ -125,10 +125,7 @@ impl Program {
                         mode: declare("mode", Mode::Sharing.number()),
                         belief,
                     };
-                    self.properties
-                        .annotations
-                        .contenders
-                        .insert((id, lock), contender);
+                    self.annotations.contenders.insert((id, lock), contender);
                     belief += 1;
                 }
             }
@@ -139,7 +136,7 @@ impl Program {
     #[inline]
     pub fn contender(&self, thread: ThreadId, lock: LockId) -> Option<&Contender> {
         let code = self.threads[usize::from(thread)].code;
-        self.annotations().contenders.get(&(code, lock))
+        self.annotations.contenders.get(&(code, lock))
     }
 
     /// All such threads of a client.

@@ -15,7 +15,7 @@ impl Program {
         };
         is_endless
             && self
-                .annotations()
+                .annotations
                 .is_marked(self.threads[usize::from(thread)].code, pc)
     }
 }

@@ -91,7 +91,7 @@ impl Program {
         let asks = self.codes[usize::from(code)]
             .lines
             .contains(&Instruction::Want(lock));
-        let mut sites = self.annotations().under.iter().copied();
+        let mut sites = self.annotations.under.iter().copied();
         sites.find(|it| !asks && (it.0, it.2) == (code, lock))
     }
 
@@ -107,7 +107,7 @@ impl Program {
                 let takes_grant = |at: usize| {
                     lines[at].holds(lock)
                         || Pc::try_from(at)
-                            .is_ok_and(|pc| self.annotations().under.contains(&(id, pc, lock)))
+                            .is_ok_and(|pc| self.annotations.under.contains(&(id, pc, lock)))
                 };
                 let reached = reach_from(lines, vec![0], &takes_grant);
                 for ((pc, line), _) in (0..).zip(lines).zip(reached).filter(|it| it.1) {

@@ -22,7 +22,7 @@ impl Program {
                 all.extend(numbers.map(|(pc, number)| ((thread.code, pc), number)));
             }
         }
-        self.properties.annotations.writes = all;
+        self.annotations.writes = all;
     }
 
     /// Whether an operation computes a write from something: itself, or else by the operations that it calls.
@@ -107,7 +107,7 @@ pub fn continued_writes(program: &Program, thread: ThreadId, data: DataId) -> BT
     let code = program.threads[usize::from(thread)].code;
     let operations = program.operations_with(data);
     let numbered = program
-        .annotations()
+        .annotations
         .writes
         .range((code, 0)..=(code, Pc::MAX));
     let continued = numbered.filter_map(|(&(_, pc), &number)| {

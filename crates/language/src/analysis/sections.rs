@@ -18,7 +18,7 @@ impl Program {
     }
 
     pub(super) fn is_under(&self, code: CodeId, at: usize, lock: LockId) -> bool {
-        Pc::try_from(at).is_ok_and(|pc| self.annotations().under.contains(&(code, pc, lock)))
+        Pc::try_from(at).is_ok_and(|pc| self.annotations.under.contains(&(code, pc, lock)))
     }
 
     /// For each line of a client's code, whether the client may act as holder there.
@@ -68,12 +68,7 @@ impl Program {
 
     /// A mark in a thread that only renews a lock, with the unmarked thread that it renews for.
     pub fn marked_watchdog(&self) -> Option<(Site, CodeId)> {
-        let mark = |code| {
-            self.annotations()
-                .indefinitely
-                .iter()
-                .find(|it| it.0 == code)
-        };
+        let mark = |code| self.annotations.indefinitely.iter().find(|it| it.0 == code);
         self.helpers()
             .into_iter()
             .find_map(|(helper, asker, lock)| {

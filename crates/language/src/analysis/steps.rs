@@ -52,7 +52,7 @@ impl Program {
                 let place = Operand::Place(place, Access::Overwrite);
                 place.subtree().skip(1).any(can_change)
             }),
-            _ => self.properties.annotations.takes_grant(code, pc),
+            _ => self.annotations.takes_grant(code, pc),
         }
     }
 

@@ -13,7 +13,7 @@ impl Program {
     pub(super) fn unclear_work(&self) -> BTreeMap<Site, Unclear> {
         let mut all = BTreeMap::new();
         let clients = || (0..).take(self.clients.len());
-        for &site @ (id, pc, lock) in &self.annotations().under {
+        for &site @ (id, pc, lock) in &self.annotations.under {
             let begins_work = self
                 .changes(id, lock)
                 .any(|it| it.0 == pc && matches!(it.1, Change::Joins { .. }))

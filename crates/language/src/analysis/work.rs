@@ -75,7 +75,7 @@ pub struct Worker {
 pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bool {
     let (id, work) = (
         program.threads[usize::from(thread)].code,
-        &program.annotations().work,
+        &program.annotations.work,
     );
     let code = program.code(id);
     let entry = code.rests_first();
@@ -86,8 +86,8 @@ pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bo
 impl Program {
     /// Fills in [`Work`](crate::program::work::Work). It follows [`Program::add_contenders`], whose beliefs come first.
     pub(crate) fn add_workers(&mut self) {
-        let mut work = self.annotations().work.clone();
-        let first_belief = self.locks.len() + self.annotations().contenders.len();
+        let mut work = self.annotations.work.clone();
+        let first_belief = self.locks.len() + self.annotations.contenders.len();
         for kind in &self.kinds {
             work.undeclared.extend(self.undeclared_threads(kind));
             for lock in (0..).take(self.locks.len()) {
@@ -106,7 +106,7 @@ impl Program {
             }
         }
         work.unclear = self.unclear_work();
-        self.properties.annotations.work = work;
+        self.annotations.work = work;
     }
 
     pub(super) fn is_handler(&self, id: CodeId) -> bool {
@@ -130,7 +130,7 @@ impl Program {
     }
 
     pub(super) fn is_background(&self, id: CodeId) -> bool {
-        self.annotations().work.background.contains(&id)
+        self.annotations.work.background.contains(&id)
     }
 
     /// The threads that can be at work. There are none if a single thread has the lock to itself and no `under`, since
@@ -269,7 +269,7 @@ impl Program {
 /// The threads and handlers whose work the monitors follow.
 pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
     let locks = |code| {
-        let all = &program.annotations().work.workers;
+        let all = &program.annotations.work.workers;
         all.range((code, 0)..=(code, LockId::MAX)).map(|it| it.1)
     };
     let threads = (0..)

@@ -23,14 +23,6 @@ pub struct Annotations {
     pub writes: BTreeMap<(CodeId, Pc), u16>,
     /// Where a thread takes its client's newest grant. A written `under` is an `Either` with one target.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
-    /// See [`Program::with_kept_grants`].
-    pub keeps_grants: bool,
-    /// Whether a tick may pass while a handler is ready. See [`Program::at_any_pace`].
-    pub has_slow_handlers: bool,
-    /// Whether the threads of the other clients can take several steps in one tick. See [`Program::without_lockstep`].
-    pub(crate) has_fast_steps: bool,
-    /// See [`crate::failed_calls::forget_timeouts`].
-    pub(crate) forgets_timeouts: bool,
 }
 
 /// What a contender's next `hold` and `drop` mean.
@@ -88,18 +80,12 @@ impl Annotations {
 }
 
 impl Program {
-    /// The annotations that are not instructions.
-    #[inline]
-    pub fn annotations(&self) -> &Annotations {
-        &self.properties.annotations
-    }
-
     /// The locks that each name in the mark of an instruction can stand for. It stands for the one that its client
     /// holds, if that is only one. No name is like one that can stand for any lock.
     pub fn marked_locks(&self, code: CodeId, pc: Pc) -> Vec<Vec<LockId>> {
-        match self.annotations().marked_locks.get(&(code, pc)) {
+        match self.annotations.marked_locks.get(&(code, pc)) {
             Some(named) => named.clone(),
-            None if self.annotations().is_marked(code, pc) => {
+            None if self.annotations.is_marked(code, pc) => {
                 vec![(0..).take(self.locks.len()).collect()]
             }
             None => Vec::new(),
@@ -108,7 +94,7 @@ impl Program {
 
     /// A mark that names no lock although its client can hold several, with one of them.
     pub fn unnamed_mark(&self) -> Option<(CodeId, Pc, LockId)> {
-        let annotations = self.annotations();
+        let annotations = &self.annotations;
         let mut unnamed = annotations
             .indefinitely
             .iter()

@@ -9,9 +9,10 @@ pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
 pub mod initial_state;
+pub mod mode;
 pub mod network;
 pub mod operands;
-pub(crate) mod parameter_uses;
+pub mod parameter_uses;
 pub mod partition;
 pub mod pauses;
 pub mod precision;
@@ -90,6 +91,12 @@ pub struct Program {
     pub network: Network,
     /// The properties that the model states.
     pub properties: Properties,
+    /// What the text says about marks, contenders and work.
+    pub annotations: annotations::Annotations,
+    /// How a search has varied the program.
+    pub mode: mode::SearchMode,
+    /// For remarks on code that never runs.
+    pub parameter_uses: parameter_uses::ParameterUses,
     /// The storage, if the library has appended the clients' work on it. The user has not seen that code, so reports
     /// describe it in other words.
     pub storage: Option<ServiceId>,
@@ -115,6 +122,9 @@ impl Clone for Program {
             timing: self.timing.clone(),
             network: self.network.clone(),
             properties: self.properties.clone(),
+            annotations: self.annotations.clone(),
+            mode: self.mode.clone(),
+            parameter_uses: self.parameter_uses.clone(),
             storage: self.storage,
         }
     }

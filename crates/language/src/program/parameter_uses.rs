@@ -6,11 +6,11 @@ use super::{Base, CodeId, Expr, Instruction, Literal, Variable};
 
 /// Tells a constant that a parameter may control from one that is fixed in the text.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct ParameterUses {
+pub struct ParameterUses {
     /// The codes that name a parameter.
-    pub codes: BTreeSet<CodeId>,
+    pub(crate) codes: BTreeSet<CodeId>,
     /// The variables whose initial value names one.
-    pub initialised: BTreeSet<String>,
+    pub(crate) initialised: BTreeSet<String>,
     assignments: Vec<Assignment>,
 }
 

@@ -22,14 +22,8 @@ pub struct Properties {
     pub named: Vec<NamedProperty>,
     /// The source index and span of each `assert`.
     pub assertions: Vec<(u16, Span)>,
-    /// The annotations that are not instructions.
-    pub annotations: super::annotations::Annotations,
     /// Set by [`Program::select`].
     pub selected: Option<Selection>,
-    /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
-    pub(crate) counter_keys: BTreeMap<ClassId, u16>,
-    /// For remarks on code that never runs.
-    pub(crate) parameter_uses: super::parameter_uses::ParameterUses,
 }
 
 /// A property that has a search of its own.

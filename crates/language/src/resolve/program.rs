@@ -97,10 +97,10 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         adversary,
         timing: env.durations.map(|it| it.timing.clone()),
         network,
-        properties: crate::program::properties::Properties {
-            parameter_uses,
-            ..Default::default()
-        },
+        properties: Default::default(),
+        annotations: Default::default(),
+        mode: Default::default(),
+        parameter_uses,
         storage: None,
     };
     if !report.quiet {

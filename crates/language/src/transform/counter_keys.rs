@@ -21,14 +21,14 @@ impl Program {
     #[must_use]
     #[inline]
     pub fn counter_keys(&self, class: ClassId) -> u16 {
-        let keys = self.properties.counter_keys.get(&class).copied();
+        let keys = self.mode.counter_keys.get(&class).copied();
         keys.filter(|_| self.classes[usize::from(class)].ranks)
             .unwrap_or(1)
     }
 
     /// The classes that have several keys.
     pub fn keyed_classes(&self) -> impl Iterator<Item = ClassId> {
-        let classes = self.properties.counter_keys.keys().copied();
+        let classes = self.mode.counter_keys.keys().copied();
         classes.filter(|it| self.counter_keys(*it) > 1)
     }
 
@@ -58,7 +58,7 @@ impl Program {
             Ok(keys @ 2..=MAX_KEYS)
                 if has_fixed_entries && !self.has_unchecked_comparison(class) =>
             {
-                self.properties.counter_keys.insert(class, keys);
+                self.mode.counter_keys.insert(class, keys);
                 true
             }
             _ => false,
@@ -68,7 +68,7 @@ impl Program {
     /// Removes all keys. A path of the program with keys is a path of the result, where its counters have their real
     /// values as long as they are not normalised.
     pub fn remove_counter_keys(&mut self) {
-        self.properties.counter_keys.clear();
+        self.mode.counter_keys.clear();
     }
 
     /// Whether keys stand for members of this domain, which then cannot be permuted.

@@ -14,18 +14,11 @@ impl Program {
         self.kind_of_thread(thread).is_lockstep
     }
 
-    /// Whether the program is a result of [`Program::without_lockstep`].
-    #[must_use]
-    #[inline]
-    pub fn has_fast_steps(&self) -> bool {
-        self.annotations().has_fast_steps
-    }
-
     /// Whether a thread at this line can take another step in the same tick. A `wait` lasts at least until the next one.
     #[must_use]
     #[inline]
     pub fn can_step_again(&self, thread: ThreadId, line: Option<&Instruction>) -> bool {
-        self.has_fast_steps()
+        self.mode.has_fast_steps
             && !self.states_lockstep(thread)
             && !matches!(line, Some(Instruction::Wait { .. }))
     }
@@ -52,10 +45,10 @@ impl Program {
     #[must_use]
     pub fn without_lockstep(&self) -> Program {
         let mut fast = self.clone();
-        fast.properties.annotations.has_fast_steps = true;
+        fast.mode.has_fast_steps = true;
         if !self.measures_time() {
             fast.kinds.iter_mut().for_each(|it| it.any_pace = true);
-            fast.properties.annotations.has_slow_handlers = true;
+            fast.mode.has_slow_handlers = true;
         }
         // If larger links do not fit, the old ones stay. A search that fills one reports that as a bound.
         let _ = fast.allocate_links();
@@ -70,7 +63,7 @@ impl Program {
         let has_any_pace =
             kinds.all(|kind| kind.any_pace && kind.handlers.is_empty()) && !self.measures_time();
         self.timing.is_none()
-            && !self.has_fast_steps()
+            && !self.mode.has_fast_steps
             && !has_any_pace
             && !threads.all(|thread| self.states_lockstep(thread))
     }
@@ -112,7 +105,7 @@ impl Program {
         let mut program = self.clone();
         program.adversary.pauses.clear();
         program.kinds.iter_mut().for_each(|it| it.any_pace = true);
-        program.properties.annotations.has_slow_handlers = true;
+        program.mode.has_slow_handlers = true;
         program
     }
 

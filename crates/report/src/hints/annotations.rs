@@ -79,7 +79,7 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
 
 /// The line that causes a cutoff.
 fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
-    let annotations = program.annotations();
+    let annotations = &program.annotations;
     match cutoff {
         Cutoff::InstantSection => program.instant_section(),
         Cutoff::UnclearHolder => program.unclear_holder(),
@@ -108,7 +108,7 @@ pub fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
 /// For a violation that is none if threads share their holds and do not nest them.
 fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     let program = &model.program;
-    program.annotations().contenders.first_key_value()?;
+    program.annotations.contenders.first_key_value()?;
     witness(program, trace, property)?;
     if witness(&model.with_shared_holds().program, trace, property).is_some() {
         return None;
@@ -126,7 +126,7 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
              If {want} only acquires the lock again, add `{under}` after it"
         )
     });
-    let mut contenders = program.annotations().contenders.iter();
+    let mut contenders = program.annotations.contenders.iter();
     let want = contenders
         .find(|it| it.1.has_rivals)
         .and_then(|(&(code, lock), _)| {
@@ -150,7 +150,7 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
         property.built_in(),
         Some(Property::BeliefOverlap | Property::ForeignRelease | Property::BeliefWithoutEnd)
     ) {
-        program.annotations().work.workers.first()?;
+        program.annotations.work.workers.first()?;
         return threads::advice(model, &witness(program, trace, property)?);
     }
     if property == Property::GrantOverlap.into() {
@@ -203,7 +203,7 @@ fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<Strin
         // A holder can also pass a mark at moments when it has no quorum. A further mark would not help.
         .filter(|(thread, pc)| {
             let code = program.threads[usize::from(*thread)].code;
-            !program.annotations().is_marked(code, *pc)
+            !program.annotations.is_marked(code, *pc)
         })
         .map(|(thread, pc)| {
             let code = program.threads[usize::from(thread)].code;

@@ -157,8 +157,7 @@ fn paces(program: &Program) -> String {
     let step = program.timing.as_ref().map(|it| duration::format(it.step));
     grouped(program.clients.iter().map(|client| {
         let kind = &program.kinds[usize::from(client.kind)];
-        let has_prompt_handlers =
-            !kind.handlers.is_empty() && !program.annotations().has_slow_handlers;
+        let has_prompt_handlers = !kind.handlers.is_empty() && !program.mode.has_slow_handlers;
         let pace = match (kind.any_pace, &step) {
             (true, _) if !has_prompt_handlers => "steps at any pace".to_string(),
             (true, None) => "steps at any pace but handlers at once".to_string(),

@@ -81,9 +81,9 @@ pub(crate) fn annotated(model: &Model) -> impl Iterator<Item = String> {
 /// The lines with `indefinitely`, and the locks that they name.
 fn marks(model: &Model) -> IndexSet<String> {
     let (program, mut lines) = (&model.program, IndexMap::<_, IndexSet<_>>::new());
-    for mark @ (code, pc) in &program.annotations().indefinitely {
+    for mark @ (code, pc) in &program.annotations.indefinitely {
         let named = program
-            .annotations()
+            .annotations
             .marked_locks
             .get(mark)
             .into_iter()

@@ -43,7 +43,7 @@ pub(crate) fn of(model: &Model) -> impl Iterator<Item = String> {
 fn background(program: &Program) -> Option<String> {
     let mut names = IndexSet::new();
     for thread in &program.threads {
-        if program.annotations().work.background.contains(&thread.code) {
+        if program.annotations.work.background.contains(&thread.code) {
             names.insert(format!("`{}`", thread.name));
         }
     }
@@ -59,7 +59,7 @@ fn background(program: &Program) -> Option<String> {
 
 fn unclear(model: &Model) -> impl Iterator<Item = String> {
     let program = &model.program;
-    let all = program.annotations().work.unclear.iter();
+    let all = program.annotations.work.unclear.iter();
     all.map(|(&(code, pc, lock), why)| {
         if let (Unclear::Unstated, Some(thread)) = (why, Declaration::of(model, code)) {
             let lock = &program.locks[usize::from(lock)].name;
@@ -72,7 +72,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
 
 /// For the threads whose `want` ends the work that they have inherited, or begun by `under`.
 fn own_sections(program: &Program) -> impl Iterator<Item = String> {
-    let work = &program.annotations().work;
+    let work = &program.annotations.work;
     let threads = program.kinds.iter().flat_map(|it| &it.threads);
     let pairs = threads.flat_map(|thread| {
         let own = work.workers.iter().filter(|it| it.0 == thread.code);
@@ -93,7 +93,7 @@ fn own_sections(program: &Program) -> impl Iterator<Item = String> {
 
 /// Whether a handler makes a request, and has an `under` that begins no work.
 fn has_managing_handler(program: &Program) -> bool {
-    let annotations = program.annotations();
+    let annotations = &program.annotations;
     annotations.under.iter().any(|site @ &(code, ..)| {
         let mut handlers = program.kinds.iter().flat_map(ClientKind::other_codes);
         let mut lines = program.codes[usize::from(code)].lines.iter();

@@ -34,7 +34,7 @@ pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
 
 /// The smallest and the largest capacity of the links that can fill although the model does not bound them.
 fn assumed_capacities(program: &Program) -> Option<(u8, u8)> {
-    if !program.has_fast_steps() {
+    if !program.mode.has_fast_steps {
         return program.assumed_capacity().map(|it| (it, it));
     }
     let network = &program.network;

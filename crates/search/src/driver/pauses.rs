@@ -25,7 +25,7 @@
 //! Progress keeps its pauses, because it assumes that they end. But the same imitation covers the
 //! wait for a lost call, so neither proof [counts its timeout down](forget_timeouts).
 
-use fencepost_language::failed_calls::{forget_timeouts, forgets_timeout, lossy_calls};
+use fencepost_language::failed_calls::{forgets_timeout, lossy_calls};
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
@@ -47,7 +47,7 @@ pub(crate) fn reduced(program: &Program, asked: CheckSet) -> Option<Program> {
     } else {
         program.at_any_pace()
     };
-    forget_timeouts(&mut reduced);
+    reduced.mode.forgets_timeouts = true;
     let is_smaller = !keeps_pauses
         || lossy_calls(&reduced).any(|call| {
             reduced.network.delay(call.service).is_none() && forgets_timeout(&reduced, call)

@@ -112,7 +112,7 @@ fn a_handler_is_as_slow_as_a_pause_makes_it() {
     assert!(can_omit_pauses(&program));
     assert_eq!(compare(&program, &Arc::new(slow.clone())), Ok(true));
 
-    slow.properties.annotations.has_slow_handlers = false;
+    slow.mode.has_slow_handlers = false;
     let difference = compare(&program, &Arc::new(slow)).unwrap_err();
     assert!(difference.contains("BeliefOverlap"), "{difference}");
 }

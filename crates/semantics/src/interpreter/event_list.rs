@@ -441,7 +441,7 @@ impl<'a> EventList<'a> {
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
         let no_handler_is_due =
-            || program.annotations().has_slow_handlers || !has_ready_handler(program, self.state);
+            || program.mode.has_slow_handlers || !has_ready_handler(program, self.state);
         // In continuous time, threads and handlers have deadlines instead.
         (program.timing.is_some() || nobody_is_due() && no_handler_is_due())
             && nothing_proceeds

@@ -80,7 +80,7 @@ impl<'a> Run<'a> {
     /// Executes the `under` at an instruction, if there is one.
     pub(super) fn share_holds(&mut self, thread: ThreadId, frame: &Frame, pc: Pc) -> Fallible<()> {
         let program = self.program();
-        for lock in program.annotations().under_at(frame.code, pc) {
+        for lock in program.annotations.under_at(frame.code, pc) {
             if let Some(own) = program.contender(thread, lock) {
                 self.set_mode(program.client_of(thread), own, Mode::Sharing);
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));

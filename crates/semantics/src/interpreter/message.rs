@@ -334,7 +334,7 @@ impl Run<'_> {
         }
         let delay = program.network.delay(link.service);
         if program.timing.is_some()
-            || program.has_fast_steps()
+            || program.mode.has_fast_steps
             || delay.is_some_and(|delay| delay.under_way.is_some())
         {
             self.cut(super::cutoff::Cutoff::InFlightBound);

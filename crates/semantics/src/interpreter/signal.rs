@@ -197,7 +197,7 @@ impl Agent {
         code: CodeId,
         pc: Pc,
     ) -> impl Iterator<Item = Signal> {
-        let annotations = program.annotations();
+        let annotations = &program.annotations;
         let thread = self.thread();
         let passes = thread
             .filter(|_| annotations.is_marked(code, pc))

@@ -354,8 +354,8 @@ impl ClientState {
             holds: vec![
                 None;
                 program.locks.len()
-                    + program.annotations().contenders.len()
-                    + program.annotations().work.beliefs.len()
+                    + program.annotations.contenders.len()
+                    + program.annotations.work.beliefs.len()
             ],
         }
     }

@@ -12,7 +12,7 @@ use super::state::TimedBelief;
 
 impl Run<'_> {
     fn worker(&self, frame: &Frame, lock: LockId) -> Option<ThreadId> {
-        let workers = &self.program().annotations().work.workers;
+        let workers = &self.program().annotations.work.workers;
         workers.get(&(frame.code, lock))?;
         self.agent(frame)?.thread()
     }
@@ -21,7 +21,7 @@ impl Run<'_> {
     pub(super) fn change_work(&mut self, frame: &Frame, pc: Pc, lock: LockId) -> Fallible<()> {
         let change = self
             .program()
-            .annotations()
+            .annotations
             .work
             .changes
             .get(&(frame.code, pc, lock));
@@ -47,7 +47,7 @@ impl Run<'_> {
         if let Some(thread) = self.worker(frame, lock) {
             if let Some(index) = self
                 .program()
-                .annotations()
+                .annotations
                 .work
                 .beliefs
                 .get(&(frame.code, lock))
@@ -93,7 +93,7 @@ impl Run<'_> {
 /// The timed beliefs of a thread, each with its lock.
 fn beliefs(program: &Program, thread: ThreadId) -> impl Iterator<Item = (LockId, Believer)> {
     let own = program.threads[usize::from(thread)].code;
-    let all = program.annotations().work.beliefs.iter();
+    let all = program.annotations.work.beliefs.iter();
     all.filter_map(move |(&(code, lock), &index)| {
         (code == own).then_some((lock, Believer::Thread(index)))
     })

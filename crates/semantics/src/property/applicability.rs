@@ -121,7 +121,7 @@ impl Applicability<'_> {
                 let mut locks = self.locks();
                 locks.any(|lock| late_calls::any_can_be_late(self.program, &self.uses, lock))
             };
-            let work = &self.program.annotations().work;
+            let work = &self.program.annotations.work;
             let interrupts_work = !work.unclear.is_empty()
                 || !work.undeclared.is_empty() || workers(self.program).any(|it| can_release_beside(self.program, it));
             because(

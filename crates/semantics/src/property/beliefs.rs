@@ -85,7 +85,6 @@ pub fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
 pub fn reads_beliefs(program: &Program, asked: CheckSet) -> bool {
     asked.contains(Property::BeliefOverlap)
         || asked.contains(Property::BeliefWithoutEnd)
-        || asked.contains(Property::ForeignRelease)
-            && !program.annotations().work.workers.is_empty()
+        || asked.contains(Property::ForeignRelease) && !program.annotations.work.workers.is_empty()
         || asked.iter().any(CheckId::is_progress)
 }

@@ -59,7 +59,7 @@ pub(super) struct ThreadCode {
 impl ThreadCode {
     pub(super) fn of(program: &Program, thread: ThreadId, work: &Work) -> ThreadCode {
         let known = &program.threads[usize::from(thread)];
-        let annotations = program.annotations();
+        let annotations = &program.annotations;
         let holds = |code, lock| {
             let mut lines = program.codes[usize::from(code)].lines.iter();
             lines.any(|it| it.holds(lock))

@@ -257,6 +257,9 @@ impl Small {
             timing: None,
             network: Network::default(),
             storage: None,
+            annotations: Default::default(),
+            mode: Default::default(),
+            parameter_uses: Default::default(),
             properties: fencepost_language::program::properties::Properties::default(),
         }
     }

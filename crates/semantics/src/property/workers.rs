@@ -72,7 +72,7 @@ impl Worker {
                 (it, allocate(name, 1, owner))
             })
             .collect();
-        let work = &program.annotations().work;
+        let work = &program.annotations.work;
         let resumes = (agent.codes(program).iter()).any(|it| work.has_inner_section(*it, lock));
         let inherits = |starter: &Agent| {
             (worker.thread).is_some_and(|it| inherits_hold(program, starter.thread(), it, lock))

@@ -174,7 +174,7 @@ impl<'a> Rows<'a> {
     ) -> impl Fn(usize) -> bool + use<'a> {
         // A thread at work makes its client a holder beyond the end of the hold.
         let (trace, overlap) = (self.trace, Property::BeliefOverlap);
-        let has_workers = !trace.program().annotations().work.workers.is_empty();
+        let has_workers = !trace.program().annotations.work.workers.is_empty();
         let work = trace
             .violation(overlap)
             .filter(|_| has_workers)

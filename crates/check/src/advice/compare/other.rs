@@ -46,7 +46,7 @@ impl<'a> Other<'a> {
     /// property, if that applies.
     pub(super) fn prepared(&self, id: PropertyId, original: &Program) -> (Model, Product) {
         let mut model = self.plan.model_for(original.clients.len());
-        if original.has_fast_steps() {
+        if original.mode.has_fast_steps {
             model = model.without_lockstep();
         }
         let mut checks = CheckSet::default();

@@ -58,9 +58,9 @@ impl Program {
 
     /// The program without the assumption of [`Program::may_forget_grant`]; `None` if this is that program.
     pub fn with_kept_grants(&self) -> Option<Program> {
-        (!self.annotations().keeps_grants).then(|| {
+        (!self.mode.keeps_grants).then(|| {
             let mut program = self.clone();
-            program.properties.annotations.keeps_grants = true;
+            program.mode.keeps_grants = true;
             program
         })
     }

@@ -44,7 +44,7 @@ impl Repeats {
     ) -> Option<Repeats> {
         let known = &program.threads[usize::from(thread)];
         let numbers = program
-            .annotations()
+            .annotations
             .writes
             .iter()
             .filter(|it| it.0.0 == known.code);

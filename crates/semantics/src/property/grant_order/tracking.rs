@@ -160,7 +160,7 @@ impl TrackedClient {
                     if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
             })
         };
-        let keeps_grants = program.annotations().keeps_grants;
+        let keeps_grants = program.mode.keeps_grants;
         let forgets_at_want = program.may_forget_grant(id, lock) && !keeps_grants;
         let dies_at_want = program.grant_dies_at_want(id, lock);
         TrackedClient {

@@ -231,7 +231,7 @@ impl<'a> Builder<'a> {
         {
             let own = [(party, lock)];
             let instant = select(&own, |_, _| {
-                let work = &self.program.annotations().work;
+                let work = &self.program.annotations.work;
                 let mut changes = work.changes.iter();
                 self.program.can_hold_for_no_time(party.client, lock)
                     || changes.any(|(at, it)| at.2 == lock && matches!(it, Change::Joins { .. }))

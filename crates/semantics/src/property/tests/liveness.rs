@@ -164,7 +164,6 @@ fn accepts(
 ) -> bool {
     let mut program = nested_locks();
     program
-        .properties
         .annotations
         .indefinitely
         .insert((program.threads[0].code, MARKED));

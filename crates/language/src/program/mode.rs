@@ -1,0 +1,21 @@
+//! How a search varies the program that the model states.
+
+use std::collections::BTreeMap;
+
+use super::ClassId;
+
+/// The switches of a derived program. All are off in a program as it is loaded.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SearchMode {
+    /// Whether a thread can take several steps in one tick. See [`without_lockstep`](super::Program::without_lockstep).
+    pub has_fast_steps: bool,
+    /// Whether a tick may pass while a handler is ready. See [`at_any_pace`](super::Program::at_any_pace).
+    pub has_slow_handlers: bool,
+    /// See [`with_kept_grants`](super::Program::with_kept_grants).
+    pub keeps_grants: bool,
+    /// Whether a call that the instant network has lost times out at once. This is for proofs in which pauses, or
+    /// clients at any pace, can delay the caller for as long as the timeout would.
+    pub forgets_timeouts: bool,
+    /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any.
+    pub(crate) counter_keys: BTreeMap<ClassId, u16>,
+}
