@@ -24,7 +24,6 @@ use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::analysis::types::contains;
 use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
     Program, Service, ServiceId, Type,
@@ -84,7 +83,7 @@ fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
     let both_or_neither =
         |of: &[Machine]| of.contains(&Machine::Node(a.node)) == of.contains(&Machine::Node(b.node));
     let targets = |it: &Client| {
-        let threads = it.threads.clone().map(|it| PauseScope::Thread(it).into());
+        let threads = it.threads.clone().map(PauseTarget::Thread);
         threads.chain([PauseTarget::Node(it.node)])
     };
     a.kind == b.kind

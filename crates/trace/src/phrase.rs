@@ -2,7 +2,6 @@
 //! the model are escaped for terminals.
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     Base, ClientId, CodeId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
     ThreadId,
@@ -47,7 +46,7 @@ pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
 
 /// The paused thread's name, if its client has several.
 pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
-    let PauseScope::Thread(thread) = of.scope() else {
+    let PauseTarget::Thread(thread) = of else {
         return None;
     };
     thread_of_several(program, thread)

@@ -2,7 +2,6 @@
 //! index into [`Trace::steps`].
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     ClientId, CodeId, DataId, Instruction, LockId, Machine, PauseTarget, Pc, Program, ServerId,
     ServiceId, ThreadId,
@@ -451,8 +450,8 @@ fn first_client(program: &Program, machine: Machine) -> Option<ClientId> {
 }
 
 pub(super) fn paused_by(program: &Program, target: PauseTarget) -> Vec<ClientId> {
-    match target.scope() {
-        PauseScope::Thread(thread) => vec![program.client_of(thread)],
+    match target {
+        PauseTarget::Thread(thread) => vec![program.client_of(thread)],
         _ => program.clients_paused_by(target).collect(),
     }
 }

@@ -3,8 +3,8 @@
 //! A budget that is unlimited or 0 has no slot.
 
 use fencepost_document::collections::IntoTree;
+use fencepost_language::program::PauseTarget;
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{Bound, Machine};
 use fencepost_semantics::next_state::Owner;
 
@@ -105,10 +105,10 @@ impl Allocator<'_> {
                 .filter_map(|it| all[*it].length)
                 .max()
                 .unwrap_or(0);
-            let owner = match target.scope() {
-                PauseScope::Node(node) => self.owner_of(Machine::Node(node)),
-                PauseScope::Client(client) => Owner::Client(client),
-                PauseScope::Thread(thread) => Owner::Client(self.program.client_of(thread)),
+            let owner = match target {
+                PauseTarget::Node(node) => self.owner_of(Machine::Node(node)),
+                PauseTarget::Client(client) => Owner::Client(client),
+                PauseTarget::Thread(thread) => Owner::Client(self.program.client_of(thread)),
             };
             let name = format!("{} is paused", self.program.pause_name(target));
             let state = self.timer(name, TimerKind::Outage, longest, owner, Vec::new());

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::program::pauses::PauseScope;
+use fencepost_language::program::PauseTarget;
 use fencepost_language::program::{
     Base, Basis, CallTarget, Expr, Instruction, LossKind, PathStep, Program, ReplyMode, Snapshot,
     Type,
@@ -49,7 +49,7 @@ variants! {
     Basis: LastRead Copy Blind;
     Snapshot: LastRead Copy;
     Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick;
-    PauseScope: Node Client Thread;
+    PauseTarget: Node Client Thread;
     LossKind: Request Answer Nothing;
 }
 
@@ -96,7 +96,7 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
         };
         names.push(event.name());
         if let Event::Pause(target) = &event {
-            names.push(target.scope().name());
+            names.push(target.name());
         }
         if product.continues(&state, &event) {
             names.push(LABEL_WITHOUT_TIME);

@@ -1169,8 +1169,10 @@ pub struct PauseRule {
 pub enum PauseTarget {
     /// A node with all threads of all its clients.
     Node(u8),
-    /// One thread alone, or one client of a shared node: see [`PauseTarget::scope`].
+    /// One thread.
     Thread(ThreadId),
+    /// All threads and handlers of one client on a shared node.
+    Client(ClientId),
 }
 
 /// Allows message loss or duplication. On the instant network each affected call counts as one

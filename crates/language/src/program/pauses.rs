@@ -3,45 +3,6 @@
 use crate::program::timing::Nanos;
 use crate::program::{ClientId, Machine, PauseTarget, Program, ThreadId};
 
-/// The meaning of a [`PauseTarget`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PauseScope {
-    /// All threads and handlers of all clients on a node.
-    Node(u8),
-    /// All threads and handlers of one client on a shared node.
-    Client(ClientId),
-    /// One thread.
-    Thread(ThreadId),
-}
-
-/// [`PauseTarget`] cannot gain a variant, so a client is stored as this thread id plus its own. No thread has such an id.
-const FIRST_CLIENT: ThreadId = 128;
-
-impl From<PauseScope> for PauseTarget {
-    #[inline]
-    fn from(scope: PauseScope) -> PauseTarget {
-        match scope {
-            PauseScope::Node(node) => PauseTarget::Node(node),
-            PauseScope::Client(client) => PauseTarget::Thread(FIRST_CLIENT + client),
-            PauseScope::Thread(thread) => PauseTarget::Thread(thread),
-        }
-    }
-}
-
-impl PauseTarget {
-    /// What it stands for. Match on this, because [`PauseTarget::Thread`] also encodes clients.
-    #[must_use]
-    #[inline]
-    pub fn scope(self) -> PauseScope {
-        match self {
-            PauseTarget::Node(node) => PauseScope::Node(node),
-            PauseTarget::Thread(id) => id
-                .checked_sub(FIRST_CLIENT)
-                .map_or(PauseScope::Thread(id), PauseScope::Client),
-        }
-    }
-}
-
 /// Whether a client is paused: as a whole, with its node, or in all of its threads.
 pub fn is_client_paused(
     program: &Program,
@@ -60,7 +21,7 @@ impl Program {
         let node = self.clients[usize::from(client)].node;
         match self.inhabitants(node).count() {
             1 => PauseTarget::Node(node),
-            _ => PauseScope::Client(client).into(),
+            _ => PauseTarget::Client(client),
         }
     }
 
@@ -68,7 +29,7 @@ impl Program {
     #[must_use]
     pub fn pauses_of_client(&self, client: ClientId) -> [PauseTarget; 2] {
         let node = self.clients[usize::from(client)].node;
-        [PauseTarget::Node(node), PauseScope::Client(client).into()]
+        [PauseTarget::Node(node), PauseTarget::Client(client)]
     }
 
     /// The targets that stop a thread.
@@ -140,20 +101,20 @@ impl Program {
     /// The node on which a pause happens.
     #[must_use]
     pub fn node_of_pause(&self, target: PauseTarget) -> u8 {
-        match target.scope() {
-            PauseScope::Node(node) => node,
-            PauseScope::Client(client) => self.clients[usize::from(client)].node,
-            PauseScope::Thread(thread) => self.node_of(thread),
+        match target {
+            PauseTarget::Node(node) => node,
+            PauseTarget::Client(client) => self.clients[usize::from(client)].node,
+            PauseTarget::Thread(thread) => self.node_of(thread),
         }
     }
 
     /// A target's display name.
     #[must_use]
     pub fn pause_name(&self, target: PauseTarget) -> String {
-        match target.scope() {
-            PauseScope::Node(node) => self.machine_name(Machine::Node(node)),
-            PauseScope::Client(client) => self.clients[usize::from(client)].name.clone(),
-            PauseScope::Thread(thread) => self.thread_name(thread),
+        match target {
+            PauseTarget::Node(node) => self.machine_name(Machine::Node(node)),
+            PauseTarget::Client(client) => self.clients[usize::from(client)].name.clone(),
+            PauseTarget::Thread(thread) => self.thread_name(thread),
         }
     }
 }

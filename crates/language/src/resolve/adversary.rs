@@ -6,7 +6,6 @@ use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::number::to_id;
 use crate::program::partition::MOST_APART;
-use crate::program::pauses::PauseScope;
 use crate::program::{
     Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
     Thread,
@@ -235,7 +234,7 @@ fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
     let node = env.clients[client].node;
     match env.clients.iter().filter(|it| it.node == node).count() {
         1 => PauseTarget::Node(to_id(node)),
-        _ => PauseScope::Client(to_id(client)).into(),
+        _ => PauseTarget::Client(to_id(client)),
     }
 }
 
@@ -260,7 +259,7 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarg
                 .as_ref()
                 .is_none_or(|clients| clients.contains(&usize::from(one.client)))
         })
-        .map(|(position, _)| PauseScope::Thread(to_id(position)).into())
+        .map(|(position, _)| PauseTarget::Thread(to_id(position)))
         .collect();
     (!found.is_empty()).then_some(found)
 }
@@ -272,13 +271,15 @@ fn without(
     env: &Env<'_>,
     threads: &[Thread],
 ) -> Vec<PauseTarget> {
-    let lives_here = |thread: &Thread| match of.scope() {
-        PauseScope::Node(node) => env.clients[usize::from(thread.client)].node == usize::from(node),
-        PauseScope::Client(client) => thread.client == client,
-        PauseScope::Thread(_) => false,
+    let lives_here = |thread: &Thread| match of {
+        PauseTarget::Node(node) => {
+            env.clients[usize::from(thread.client)].node == usize::from(node)
+        }
+        PauseTarget::Client(client) => thread.client == client,
+        PauseTarget::Thread(_) => false,
     };
     let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
-    let here: Vec<PauseTarget> = here.map(|(at, _)| PauseScope::Thread(at).into()).collect();
+    let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();
     match here.iter().any(|thread| apart.contains(thread)) {
         true => here.into_iter().filter(|it| !apart.contains(it)).collect(),
         false => vec![of],

@@ -3,7 +3,7 @@
 //! Sorting by these signatures picks a representative of the symmetric states. Members that differ may get equal
 //! signatures; that only leaves several representatives.
 
-use fencepost_language::program::pauses::PauseScope;
+use fencepost_language::program::PauseTarget;
 use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
 use smallvec::SmallVec;
 
@@ -232,10 +232,10 @@ impl SignatureBuilder<'_> {
 
     fn faults(&mut self, state: &State) {
         for pause in &state.paused {
-            match pause.of.scope() {
-                PauseScope::Thread(it) => self.add(self.thread(Place::root(5), it)),
-                PauseScope::Client(it) => self.add(self.client(Place::root(6), it)),
-                PauseScope::Node(it) => self.node(Place::root(6), it),
+            match pause.of {
+                PauseTarget::Thread(it) => self.add(self.thread(Place::root(5), it)),
+                PauseTarget::Client(it) => self.add(self.client(Place::root(6), it)),
+                PauseTarget::Node(it) => self.node(Place::root(6), it),
             }
         }
         for machine in &state.down {

@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::hash::Hash;
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     ClientId, Domain, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId, Type,
 };
@@ -240,10 +239,10 @@ impl Transposition {
     }
 
     fn pause(&self, program: &Program, target: PauseTarget) -> PauseTarget {
-        match target.scope() {
-            PauseScope::Thread(it) => PauseScope::Thread(self.pair.thread(program, it)).into(),
-            PauseScope::Client(it) => program.client_pause(self.pair.client(it)),
-            PauseScope::Node(it) => PauseTarget::Node(self.pair.node(program, it)),
+        match target {
+            PauseTarget::Thread(it) => PauseTarget::Thread(self.pair.thread(program, it)),
+            PauseTarget::Client(it) => program.client_pause(self.pair.client(it)),
+            PauseTarget::Node(it) => PauseTarget::Node(self.pair.node(program, it)),
         }
     }
 
