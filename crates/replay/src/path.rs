@@ -5,7 +5,7 @@ use fencepost_check::{Backend, CheckPlan, PropertyResult, Session};
 use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits};
 use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::interpreter::{Event, EventKind, Observation, Response, runs_rule};
+use fencepost_semantics::interpreter::{Event, Observation, Response, runs_rule};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Step, Trace};
 
@@ -57,7 +57,7 @@ pub(crate) fn until_refusal(
     let difference = comparison.original_step.zip(comparison.step);
     let (old_start, start) = difference.unwrap_or((0, 0));
     let refusal = std::iter::zip(&original.steps[old_start..], &trace.steps[start..])
-        .take_while(|(old, new)| EventKind::of(&old.event) == EventKind::of(&new.event))
+        .take_while(|(old, new)| old.event.without_choices() == new.event.without_choices())
         .position(|(old, new)| answers(old).zip(answers(new)).any(is_refusal))
         .ok_or_else(|| unsuitable("leaves this schedule without a server refusing a request"))?;
     trace.steps.truncate(start + refusal + 1);

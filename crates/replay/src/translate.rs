@@ -7,7 +7,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::concrete::{self, Execution};
 use fencepost_semantics::interpreter::{
-    self, Event, EventKind, Interpreter, Observation, ObservedValue, Response, State, runs_rule,
+    self, Event, Interpreter, Observation, ObservedValue, Response, State, runs_rule,
 };
 
 use crate::driver::{Mapping, Request, Snapshot, System};
@@ -108,7 +108,10 @@ impl<'a> Translator<'a> {
 
     /// Translates a server's rule. The only kind with a real counterpart ends a lease.
     fn expiry(&mut self, event: &Event, before: &State) -> Result<()> {
-        let EventKind::Serve(it) = EventKind::of(event) else {
+        let Event::Serve {
+            instance: ref it, ..
+        } = *event
+        else {
             return Ok(());
         };
         let rule = &self.program.services[usize::from(it.service)].acts[usize::from(it.number)];

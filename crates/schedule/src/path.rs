@@ -218,7 +218,7 @@ impl Walk {
         let failure = |title| SpecError::at(&entry.place, title, "in this event");
         if entry.name == ROUND_REPEATS {
             let time = entry.time.saturating_sub(self.now).cast_signed();
-            let event = TimeEvent::Repeat(time).into();
+            let event = Event::Time(TimeEvent::Repeat(time));
             if self.product.choice(&self.node, &event).is_none()
                 || !self.product.ends_with_round(&self.events, time)
             {
@@ -232,7 +232,7 @@ impl Walk {
         }
         while self.now < entry.time {
             let delay = match program.timing {
-                Some(_) => TimeEvent::Delay((entry.time - self.now).cast_signed()).into(),
+                Some(_) => Event::Time(TimeEvent::Delay((entry.time - self.now).cast_signed())),
                 None => Event::Tick,
             };
             if self.product.choice(&self.node, &delay).is_none() {

@@ -5,7 +5,7 @@
 
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{Event, EventKind, ThreadStatus, TimeEvent, runs_rule};
+use fencepost_semantics::interpreter::{Event, ThreadStatus, TimeEvent, runs_rule};
 
 use crate::deadlines::{awaits_due_timer, due_sites};
 use crate::executor::Executor;
@@ -91,20 +91,20 @@ impl Executor<'_> {
 
     /// Whether the event happens as soon as it is enabled.
     fn is_early(&self, event: &Event, step: u64) -> bool {
-        match EventKind::of(event) {
+        match *event {
             // A wait of variable length lasts until the client's next written step.
-            EventKind::Time(TimeEvent::Expiry(timer)) => match self.node.state.timers[timer].site {
+            Event::Time(TimeEvent::Expiry(timer)) => match self.node.state.timers[timer].site {
                 Site::Wait(thread) => self.planned_client(thread).is_none_or(|it| {
                     !matches!(self.intent(it), Intent::Gap | Intent::Absent)
                         && !self.has_taken_written_step(it)
                 }),
                 _ => true,
             },
-            EventKind::Deliver(_) => !self.is_held_back(event),
-            EventKind::Act(thread) => {
+            Event::Deliver { .. } => !self.is_held_back(event),
+            Event::Act { thread, .. } => {
                 self.planned_client(thread).is_none() && self.may_step(thread, step)
             }
-            EventKind::Arrive { .. } | EventKind::Proceed(..) | EventKind::Handle { .. } => true,
+            Event::Arrive { .. } | Event::Proceed { .. } | Event::Handle { .. } => true,
             _ => false,
         }
     }
@@ -236,7 +236,7 @@ impl Executor<'_> {
             }
         }
         let next = instants.into_iter().filter(|it| *it > self.tick).min()?;
-        let delay = TimeEvent::Delay((next - self.tick).try_into().ok()?).into();
+        let delay = Event::Time(TimeEvent::Delay((next - self.tick).try_into().ok()?));
         self.product.choice(&self.node, &delay).map(|_| delay)
     }
 }

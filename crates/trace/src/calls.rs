@@ -8,7 +8,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{
-    DeliveryStage, EventKind, Message, Observation, Response, Value,
+    DeliveryStage, Event, Message, Observation, Response, Value,
 };
 
 use crate::{Frame, Trace, variables};
@@ -168,8 +168,10 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
         &trace.steps[position],
     );
     let (mut stage, mut arguments) = (Stage::Executed(Response::Later), Vec::new());
-    let (thread, service, server, operation) = match EventKind::of(&step.event) {
-        EventKind::Deliver(message_id) => {
+    let (thread, service, server, operation) = match step.event {
+        Event::Deliver {
+            letter: message_id, ..
+        } => {
             let (link, old) = message(program, before, message_id)?;
             if let DeliveryStage::Answers { .. } = old.way {
                 stage = match message(program, &step.after, message_id)?.1.way {
@@ -184,7 +186,7 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
             }
             (message_id, link.service, link.server, old.operation)
         }
-        EventKind::Proceed(thread, server) => match variables::line(program, before, thread)? {
+        Event::Proceed { thread, server, .. } => match variables::line(program, before, thread)? {
             Instruction::Call(call) => (thread, call.service, server, call.operation),
             _ => return None,
         },

@@ -3,7 +3,7 @@
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Instruction, Program, ServiceId, Type, Variable};
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
-use fencepost_semantics::interpreter::{EventKind, Value};
+use fencepost_semantics::interpreter::{Event, Value};
 
 use crate::phrase::plain;
 use crate::{Frame, Trace, variables};
@@ -44,7 +44,7 @@ pub(crate) fn of_service(
     service: ServiceId,
 ) -> Vec<ServiceChange<'_>> {
     let (program, step) = (trace.program(), &trace.steps[position]);
-    let is_time = EventKind::of(&step.event).moves_clocks();
+    let is_time = step.event.moves_clocks();
     let servers = 0..program.services[usize::from(service)].servers;
     let owners = servers.map(|it| VariableOwner::Server(service, it));
     let mut changes = Vec::new();

@@ -9,7 +9,7 @@ use std::mem::discriminant;
 use std::ops::Range;
 
 use fencepost_language::program::Program;
-use fencepost_semantics::interpreter::{Event, EventKind, Observation};
+use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::losses::{LossRuns, MIN_REPEATS};
 use crate::narrate::grouped;
@@ -23,9 +23,11 @@ impl Step {
 
     /// Equal for steps that differ only in times and values.
     fn class(&self, program: &Program) -> impl Eq + Hash {
-        let (link, event) = match EventKind::of(&self.event) {
-            EventKind::Deliver(message_id) => (program.network.link_of(message_id), None),
-            EventKind::Time(_) => (None, None),
+        let (link, event) = match self.event {
+            Event::Deliver {
+                letter: message_id, ..
+            } => (program.network.link_of(message_id), None),
+            Event::Time(_) => (None, None),
             _ => (None, Some(&self.event)),
         };
         let seen = self.seen.iter().filter_map(|seen| match *seen {

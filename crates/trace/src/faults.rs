@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
 use fencepost_document::wording::counted;
-use fencepost_semantics::interpreter::{EventKind, Observation};
+use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::escape::printable;
 use super::phrase::listed;
@@ -47,13 +47,15 @@ impl Trace {
     }
 
     fn count_fault(&self, step: &Step, faults: &mut Faults) {
-        match EventKind::of(&step.event) {
-            EventKind::Pause(_) => faults.pauses += 1,
-            EventKind::Crash(_) => faults.crashes += 1,
-            EventKind::Restart(_) => faults.restarts += 1,
-            EventKind::Part => faults.partitions += 1,
-            EventKind::Jump { .. } => faults.jumps += 1,
-            EventKind::Fault(it) => {
+        match step.event {
+            Event::Pause(_) => faults.pauses += 1,
+            Event::Crash(_) => faults.crashes += 1,
+            Event::Restart { .. } => faults.restarts += 1,
+            Event::Part { .. } => faults.partitions += 1,
+            Event::Jump { .. } => faults.jumps += 1,
+            Event::Fault {
+                instance: ref it, ..
+            } => {
                 let service = &self.program().services[usize::from(it.service)];
                 let name = service.faults[usize::from(it.number)].name.clone();
                 *faults.declared.entry(name).or_default() += 1;

@@ -6,7 +6,7 @@ use fencepost_language::program::{
     ClientId, CodeId, DataId, Instruction, LockId, Machine, PauseTarget, Pc, Program, ServerId,
     ServiceId, ThreadId,
 };
-use fencepost_semantics::interpreter::{Event, EventKind, Observation};
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::{CheckId, PropertyInfo};
 
 use super::leases::grants;
@@ -40,30 +40,30 @@ impl Step {
     /// The client that the event concerns; for a node, its first.
     #[must_use]
     pub fn client(&self, program: &Program) -> Option<ClientId> {
-        match EventKind::of(&self.event) {
-            EventKind::Act(id) | EventKind::Proceed(id, _) | EventKind::Deliver(id) => {
-                Some(program.client_of(id))
-            }
-            EventKind::Pause(target) | EventKind::Resume(target) => {
+        match self.event {
+            Event::Act { thread: id, .. }
+            | Event::Proceed { thread: id, .. }
+            | Event::Deliver { letter: id, .. } => Some(program.client_of(id)),
+            Event::Pause(target) | Event::Resume(target) => {
                 paused_by(program, target).first().copied()
             }
-            EventKind::Handle { client, .. } | EventKind::Arrive { client, .. } => Some(client),
-            EventKind::Crash(machine)
-            | EventKind::Restart(machine)
-            | EventKind::Recover(machine) => first_client(program, machine),
-            EventKind::Jump { clock, .. } => {
+            Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
+            Event::Crash(machine)
+            | Event::Restart { machine, .. }
+            | Event::Recover { machine, .. } => first_client(program, machine),
+            Event::Jump { clock, .. } => {
                 let clock = &program.adversary.clocks.all[usize::from(clock)];
                 let clients = (0..).zip(&program.clients);
                 let mut here = clients.filter(|(_, it)| clock.of == ClockOwner::Node(it.node));
                 here.next().map(|(id, _)| id)
             }
-            EventKind::Serve(_)
-            | EventKind::Fault(_)
-            | EventKind::Part
-            | EventKind::Heal
-            | EventKind::Begin
-            | EventKind::Time(_)
-            | EventKind::Tick => None,
+            Event::Serve { .. }
+            | Event::Fault { .. }
+            | Event::Part { .. }
+            | Event::Heal
+            | Event::Begin { .. }
+            | Event::Time(_)
+            | Event::Tick => None,
         }
     }
 

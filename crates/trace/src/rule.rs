@@ -4,7 +4,7 @@ use fencepost_language::program::{
     Base, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,
 };
 use fencepost_language::syntax::ast::Span;
-use fencepost_semantics::interpreter::{Event, EventKind, Value};
+use fencepost_semantics::interpreter::{Event, Value};
 
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum RuleKind {
@@ -48,8 +48,7 @@ impl<'a> Rule<'a> {
     }
 
     pub(crate) fn of(program: &'a Program, event: &Event) -> Option<Rule<'a>> {
-        let kind = EventKind::of(event);
-        let (EventKind::Serve(instance) | EventKind::Fault(instance)) = &kind else {
+        let (Event::Serve { instance, .. } | Event::Fault { instance, .. }) = event else {
             return None;
         };
         let declared = &program.services[usize::from(instance.service)];
@@ -68,7 +67,7 @@ impl<'a> Rule<'a> {
             let locals = &program.codes[usize::from(code)].locals;
             locals.iter().zip(values).collect()
         };
-        Some(if let EventKind::Serve(_) = kind {
+        Some(if let Event::Serve { .. } = event {
             let it = &declared.acts[number];
             let is_rule = !it.is_optional;
             Rule {

@@ -4,7 +4,7 @@ use fencepost_document::SpecError;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::choice::Choice;
-use fencepost_semantics::interpreter::{Event, EventKind, ModelError, Product, StoppedTime};
+use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::{Trace, time};
 
@@ -144,44 +144,47 @@ fn diagnostic(found: &ModelError, model: &Model) -> SpecError {
 
 fn describe_failing_event(model: &Model, event: &Event) -> String {
     let program = &model.program;
-    let who = match EventKind::of(event) {
-        EventKind::Act(thread) => format!("the next step of {}", program.thread_name(thread)),
-        EventKind::Proceed(thread, _) => {
+    let who = match *event {
+        Event::Act { thread, .. } => format!("the next step of {}", program.thread_name(thread)),
+        Event::Proceed { thread, .. } => {
             format!(
                 "the operation that {} waits for resumes",
                 program.thread_name(thread)
             )
         }
-        EventKind::Deliver(letter) => {
+        Event::Deliver { letter, .. } => {
             let sender = program.sender(letter);
             format!("a message from {} arrives", program.thread_name(sender))
         }
-        EventKind::Handle { client, .. } | EventKind::Arrive { client, .. } => {
+        Event::Handle { client, .. } | Event::Arrive { client, .. } => {
             format!("{} handles a notification", model.client_name(client))
         }
-        EventKind::Serve(rule) => {
+        Event::Serve {
+            instance: ref rule, ..
+        } => {
             let service = &program.services[usize::from(rule.service)];
             let rule = &service.acts[usize::from(rule.number)];
             program.codes[usize::from(rule.code)].name.clone()
         }
-        EventKind::Fault(fault) => {
+        Event::Fault {
+            instance: ref fault,
+            ..
+        } => {
             let service = &program.services[usize::from(fault.service)];
             let fault = &service.faults[usize::from(fault.number)];
             format!("{}: fault {}", service.name, fault.name)
         }
-        EventKind::Time(_) => "time passes".to_string(),
-        EventKind::Jump { clock, .. } => {
+        Event::Time(_) => "time passes".to_string(),
+        Event::Jump { clock, .. } => {
             let clock = &program.adversary.clocks.all[usize::from(clock)];
             format!("the clock of {} jumps", clock.name)
         }
-        EventKind::Begin => "the initial state".to_string(),
-        EventKind::Recover(_) | EventKind::Restart(_) => "recovery after a restart".to_string(),
-        EventKind::Tick => "the next tick".to_string(),
-        EventKind::Pause(_)
-        | EventKind::Resume(_)
-        | EventKind::Crash(_)
-        | EventKind::Part
-        | EventKind::Heal => "a fault starts or ends".to_string(),
+        Event::Begin { .. } => "the initial state".to_string(),
+        Event::Recover { .. } | Event::Restart { .. } => "recovery after a restart".to_string(),
+        Event::Tick => "the next tick".to_string(),
+        Event::Pause(_) | Event::Resume(_) | Event::Crash(_) | Event::Part { .. } | Event::Heal => {
+            "a fault starts or ends".to_string()
+        }
     };
     format!("{who}: this step fails")
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_search::{Findings, Limits, Until, reference};
-use fencepost_semantics::interpreter::{Product, ProductState, TimeEvent};
+use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use fencepost_semantics::property::{CheckSet, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
@@ -39,7 +39,7 @@ impl StateSpace for Grid {
                 .into_iter()
                 .chain(short)
                 .find_map(|(time, excess)| {
-                    let delay = TimeEvent::Delay(time).into();
+                    let delay = Event::Time(TimeEvent::Delay(time));
                     let is_allowed =
                         node.state
                             .allows(&self.product.world.program, &listed, &delay);

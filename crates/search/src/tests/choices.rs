@@ -15,7 +15,7 @@ fn a_choice_holds_a_delay_of_more_than_32_bits() {
         node = product.step(&node, &product.events(&node)[0]).unwrap();
     }
     // No client has started, so any time can pass.
-    let delay = Event::from(TimeEvent::Delay(5_000_000_000));
+    let delay = Event::Time(TimeEvent::Delay(5_000_000_000));
     assert_eq!(product.choice(&node, &delay), Some(5_001_000_000));
     assert_eq!(product.event(&node, 5_001_000_000), Some(delay));
     // The low 32 bits of this choice would be the index of the first event.

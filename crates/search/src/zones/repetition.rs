@@ -9,8 +9,8 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::TimeEvent;
 use fencepost_semantics::interpreter::timed::{Permutation, Site};
+use fencepost_semantics::interpreter::{Event, TimeEvent};
 
 use super::abstraction::Abstraction;
 use super::automaton::Automaton;
@@ -75,7 +75,7 @@ fn add_edge(automaton: &mut Automaton, at: LocationId, repetition: Repetition) -
         wakes: None,
         then: None,
         code: 0,
-        event: TimeEvent::Repeat(repetition.length()).into(),
+        event: Event::Time(TimeEvent::Repeat(repetition.length())),
         guard: None,
         faults: 0,
         marks: edges.fold(0, |all, it| all | it.marks),

@@ -122,7 +122,7 @@ impl Witness {
         step: Nanos,
     ) -> Option<Witness> {
         self.loop_from = Some(self.choices.len());
-        self.push(automaton, &TimeEvent::Delay(step).into())?;
+        self.push(automaton, &Event::Time(TimeEvent::Delay(step)))?;
         Some(self)
     }
 
@@ -131,7 +131,7 @@ impl Witness {
         let Repetition { round, times, .. } = repetition;
         (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))?;
         let others = repetition.length() - 2 * SHOWN_ROUNDS * repetition.period();
-        self.push(automaton, &TimeEvent::Repeat(others).into())?;
+        self.push(automaton, &Event::Time(TimeEvent::Repeat(others)))?;
         (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))
     }
 
@@ -148,7 +148,7 @@ impl Witness {
             if let Some(repetition) = automaton.repetitions.get(edge) {
                 let start = times[number] - repetition.length();
                 if start > now {
-                    self.push(automaton, &TimeEvent::Delay(start - now).into())?;
+                    self.push(automaton, &Event::Time(TimeEvent::Delay(start - now)))?;
                 }
                 self.repeat(automaton, repetition)?;
                 now = times[number];
@@ -159,7 +159,10 @@ impl Witness {
                 .guard
                 .is_some_and(|it| automaton.timers(edge.from)[it].site.is_ghost());
             if times[number] > now && (!is_ghost || number == path.len()) {
-                self.push(automaton, &TimeEvent::Delay(times[number] - now).into())?;
+                self.push(
+                    automaton,
+                    &Event::Time(TimeEvent::Delay(times[number] - now)),
+                )?;
                 now = times[number];
             }
             if !is_ghost {

@@ -1,10 +1,9 @@
 //! Events: the transition labels of the interpreter. A state and an event determine the successor.
 
-use fencepost_language::program::{Machine, PauseTarget, ServerId, ServiceId, ThreadId};
-use smallvec::SmallVec;
+use fencepost_language::program::timing::Nanos;
+use fencepost_language::program::{Machine, PauseTarget, Program, ServerId, ThreadId};
 
-/// The nondeterministic choices of one event, as indices in order of occurrence.
-pub type Choices = SmallVec<[u8; 4]>;
+use super::instance::{Choices, Instance};
 
 /// One transition of the interpreter.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -54,27 +53,15 @@ pub enum Event {
     },
     /// A server executes an internal action.
     Serve {
-        /// Its service.
-        service: ServiceId,
-        /// The server; 0 for a service-wide action.
-        server: ServerId,
-        /// The action's index.
-        act: u8,
-        /// The value of each binder, as an index into its domain.
-        bound: Choices,
+        /// The action, its server and the values of its binders.
+        instance: Instance,
         /// Its nondeterministic choices.
         choices: Choices,
     },
     /// A declared fault happens.
     Fault {
-        /// The service.
-        service: ServiceId,
-        /// The server; 0 for a fault of the whole service.
-        server: ServerId,
-        /// The fault's index.
-        fault: u8,
-        /// The value of each binder, as an index into its domain.
-        bound: Choices,
+        /// The fault, its server and the values of its binders.
+        instance: Instance,
         /// Its nondeterministic choices.
         choices: Choices,
     },
@@ -106,7 +93,7 @@ pub enum Event {
         /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A clock jumps. This also stores the events of continuous time, so match on [`EventKind`](super::EventKind).
+    /// A clock jumps.
     Jump {
         /// The rule that allows it.
         rule: u8,
@@ -117,6 +104,19 @@ pub enum Event {
     },
     /// The tick ends.
     Tick,
+    /// In a timed program, time passes or a timer ends.
+    Time(TimeEvent),
+}
+
+/// An event of continuous time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum TimeEvent {
+    /// This much time passes.
+    Delay(Nanos),
+    /// The timer at this position of [`State::timers`](super::State::timers) ends.
+    Expiry(usize),
+    /// The round of busy loops that has just ended repeats for this long.
+    Repeat(Nanos),
 }
 
 impl Event {
@@ -140,7 +140,65 @@ impl Event {
             | Event::Arrive { .. }
             | Event::Crash(_)
             | Event::Heal
-            | Event::Tick => None,
+            | Event::Tick
+            | Event::Time(_) => None,
         }
     }
+
+    /// Whether only clocks and timers change, which can end leases and waits.
+    pub fn moves_clocks(&self) -> bool {
+        matches!(self, Event::Tick | Event::Time(_) | Event::Jump { .. })
+    }
+
+    /// The event of continuous time that this is, if any.
+    pub fn as_time(&self) -> Option<TimeEvent> {
+        match *self {
+            Event::Time(time) => Some(time),
+            _ => None,
+        }
+    }
+
+    /// The time that the event takes: ticks, or nanoseconds in a timed program.
+    pub fn duration(&self) -> u64 {
+        match self.as_time() {
+            Some(TimeEvent::Delay(time) | TimeEvent::Repeat(time)) => time.unsigned_abs(),
+            _ => u64::from(*self == Event::Tick),
+        }
+    }
+
+    /// The event as it is listed before its choices are made.
+    #[must_use]
+    pub fn without_choices(&self) -> Event {
+        self.clone().with(Choices::new())
+    }
+
+    pub(super) fn with(mut self, chosen: Choices) -> Event {
+        match &mut self {
+            Event::Act { choices, .. }
+            | Event::Proceed { choices, .. }
+            | Event::Deliver { choices, .. }
+            | Event::Handle { choices, .. }
+            | Event::Serve { choices, .. }
+            | Event::Fault { choices, .. }
+            | Event::Recover { choices, .. }
+            | Event::Restart { choices, .. }
+            | Event::Part { choices }
+            | Event::Begin { choices }
+            | Event::Jump { choices, .. } => *choices = chosen,
+            _ => {}
+        }
+        self
+    }
+}
+
+/// Whether an event runs a `when` rule, which must happen by its deadline.
+#[must_use]
+pub fn runs_rule(program: &Program, event: &Event) -> bool {
+    matches!(event, Event::Serve { instance, .. } if !instance.is_optional(program))
+}
+
+/// Whether an event runs an `action`, which need never happen.
+#[must_use]
+pub fn runs_action(program: &Program, event: &Event) -> bool {
+    matches!(event, Event::Serve { instance, .. } if instance.is_optional(program))
 }

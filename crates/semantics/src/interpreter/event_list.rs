@@ -324,10 +324,7 @@ impl<'a> EventList<'a> {
 
     fn serve(&mut self, instance: &Instance) {
         let event = Event::Serve {
-            service: instance.service,
-            server: instance.server,
-            act: instance.number,
-            bound: instance.bound.clone(),
+            instance: instance.clone(),
             choices: Choices::new(),
         };
         self.with_choices(&event);
@@ -358,10 +355,7 @@ impl<'a> EventList<'a> {
         for instance in self.instances(faults, is_allowed) {
             if self.is_true(|run| run.can_fault(&instance)) {
                 let event = Event::Fault {
-                    service: instance.service,
-                    server: instance.server,
-                    fault: instance.number,
-                    bound: instance.bound.clone(),
+                    instance,
                     choices: Choices::new(),
                 };
                 self.with_choices(&event);
@@ -412,7 +406,11 @@ impl<'a> EventList<'a> {
                 continue;
             }
             for clock in &it.of {
-                self.with_choices(&Event::jump(rule, *clock, Choices::new()));
+                self.with_choices(&Event::Jump {
+                    rule,
+                    clock: *clock,
+                    choices: Choices::new(),
+                });
             }
         }
     }

@@ -13,7 +13,7 @@ use super::event::{Choices, Event};
 use super::run::{Fallible, ModelError, Run};
 use super::signal::Signal;
 use super::state::State;
-use super::{EventKind, Interpreter, Observation, Successor};
+use super::{Interpreter, Observation, Successor};
 use crate::cancel;
 
 /// The result of an event, and its signals with the number of observations before each.
@@ -160,34 +160,42 @@ impl Run<'_> {
 
     /// Executes an event without updating the beliefs and deadlines that follow from the state.
     pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
-        match EventKind::of(event) {
-            EventKind::Resume(of) => self.resume(of),
-            EventKind::Act(thread) => self.act(thread)?,
-            EventKind::Pause(of) => {
+        match *event {
+            Event::Resume(of) => self.resume(of),
+            Event::Act { thread, .. } => self.act(thread)?,
+            Event::Pause(of) => {
                 if let Some(rule) = pause_rule(self.program(), &self.state, of) {
                     self.pause(of, rule);
                 }
             }
-            EventKind::Proceed(thread, server) => self.proceed(thread, server)?,
-            EventKind::Deliver(id) => self.deliver(id)?,
-            EventKind::Handle { client, handler } => self.handle(client, handler)?,
-            EventKind::Arrive { client, notice } => {
+            Event::Proceed { thread, server, .. } => self.proceed(thread, server)?,
+            Event::Deliver { letter: id, .. } => self.deliver(id)?,
+            Event::Handle {
+                client, handler, ..
+            } => self.handle(client, handler)?,
+            Event::Arrive { client, notice } => {
                 let notices = &mut self.state.clients[usize::from(client)].notices;
                 if let Some(pending) = &mut notices[usize::from(notice)] {
                     pending.late = None;
                 }
             }
-            EventKind::Serve(action) => self.run_internal_action(&action)?,
-            EventKind::Fault(fault) => self.fault(&fault)?,
-            EventKind::Recover(machine) => self.recover(machine)?,
-            EventKind::Restart(machine) => self.restart(machine)?,
-            EventKind::Crash(machine) => self.crash(machine),
-            EventKind::Part => self.partition()?,
-            EventKind::Heal => self.heal(),
-            EventKind::Begin => self.initialise()?,
-            EventKind::Jump { rule, clock } => self.jump(rule, clock)?,
-            EventKind::Time(time) => self.pass_time(time),
-            EventKind::Tick => self.tick()?,
+            Event::Serve {
+                instance: ref action,
+                ..
+            } => self.run_internal_action(&action)?,
+            Event::Fault {
+                instance: ref fault,
+                ..
+            } => self.fault(&fault)?,
+            Event::Recover { machine, .. } => self.recover(machine)?,
+            Event::Restart { machine, .. } => self.restart(machine)?,
+            Event::Crash(machine) => self.crash(machine),
+            Event::Part { .. } => self.partition()?,
+            Event::Heal => self.heal(),
+            Event::Begin { .. } => self.initialise()?,
+            Event::Jump { rule, clock, .. } => self.jump(rule, clock)?,
+            Event::Time(time) => self.pass_time(time),
+            Event::Tick => self.tick()?,
         }
         Ok(())
     }

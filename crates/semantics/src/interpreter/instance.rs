@@ -2,11 +2,13 @@
 //! valuation.
 
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
+use smallvec::SmallVec;
 
-use super::Choices;
+/// The nondeterministic choices of one event, as indices in order of occurrence.
+pub type Choices = SmallVec<[u8; 4]>;
 
 /// An internal action or fault with its server and binder values.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
     /// The service that declares it.
     pub service: ServiceId,

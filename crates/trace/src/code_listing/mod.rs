@@ -14,7 +14,7 @@ use fencepost_document::collections::OrderBy;
 use fencepost_document::wording::counted;
 use fencepost_language::program::Machine;
 use fencepost_loader::Source;
-use fencepost_semantics::interpreter::{Event, EventKind};
+use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::CheckId;
 
 use crate::narrate::grouped;
@@ -199,11 +199,13 @@ fn who(trace: &Trace, position: usize) -> String {
             None => program.services[usize::from(rule.service)].name.clone(),
         });
     }
-    phrase::plain(&match EventKind::of(event) {
-        EventKind::Act(thread) | EventKind::Proceed(thread, _) => of_thread(thread),
-        EventKind::Deliver(letter) => of_thread(program.sender(letter)),
-        EventKind::Handle { client, .. } => phrase::name(program, client),
-        EventKind::Restart(machine) | EventKind::Recover(machine) => program.machine_name(machine),
+    phrase::plain(&match *event {
+        Event::Act { thread, .. } | Event::Proceed { thread, .. } => of_thread(thread),
+        Event::Deliver { letter, .. } => of_thread(program.sender(letter)),
+        Event::Handle { client, .. } => phrase::name(program, client),
+        Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
+            program.machine_name(machine)
+        }
         // No other event executes code.
         _ => String::new(),
     })

@@ -3,7 +3,7 @@
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Expr, Instruction, LockId};
 use fencepost_semantics::interpreter::journal::{Location, Scope};
-use fencepost_semantics::interpreter::{EventKind, Observation, Response, Value};
+use fencepost_semantics::interpreter::{Event, Observation, Response, Value};
 
 use super::conditions::Test;
 use super::context::Context;
@@ -82,10 +82,7 @@ fn ended_timer(
     steps: std::ops::Range<usize>,
 ) -> Option<(String, bool)> {
     let (trace, program) = (context.trace, context.program);
-    if !matches!(
-        EventKind::of(&trace.steps[steps.start].event),
-        EventKind::Tick | EventKind::Time(_)
-    ) {
+    if !matches!(trace.steps[steps.start].event, Event::Tick | Event::Time(_)) {
         return None;
     }
     let is_hold = |it: &Instruction| party.lock.is_some_and(|lock| it.holds(lock));

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{Machine, Type};
-use fencepost_semantics::interpreter::{Event, EventKind, Observation};
+use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::context::Context;
 use super::facts::{Fact, Rank, Subject};
@@ -48,14 +48,12 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
 
 /// The kind of a step's [`event`].
 fn kind(context: &Context<'_>, position: usize) -> Option<Subject> {
-    named_by_actor(context, position).or(
-        match EventKind::of(&context.trace.steps[position].event) {
-            EventKind::Pause(_) => Some(Subject::Pause),
-            EventKind::Part => Some(Subject::Partition),
-            EventKind::Jump { .. } => Some(Subject::ClockJump),
-            _ => Some(Subject::Duplicate),
-        },
-    )
+    named_by_actor(context, position).or(match context.trace.steps[position].event {
+        Event::Pause(_) => Some(Subject::Pause),
+        Event::Part { .. } => Some(Subject::Partition),
+        Event::Jump { .. } => Some(Subject::ClockJump),
+        _ => Some(Subject::Duplicate),
+    })
 }
 
 /// The kind of a step's fault, if [`Context::actor`] names it.
@@ -69,7 +67,9 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
         Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
             Some(Subject::Restart(service(machine)))
         }
-        Event::Fault { service, fault, .. } => Some(Subject::Declared(service, fault)),
+        Event::Fault { ref instance, .. } => {
+            Some(Subject::Declared(instance.service, instance.number))
+        }
         _ => None,
     }
 }
@@ -78,10 +78,10 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
     let name = |machine| phrase::machine(context.program, machine);
-    match EventKind::of(&step.event) {
-        EventKind::Recover(machine) => Some(format!("{} comes back", name(machine))),
+    match step.event {
+        Event::Recover { machine, .. } => Some(format!("{} comes back", name(machine))),
         _ if step.faults == 0 => None,
-        EventKind::Pause(target) => {
+        Event::Pause(target) => {
             if context.has_storage() {
                 // The user has not seen the labels, which only the row has.
                 return describe_event(context.trace, position)
@@ -94,13 +94,13 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
             let possessive = phrase::part_of(context.program, target).map_or("", |_| "'s");
             Some(format!("{}{possessive} {text}", context.name(*client)))
         }
-        EventKind::Crash(machine) => Some(format!("{} crashes", name(machine))),
-        EventKind::Restart(machine) => Some(format!("{} restarts", name(machine))),
-        EventKind::Part | EventKind::Jump { .. } => describe_event(context.trace, position)
+        Event::Crash(machine) => Some(format!("{} crashes", name(machine))),
+        Event::Restart { machine, .. } => Some(format!("{} restarts", name(machine))),
+        Event::Part { .. } | Event::Jump { .. } => describe_event(context.trace, position)
             .split("; ")
             .next()
             .map(sentence_case),
-        EventKind::Fault(_) => Some(format!("{} occurs", context.initiator(position))),
+        Event::Fault { .. } => Some(format!("{} occurs", context.initiator(position))),
         _ if step.observes(|it| matches!(it, Observation::Doubled { .. })) => Some(format!(
             "The network duplicates {}",
             context.actor(position)

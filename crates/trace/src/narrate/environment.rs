@@ -4,7 +4,7 @@ use fencepost_language::program::clocks::{ClockOwner, Rate};
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{ClientId, Instruction, Machine, PauseTarget};
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{Event, EventKind, Observation};
+use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::{Narration, Narrator, grouped};
 use crate::phrase::{self, listed, plain};
@@ -14,7 +14,7 @@ use crate::{clocks, queries, time, variables};
 impl Narrator<'_> {
     /// The observations that can accompany any event.
     pub(super) fn environment(&self, out: &mut Narration) {
-        if EventKind::of(&self.step.event).moves_clocks() {
+        if self.step.event.moves_clocks() {
             let expiries = self.leases(out);
             out.summary.extend(expiries);
         }

@@ -14,7 +14,7 @@ mod service;
 mod thread;
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
-use fencepost_semantics::interpreter::{Event, EventKind, Product, ProductState, TimeEvent};
+use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent};
 
 use crate::calls::{self, Call};
 use crate::timeline::cell::{NBSP, TextStyle};
@@ -46,15 +46,13 @@ impl Narration {
 
     /// Only the crashes, restarts, partitions and errors of clocks in a step, without their consequences.
     pub(crate) fn of_machines(trace: &Trace, position: usize) -> Narration {
-        Narration::by(trace, position, |narrator, out| {
-            match EventKind::of(&narrator.step.event) {
-                EventKind::Crash(machine) => narrator.at_machine(out, machine, "crashes"),
-                EventKind::Restart(machine) => narrator.at_machine(out, machine, "restarts"),
-                EventKind::Recover(machine) => narrator.at_machine(out, machine, "comes back"),
-                EventKind::Begin | EventKind::Jump { .. } => narrator.clocks(out),
-                EventKind::Part | EventKind::Heal => narrator.environment(out),
-                _ => {}
-            }
+        Narration::by(trace, position, |narrator, out| match narrator.step.event {
+            Event::Crash(machine) => narrator.at_machine(out, machine, "crashes"),
+            Event::Restart { machine, .. } => narrator.at_machine(out, machine, "restarts"),
+            Event::Recover { machine, .. } => narrator.at_machine(out, machine, "comes back"),
+            Event::Begin { .. } | Event::Jump { .. } => narrator.clocks(out),
+            Event::Part { .. } | Event::Heal => narrator.environment(out),
+            _ => {}
         })
     }
 
@@ -148,10 +146,12 @@ struct Narrator<'a> {
 impl Narrator<'_> {
     fn event(&self, out: &mut Narration) {
         let Narrator { program, step, .. } = *self;
-        match EventKind::of(&step.event) {
-            EventKind::Act(thread) => self.thread_step(out, thread),
-            EventKind::Handle { client, handler } => self.handler(out, client, handler),
-            EventKind::Arrive { client, notice } => {
+        match step.event {
+            Event::Act { thread, .. } => self.thread_step(out, thread),
+            Event::Handle {
+                client, handler, ..
+            } => self.handler(out, client, handler),
+            Event::Arrive { client, notice } => {
                 let text = format!(
                     "the notice {} reaches {}",
                     self.notice(notice),
@@ -160,25 +160,25 @@ impl Narrator<'_> {
                 out.row.act(client, &text, TextStyle::Plain);
                 out.summary.push(text);
             }
-            EventKind::Deliver(_) | EventKind::Proceed(..) => self.delivery(out),
-            EventKind::Serve(_) | EventKind::Fault(_) => self.rule(out),
-            EventKind::Crash(machine) => self.crash(out, machine, "crashes"),
-            EventKind::Restart(machine) => self.crash(out, machine, "restarts"),
-            EventKind::Recover(machine) => self.crash(out, machine, "comes back"),
-            EventKind::Begin => self.begin(out),
-            EventKind::Jump { .. } => self.clocks(out),
-            EventKind::Time(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
-            EventKind::Time(TimeEvent::Repeat(time)) => out.summary.push(format!(
+            Event::Deliver { .. } | Event::Proceed { .. } => self.delivery(out),
+            Event::Serve { .. } | Event::Fault { .. } => self.rule(out),
+            Event::Crash(machine) => self.crash(out, machine, "crashes"),
+            Event::Restart { machine, .. } => self.crash(out, machine, "restarts"),
+            Event::Recover { machine, .. } => self.crash(out, machine, "comes back"),
+            Event::Begin { .. } => self.begin(out),
+            Event::Jump { .. } => self.clocks(out),
+            Event::Time(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
+            Event::Time(TimeEvent::Repeat(time)) => out.summary.push(format!(
                 "the last round repeats for {}",
                 time::short(program, time)
             )),
-            EventKind::Time(TimeEvent::Delay(time)) => {
+            Event::Time(TimeEvent::Delay(time)) => {
                 out.summary.push(time::passes(program, time.unsigned_abs()));
             }
-            EventKind::Tick => out
+            Event::Tick => out
                 .summary
                 .push(time::passes(program, step.seen_at() - step.tick)),
-            EventKind::Pause(_) | EventKind::Resume(_) | EventKind::Part | EventKind::Heal => {}
+            Event::Pause(_) | Event::Resume(_) | Event::Part { .. } | Event::Heal => {}
         }
         self.variables(out);
         self.losses(out);

@@ -5,7 +5,7 @@ use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
     Base, ClientId, DataId, Instruction, LockId, ReplyMode, ServerId, ServiceId, Type, Variable,
 };
-use fencepost_semantics::interpreter::{ClearedBy, Event, EventKind, Observation, Value};
+use fencepost_semantics::interpreter::{ClearedBy, Event, Observation, Value};
 
 use super::{Narration, Narrator, grouped};
 use crate::calls::{Call, Stage};
@@ -171,10 +171,10 @@ impl Narrator<'_> {
 
     /// Shows the changes at each service, except where they are part of a delivery.
     pub(super) fn variables(&self, out: &mut Narration) {
-        let delivered = match EventKind::of(&self.step.event) {
+        let delivered = match self.step.event {
             kind if kind.moves_clocks() => return,
-            EventKind::Begin => return,
-            EventKind::Deliver(_) | EventKind::Proceed(..) => out.row.service,
+            Event::Begin { .. } => return,
+            Event::Deliver { .. } | Event::Proceed { .. } => out.row.service,
             _ => None,
         };
         for service in (0..)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Source};
 use fencepost_oracle::Witness;
-use fencepost_semantics::interpreter::{EventKind, Observation, Product};
+use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::Property;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;
@@ -22,15 +22,15 @@ use crate::{Step, Trace};
 
 /// The word by which a step's fault must be named.
 fn fault_word<'a>(program: &'a Program, step: &Step) -> &'a str {
-    match EventKind::of(&step.event) {
-        EventKind::Pause(_) => "pauses",
-        EventKind::Crash(_) => "crashes",
-        EventKind::Restart(_) => "restarts",
-        EventKind::Part => "cut off",
-        EventKind::Jump { .. } => "jumps",
-        EventKind::Fault(it) => {
-            &program.services[usize::from(it.service)].faults[usize::from(it.number)].name
-        }
+    match step.event {
+        Event::Pause(_) => "pauses",
+        Event::Crash(_) => "crashes",
+        Event::Restart { .. } => "restarts",
+        Event::Part { .. } => "cut off",
+        Event::Jump { .. } => "jumps",
+        Event::Fault {
+            instance: ref it, ..
+        } => &program.services[usize::from(it.service)].faults[usize::from(it.number)].name,
         _ if step
             .seen
             .iter()

@@ -2,9 +2,7 @@
 
 use fencepost_language::program::{Program, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{
-    DeliveryStage, Event, EventKind, Instance, State, TimeEvent,
-};
+use fencepost_semantics::interpreter::{DeliveryStage, Event, Instance, State, TimeEvent};
 
 /// An event without its choices and its outcome. Labels and operations are left out, because a fix may rename them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,40 +42,46 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
     let place =
         |it: &Instance| format!("{} {} {:?}", service(it.service).name, it.server, it.bound);
     let notice = |id: u8| &program.notices[usize::from(id)].name;
-    match EventKind::of(event) {
-        EventKind::Act(thread) => format!("step {}", thread_name(program, thread)),
-        EventKind::Proceed(thread, server) => {
+    match *event {
+        Event::Act { thread, .. } => format!("step {}", thread_name(program, thread)),
+        Event::Proceed { thread, server, .. } => {
             format!("call {} {server}", thread_name(program, thread))
         }
-        EventKind::Deliver(letter) => message(program, state, letter).unwrap_or_default(),
-        EventKind::Handle { client, handler } => {
+        Event::Deliver { letter, .. } => message(program, state, letter).unwrap_or_default(),
+        Event::Handle {
+            client, handler, ..
+        } => {
             let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
             let handler = &kind.handlers[usize::from(handler)];
             format!("handler {}", notice(handler.notice))
         }
-        EventKind::Arrive { notice: id, .. } => format!("notice {}", notice(id)),
-        EventKind::Serve(it) => {
+        Event::Arrive { notice: id, .. } => format!("notice {}", notice(id)),
+        Event::Serve {
+            instance: ref it, ..
+        } => {
             let rule = &service(it.service).acts[usize::from(it.number)];
             match rule.given_name().filter(|_| rule.is_optional) {
                 Some(name) => format!("action {name} {}", place(&it)),
                 None => format!("rule {} {}", rule.name, place(&it)),
             }
         }
-        EventKind::Fault(it) => {
+        Event::Fault {
+            instance: ref it, ..
+        } => {
             let fault = &service(it.service).faults[usize::from(it.number)].name;
             format!("fault {fault} {}", place(&it))
         }
-        EventKind::Pause(it) => format!("pause {}", program.pause_name(it)),
-        EventKind::Resume(it) => format!("resume {}", program.pause_name(it)),
-        EventKind::Crash(machine) => format!("crash {}", program.machine_name(machine)),
-        EventKind::Restart(machine) => format!("restart {}", program.machine_name(machine)),
-        EventKind::Recover(machine) => format!("recover {}", program.machine_name(machine)),
-        EventKind::Part => "partition".to_owned(),
-        EventKind::Heal => "heal".to_owned(),
-        EventKind::Begin => "begin".to_owned(),
-        EventKind::Time(TimeEvent::Expiry(it)) => timer(program, state.timers[it].site),
-        EventKind::Tick | EventKind::Time(_) => "time".to_owned(),
-        EventKind::Jump { clock, .. } => {
+        Event::Pause(it) => format!("pause {}", program.pause_name(it)),
+        Event::Resume(it) => format!("resume {}", program.pause_name(it)),
+        Event::Crash(machine) => format!("crash {}", program.machine_name(machine)),
+        Event::Restart { machine, .. } => format!("restart {}", program.machine_name(machine)),
+        Event::Recover { machine, .. } => format!("recover {}", program.machine_name(machine)),
+        Event::Part { .. } => "partition".to_owned(),
+        Event::Heal => "heal".to_owned(),
+        Event::Begin { .. } => "begin".to_owned(),
+        Event::Time(TimeEvent::Expiry(it)) => timer(program, state.timers[it].site),
+        Event::Tick | Event::Time(_) => "time".to_owned(),
+        Event::Jump { clock, .. } => {
             let clock = &program.adversary.clocks.all[usize::from(clock)];
             format!("jump {}", clock.name)
         }

@@ -8,7 +8,7 @@ use fencepost_schedule::deadlines::{awaits_due_timer, due_sites};
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{
-    DeliveryStage, Event, EventKind, Product, ProductState, State, TimeEvent, runs_action,
+    DeliveryStage, Event, Product, ProductState, State, TimeEvent, runs_action,
 };
 use fencepost_trace::{Frame, Step, Trace};
 
@@ -171,7 +171,9 @@ impl Rerun {
         let longest = self.enabled().iter().map(Event::duration).max()?;
         match self.program().timing {
             _ if longest == 0 => None,
-            Some(_) => Some(TimeEvent::Delay(longest.min(time).cast_signed()).into()),
+            Some(_) => Some(Event::Time(TimeEvent::Delay(
+                longest.min(time).cast_signed(),
+            ))),
             None => Some(Event::Tick),
         }
     }
@@ -201,13 +203,13 @@ impl Rerun {
         let (program, state) = (self.program(), self.state());
         let is_deadline = |site| due_sites(program, state).contains(&site);
         let is_timed = program.timing.is_some();
-        let is_due = match EventKind::of(event) {
-            EventKind::Begin => true,
-            EventKind::Act(thread) if is_timed => is_deadline(Site::Step(thread)),
-            EventKind::Act(thread) => state.is_due(program, thread),
-            EventKind::Resume(target) => is_deadline(Site::Pause(target)),
-            EventKind::Heal => is_deadline(Site::Partition),
-            EventKind::Deliver(letter) if !is_timed => {
+        let is_due = match *event {
+            Event::Begin { .. } => true,
+            Event::Act { thread, .. } if is_timed => is_deadline(Site::Step(thread)),
+            Event::Act { thread, .. } => state.is_due(program, thread),
+            Event::Resume(target) => is_deadline(Site::Pause(target)),
+            Event::Heal => is_deadline(Site::Partition),
+            Event::Deliver { letter, .. } if !is_timed => {
                 let at = program.network.link_of(letter)?;
                 let link = program.network.links[at];
                 match state.letters[at][usize::from(letter - link.first)].way {
@@ -217,16 +219,16 @@ impl Rerun {
                     _ => return Some(1),
                 }
             }
-            EventKind::Deliver(_) => match awaits_due_timer(program, state, event) {
+            Event::Deliver { .. } => match awaits_due_timer(program, state, event) {
                 Some(is_due) => is_due,
                 None => return Some(1),
             },
-            EventKind::Time(_) => awaits_due_timer(program, state, event)?,
-            EventKind::Serve(_) if runs_action(program, event) => false,
-            EventKind::Serve(_)
-            | EventKind::Proceed(..)
-            | EventKind::Handle { .. }
-            | EventKind::Arrive { .. } => return Some(1),
+            Event::Time(_) => awaits_due_timer(program, state, event)?,
+            Event::Serve { .. } if runs_action(program, event) => false,
+            Event::Serve { .. }
+            | Event::Proceed { .. }
+            | Event::Handle { .. }
+            | Event::Arrive { .. } => return Some(1),
             _ => false,
         };
         is_due.then_some(0)

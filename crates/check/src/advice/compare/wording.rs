@@ -5,9 +5,7 @@
 
 use fencepost_schedule::without_outcome;
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{
-    Event, EventKind, Response, TimeEvent, runs_action, runs_rule,
-};
+use fencepost_semantics::interpreter::{Event, Response, TimeEvent, runs_action, runs_rule};
 use fencepost_trace::Trace;
 use fencepost_trace::requests::{self, Request, Stage, has_quorum, hindrance};
 use fencepost_trace::time::instant;
@@ -213,28 +211,26 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
             None => Some("there is no such thread".to_owned()),
         }
     };
-    let reason = match EventKind::of(&step.event) {
-        EventKind::Time(TimeEvent::Expiry(timer)) => match state.timers[timer].site {
+    let reason = match step.event {
+        Event::Time(TimeEvent::Expiry(timer)) => match state.timers[timer].site {
             Site::Lease(_) => "the lease does not expire then",
             _ => "the timer does not end then",
         },
-        EventKind::Tick | EventKind::Time(_) => "the model lets no time pass",
-        EventKind::Act(thread) | EventKind::Proceed(thread, _) => {
+        Event::Tick | Event::Time(_) => "the model lets no time pass",
+        Event::Act { thread, .. } | Event::Proceed { thread, .. } => {
             let is_call = matches!(step.event, Event::Proceed { .. });
             return of_thread(thread, is_call)
                 .unwrap_or("the thread cannot take a step then".to_owned());
         }
-        EventKind::Deliver(_) | EventKind::Arrive { .. } | EventKind::Handle { .. } => {
+        Event::Deliver { .. } | Event::Arrive { .. } | Event::Handle { .. } => {
             "no such message can arrive then"
         }
-        EventKind::Serve(_) if runs_action(original.program(), &step.event) => {
+        Event::Serve { .. } if runs_action(original.program(), &step.event) => {
             "the action is not enabled then"
         }
-        EventKind::Serve(_) => "no such rule is enabled then",
-        EventKind::Resume(_) | EventKind::Recover(_) | EventKind::Heal => {
-            "no such fault can end then"
-        }
-        EventKind::Begin => "the configuration has no such choice",
+        Event::Serve { .. } => "no such rule is enabled then",
+        Event::Resume(_) | Event::Recover { .. } | Event::Heal => "no such fault can end then",
+        Event::Begin { .. } => "the configuration has no such choice",
         _ => "the configuration allows no such fault then",
     };
     reason.to_owned()

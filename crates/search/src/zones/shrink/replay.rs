@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::{Event, EventKind, runs_action};
+use fencepost_semantics::interpreter::{Event, runs_action};
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
 use crate::hints::Loops;
@@ -230,23 +230,23 @@ impl<'a> Replay<'a> {
         let (mut all, mut receivers) = (Vec::new(), Vec::new());
         for (number, action) in automaton.actions(at).iter().enumerate() {
             let thread = automaton.thread(at, &action.event, action.guard);
-            let is_insertable = match EventKind::of(&action.event) {
-                EventKind::Act(thread) => {
+            let is_insertable = match action.event {
+                Event::Act { thread, .. } => {
                     has_deadline(automaton, at, thread)
                         || share_client(automaton, [Some(thread), entry.thread])
                 }
-                EventKind::Deliver(_) => {
+                Event::Deliver { .. } => {
                     let is_first = !receivers.contains(&thread);
                     receivers.push(thread);
                     is_first
                 }
-                EventKind::Jump { .. }
-                | EventKind::Pause(_)
-                | EventKind::Fault(_)
-                | EventKind::Restart(_)
-                | EventKind::Crash(_)
-                | EventKind::Part
-                | EventKind::Begin => false,
+                Event::Jump { .. }
+                | Event::Pause(_)
+                | Event::Fault { .. }
+                | Event::Restart { .. }
+                | Event::Crash(_)
+                | Event::Part { .. }
+                | Event::Begin { .. } => false,
                 _ => !runs_action(automaton.program(), &action.event),
             };
             let cost = match thread == entry.thread {

@@ -12,7 +12,7 @@ use crate::interpreter::clocks::owners;
 
 use crate::interpreter::run::Run;
 use crate::interpreter::time::Elapsed;
-use crate::interpreter::{Event, EventKind, Product, ProductState, State, TimeEvent};
+use crate::interpreter::{Event, Product, ProductState, State, TimeEvent};
 
 /// In a path, this choice plus `d` stands for a delay of `d` nanoseconds, or for that event of [`exact_rates`].
 const FIRST_DELAY: Choice = 1_000_000;
@@ -37,9 +37,9 @@ impl State {
 
     /// The timer that must have run for its shortest duration before an event.
     pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
-        match EventKind::of(event) {
-            EventKind::Time(TimeEvent::Expiry(timer)) => Some(timer),
-            EventKind::Deliver(id) => {
+        match *event {
+            Event::Time(TimeEvent::Expiry(timer)) => Some(timer),
+            Event::Deliver { letter: id, .. } => {
                 let link = program.network.link_of(id)?;
                 let number = usize::from(id - program.network.links[link].first);
                 timer_of(self.letters[link][number].remaining_delay()?)
@@ -55,7 +55,7 @@ impl State {
         let expiring = (0..self.timers.len()).filter(|&it| {
             self.has_begun && site(it).expires() && !(it > 0 && site(it - 1).precedes(site(it)))
         });
-        events.extend(expiring.map(|it| Event::from(TimeEvent::Expiry(it))));
+        events.extend(expiring.map(|it| Event::Time(TimeEvent::Expiry(it))));
         may_wait
     }
 
@@ -99,7 +99,7 @@ impl State {
             events.extend(
                 next.into_iter()
                     .chain([longest])
-                    .map(|it| Event::from(TimeEvent::Delay(it))),
+                    .map(|it| Event::Time(TimeEvent::Delay(it))),
             );
         }
     }
@@ -144,10 +144,10 @@ impl Product {
         if let Some(index) = events.iter().position(|it| it == event) {
             return Some(index as Choice);
         }
-        let (first, number) = match EventKind::of(event) {
-            EventKind::Begin => (FIRST_DELAY, exact_rates::number(program, &events, event)?),
-            EventKind::Time(TimeEvent::Delay(time)) => (FIRST_DELAY, time.try_into().ok()?),
-            EventKind::Time(TimeEvent::Repeat(time)) => (FIRST_REPEAT, time.try_into().ok()?),
+        let (first, number) = match *event {
+            Event::Begin { .. } => (FIRST_DELAY, exact_rates::number(program, &events, event)?),
+            Event::Time(TimeEvent::Delay(time)) => (FIRST_DELAY, time.try_into().ok()?),
+            Event::Time(TimeEvent::Repeat(time)) => (FIRST_REPEAT, time.try_into().ok()?),
             _ => return None,
         };
         let choice = first.checked_add(number)?;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
-use fencepost_semantics::interpreter::{EventKind, Observation, Response};
+use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::calls::{self, Stage};
 use crate::rule::Rule;
@@ -347,20 +347,22 @@ impl<'a> Story<'a> {
             Some(rule) => Actor::of_rule(program, rule),
             None => Vec::from_iter(step.client(program).map(Actor::Client)),
         };
-        let (actors, kind, name) = match EventKind::of(&step.event) {
-            EventKind::Crash(it) => (Actor::on(program, it), MarkKind::Crash, "crash"),
-            EventKind::Restart(it) => (Actor::on(program, it), MarkKind::Crash, "restart"),
-            EventKind::Jump { clock, .. } => (
+        let (actors, kind, name) = match step.event {
+            Event::Crash(it) => (Actor::on(program, it), MarkKind::Crash, "crash"),
+            Event::Restart { machine: it, .. } => {
+                (Actor::on(program, it), MarkKind::Crash, "restart")
+            }
+            Event::Jump { clock, .. } => (
                 Actor::of_clock(program, clock),
                 MarkKind::Fault,
                 "clock jump",
             ),
-            EventKind::Fault(_) => (
+            Event::Fault { .. } => (
                 own(),
                 MarkKind::Fault,
                 rule.as_ref().and_then(|it| it.name).unwrap_or("fault"),
             ),
-            EventKind::Pause(_) | EventKind::Part => return,
+            Event::Pause(_) | Event::Part { .. } => return,
             _ if step.faults == 0 => return,
             _ if step.observes(|it| matches!(it, Observation::Doubled { .. })) => {
                 (own(), MarkKind::Fault, "doubled request")
