@@ -394,7 +394,10 @@ impl Analysis<'_> {
             _ => return Known::Unknown,
         };
         let variable @ Variable { ty, initial, .. } = &variables[usize::from(index)];
-        let is_plain = matches!(ty, Type::YesNo | Type::Number { .. } | Type::Choice { .. });
+        let is_plain = matches!(
+            ty,
+            Type::YesNo | Type::Number { .. } | Type::Duration { .. } | Type::Choice { .. }
+        );
         let (uses, source) = (&program.parameter_uses, program.code(run.code).source);
         let is_followed =
             || self.follow == Follow::Constants || uses.may_control(source, place.base, variable);

@@ -68,10 +68,11 @@ fn has_implicit_value(local: &Variable) -> bool {
         Type::Number {
             optional: false,
             ..
-        } | Type::Choice {
-            optional: false,
-            ..
-        }
+        } | Type::Duration { optional: false }
+            | Type::Choice {
+                optional: false,
+                ..
+            }
     )
 }
 

@@ -287,6 +287,11 @@ pub enum Type {
         /// Whether it can be absent: a local that takes the answer of a call.
         optional: bool,
     },
+    /// In a timed program, a duration. Its values are numbers that index [`Timing::durations`](timing::Timing::durations).
+    Duration {
+        /// Whether it can be absent.
+        optional: bool,
+    },
     /// One of these words.
     Choice {
         /// The words.

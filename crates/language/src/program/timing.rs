@@ -57,19 +57,10 @@ impl Timing {
 /// The key of the step bound. The resolver receives it as a parameter of this name.
 pub const STEP_KEY: &str = "time.step";
 
-/// The upper bound of a [`Type::Number`] that holds the index of a duration. No ordinary number can have it.
-pub(crate) const DURATION_BOUND: i32 = 30_001;
-
 impl Type {
     /// Whether its values are indexes into [`Timing::durations`].
     pub fn is_duration(&self) -> bool {
-        matches!(
-            self,
-            Type::Number {
-                high: DURATION_BOUND,
-                ..
-            }
-        )
+        matches!(self, Type::Duration { .. })
     }
 }
 

@@ -7,9 +7,7 @@ use super::declaration::Dependency;
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
-use super::types::{
-    Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
-};
+use super::types::{Ty, can_be_none, is_assignable, number, only_none, optional, type_name};
 use super::{constant, type_exprs};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
@@ -572,7 +570,7 @@ impl Lower<'_, '_> {
         } else if let Aggregate::Highest | Aggregate::Lowest = gather.node {
             self.check_without_instants(&value, &gather.span);
         }
-        let ordered = is_duration(&value)
+        let ordered = value.is_duration()
             || matches!(
                 value,
                 Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }

@@ -11,9 +11,9 @@ use fencepost_document::fraction::Fraction;
 
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
-use super::types::{can_be_none, is_duration};
+use super::types::can_be_none;
 use crate::program::properties::PropertyKind;
-use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
+use crate::program::timing::{MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 use crate::program::{Program, Ticks, Type};
 use crate::resolve::declaration::{
     Constant, LocatedDiagnostic, ModelDecl, Offset, Parameter, PropertyDecl,
@@ -124,7 +124,7 @@ pub fn resolve_timed(
         let missing = table.missing.into_inner();
         let assumed = std::mem::replace(&mut storable, table.storable.into_inner());
         if missing.is_empty() && assumed == storable {
-            let mut program = with_numeric_durations(result.map_err(once_per_parameter)?);
+            let mut program = result.map_err(once_per_parameter)?;
             if let Some(timing) = &mut program.timing {
                 timing.longest_stated = table.longest_stated.get();
             }
@@ -192,22 +192,6 @@ fn reindexed(
         used: true,
     });
     (decl, properties)
-}
-
-/// Replaces the resolver's type of durations by that of programs, [`Type::is_duration`].
-fn with_numeric_durations(mut program: Program) -> Program {
-    program.rewrite(&mut |part| {
-        if let Part::Type(ty) = part
-            && is_duration(ty)
-        {
-            *ty = Type::Number {
-                low: 0,
-                high: DURATION_BOUND,
-                optional: can_be_none(ty),
-            };
-        }
-    });
-    program
 }
 
 /// Reports a parameter that lacks a unit only at its first use.

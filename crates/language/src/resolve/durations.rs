@@ -9,7 +9,7 @@ use super::constant::{self, NotConstant, Parameters, Value};
 use super::duration_table::RemarkKind;
 use super::lower::{Lower, Typed};
 use super::number::to_id;
-use super::types::{self, Ty, contains_timer, is_duration, is_zero, type_name};
+use super::types::{self, Ty, contains_timer, is_zero, type_name};
 use crate::program::timing::Nanos;
 use crate::program::{Expr, Literal, Ticks, Type};
 use crate::syntax::ast::{self, BinaryOp, Span, SpannedExpr};
@@ -25,7 +25,7 @@ pub(super) enum Usage {
 
 impl Typed {
     pub(super) fn is_duration(&self) -> bool {
-        self.ty.known().is_some_and(is_duration)
+        self.ty.known().is_some_and(Type::is_duration)
     }
 }
 
@@ -48,7 +48,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let parameters = self.text().parameters.clone();
-        let is_expected = expected.is_some_and(is_duration);
+        let is_expected = expected.is_some_and(Type::is_duration);
         match dimensions::must_be_folded(expr, &parameters, &mut self.env.used) {
             None => return self.tabulated(expr, usage),
             Some(false) if !is_expected => return None,
@@ -157,7 +157,7 @@ impl Lower<'_, '_> {
         let found = match &typed.ty {
             _ if self.dead => return Some((Expr::Value(Literal::Number(0)), 0)),
             Ty::Unknown => return None,
-            Ty::Is(ty) if is_duration(ty) || is_zero(ty) => {
+            Ty::Is(ty) if ty.is_duration() || is_zero(ty) => {
                 let last = to_id(self.env.durations?.timing.durations.len() - 1);
                 let highest = constant_index(&typed.expr).unwrap_or(last);
                 return Some((typed.expr, highest));

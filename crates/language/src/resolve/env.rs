@@ -6,7 +6,7 @@ use super::annotation_sites::Sites;
 use super::constant::Parameters;
 use super::duration_table::DurationTable;
 use super::number::to_id;
-use super::types::{can_be_none, duration, is_duration, is_zero, optional};
+use super::types::{can_be_none, duration, is_zero, optional};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
     ServiceId, Sharing, Ticks, Type,
@@ -246,7 +246,7 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
         Type::Number { low, high, .. } => {
             usize::try_from(i64::from(*high) - i64::from(*low) + 1).ok()
         }
-        Type::Choice { words, .. } if !is_duration(ty) => Some(words.len()),
+        Type::Choice { words, .. } => Some(words.len()),
         Type::Client => Some(env.clients.len()),
         Type::Server(service) => Some(env.services[usize::from(*service)].servers.into()),
         _ => None,
@@ -514,15 +514,18 @@ impl Counters {
                 optional: *optional || *optional_too,
             },
             _ if !declared
-                && (is_zero(target) && is_duration(source)
-                    || is_duration(target) && is_zero(source)) =>
+                && (is_zero(target) && source.is_duration()
+                    || target.is_duration() && is_zero(source)) =>
             {
                 match can_be_none(target) || can_be_none(source) {
                     true => optional(&duration()),
                     false => duration(),
                 }
             }
-            (Type::Choice { .. }, Type::Choice { optional: true, .. }) if !declared => {
+            (Type::Choice { .. }, Type::Choice { optional: true, .. })
+            | (Type::Duration { .. }, Type::Duration { optional: true })
+                if !declared =>
+            {
                 optional(target)
             }
             (Type::Counter(one), Type::Counter(other)) => {

@@ -830,7 +830,7 @@ impl Lower<'_, '_> {
         let words = one
             .ty
             .known()
-            .filter(|it| matches!(it, Type::Choice { .. }));
+            .filter(|it| matches!(it, Type::Choice { .. } | Type::Duration { .. }));
         let other = self.expr(no, words.or(expected).or(one.ty.known()));
         self.dead = was_dead;
         self.no_calls = saved;

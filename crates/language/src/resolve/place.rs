@@ -8,7 +8,7 @@ use super::env::{Part, Variable, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::returned_words::choice_with;
-use super::types::{Ty, is_duration, number, type_name};
+use super::types::{Ty, number, type_name};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
 use crate::syntax::ast::{self, Expr, SpannedExpr, at};
 use crate::syntax::hints;
@@ -195,7 +195,7 @@ impl Lower<'_, '_> {
     ) -> DiagnosticBuilder<'_> {
         let mut names = self.visible();
         let words = match expected {
-            Some(ty @ Type::Choice { words, .. }) if !is_duration(ty) => words.clone(),
+            Some(Type::Choice { words, .. }) => words.clone(),
             _ => Vec::new(),
         };
         let title = if self.env.service(name).is_some() {

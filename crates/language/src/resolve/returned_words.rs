@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use super::diagnostics::Diagnostics;
 use super::env::{self, Env};
 use super::lower::{Context, Lower, Typed};
-use super::types::is_duration;
 use crate::program::Type;
 use crate::syntax::ast::{Block, Expr, SpannedExpr, Stmt};
 use crate::syntax::limits;
@@ -110,7 +109,7 @@ fn part_with<'t>(ty: &'t Type, words: &[&str]) -> Option<&'t Type> {
 
 fn has_all(ty: &Type, wanted: &[&str]) -> bool {
     matches!(ty, Type::Choice { words, .. }
-        if !is_duration(ty) && wanted.iter().all(|word| words.iter().any(|it| it == word)))
+        if  wanted.iter().all(|word| words.iter().any(|it| it == word)))
 }
 
 /// Whether some client has `is WORD` or `is not WORD`.

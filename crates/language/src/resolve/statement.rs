@@ -268,8 +268,10 @@ impl Lower<'_, '_> {
             let fine = match (&typed.ty, is_local) {
                 (Ty::Is(ty), true) if is_assignable(known, ty) => true,
                 (Ty::None, true) => {
-                    matches!(known, Type::Number { .. } | Type::Choice { .. })
-                        || self.check(value, &typed, known)
+                    matches!(
+                        known,
+                        Type::Number { .. } | Type::Duration { .. } | Type::Choice { .. }
+                    ) || self.check(value, &typed, known)
                 }
                 _ => self.check(value, &typed, known),
             };

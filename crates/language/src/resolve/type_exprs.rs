@@ -9,7 +9,7 @@ use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
 use super::size;
-use super::types::{as_domain, can_be_none, duration, initial, is_duration, number, type_name};
+use super::types::{as_domain, can_be_none, duration, initial, number, type_name};
 use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type};
 use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr, at};
@@ -344,7 +344,7 @@ pub(super) fn initial_value(
             .iter()
             .position(|one| one == word)
             .map(|position| Literal::Choice(to_id(position))),
-        _ if is_duration(ty) => {
+        _ if ty.is_duration() => {
             let nanos = constant_duration(env, owner, expr, report)?;
             env.durations?.note_stated(nanos);
             Some(Literal::Number(env.durations?.storable(nanos)?.into()))

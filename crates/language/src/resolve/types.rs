@@ -38,26 +38,14 @@ pub(super) fn as_domain(ty: &Type) -> Option<Domain> {
         Type::Client => Domain::Client,
         Type::Server(service) => Domain::Server(*service),
         Type::Number { low, high, .. } => Domain::Number(*low, *high),
-        Type::Choice { words, .. } if !is_duration(ty) => Domain::Choice(words[..].into()),
+        Type::Choice { words, .. } => Domain::Choice(words[..].into()),
         Type::YesNo => Domain::YesNo,
         _ => return None,
     })
 }
 
-/// The only word of the type of durations. No model can declare it.
-const DURATION: &str = "(duration)";
-
-/// The type of durations. Its values are numbers that index the duration table. It poses as a choice until the
-/// program is complete, so that nothing accepts it as an ordinary number.
 pub(super) fn duration() -> Type {
-    Type::Choice {
-        words: vec![DURATION.to_string()],
-        optional: false,
-    }
-}
-
-pub(super) fn is_duration(ty: &Type) -> bool {
-    matches!(ty, Type::Choice { words, .. } if *words == [DURATION])
+    Type::Duration { optional: false }
 }
 
 /// The type of a reply that is always `none`. No model can declare its word.
@@ -88,6 +76,7 @@ pub(super) fn contains_timer(ty: &Type) -> bool {
 pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     match (target, source) {
         (Type::Number { .. }, Type::Number { .. })
+        | (Type::Duration { .. }, Type::Duration { .. })
         | (Type::YesNo, Type::YesNo)
         | (Type::Client, Type::Client | Type::Grant(_))
         | (Type::Grant(_), Type::Client | Type::Grant(_))
@@ -117,14 +106,16 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
         }
         (Type::Copy(one), Type::Copy(other) | Type::Data(other))
         | (Type::Version(one), Type::Version(other)) => one == other,
-        _ => is_duration(target) && is_zero(source) || is_zero(target) && is_duration(source),
+        _ => target.is_duration() && is_zero(source) || is_zero(target) && source.is_duration(),
     }
 }
 
 /// Whether a declared variable of this type can be `none`.
 pub fn can_be_none(ty: &Type) -> bool {
     match ty {
-        Type::Number { optional, .. } | Type::Choice { optional, .. } => *optional,
+        Type::Number { optional, .. }
+        | Type::Duration { optional }
+        | Type::Choice { optional, .. } => *optional,
         Type::Client
         | Type::Server(_)
         | Type::Id
@@ -145,7 +136,10 @@ pub fn can_be_none(ty: &Type) -> bool {
 
 pub(super) fn optional(ty: &Type) -> Type {
     let mut ty = ty.clone();
-    if let Type::Number { optional, .. } | Type::Choice { optional, .. } = &mut ty {
+    if let Type::Number { optional, .. }
+    | Type::Duration { optional }
+    | Type::Choice { optional, .. } = &mut ty
+    {
         *optional = true;
     }
     ty
@@ -159,11 +153,12 @@ pub(super) fn initial(ty: &Type) -> Literal {
         },
         Type::Choice { optional, .. } => match optional {
             true => Literal::None,
-            false if is_duration(ty) => Literal::Number(0),
             false => Literal::Choice(0),
         },
+        Type::Duration { optional: false } => Literal::Number(0),
         Type::YesNo => Literal::YesNo(false),
-        Type::Client
+        Type::Duration { optional: true }
+        | Type::Client
         | Type::Server(_)
         | Type::Id
         | Type::Instant { .. }
@@ -183,10 +178,10 @@ pub(super) fn initial(ty: &Type) -> Literal {
 /// The type in words, with its article.
 pub fn type_name(ty: &Type) -> String {
     match ty {
-        _ if is_duration(ty) => "a duration".to_string(),
         _ if *ty == only_none() => "only none".to_string(),
         Type::YesNo => "yes or no".to_string(),
         Type::Number { .. } => "a number".to_string(),
+        Type::Duration { .. } => "a duration".to_string(),
         Type::Choice { words, .. } => format!("one of {}", listed(words, "or")),
         Type::Client => "a client".to_string(),
         Type::Server(_) => "a server".to_string(),

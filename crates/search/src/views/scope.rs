@@ -344,6 +344,7 @@ fn check_type(ty: &Type) -> Verdict {
         Type::Record(fields) => fields.iter().try_for_each(|it| check_type(&it.1)),
         Type::YesNo
         | Type::Number { .. }
+        | Type::Duration { .. }
         | Type::Choice { .. }
         | Type::Client
         | Type::Server(_)

@@ -458,6 +458,7 @@ pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value
         (_, Literal::Client(client)) => Value::Client(*client),
         (_, Literal::Server(server)) => Value::Server(*server),
         (Type::Number { low, .. }, Literal::Empty | Literal::Lowest) => Value::Number(*low),
+        (Type::Duration { .. }, Literal::Empty | Literal::Lowest) => Value::Number(0),
         (Type::YesNo, _) => Value::YesNo(false),
         (
             Type::Choice {
@@ -480,6 +481,7 @@ pub(super) fn absent(program: &Program, ty: &Type) -> Value {
             optional: false,
             ..
         } => Value::Number(*low),
+        Type::Duration { optional: false } => Value::Number(0),
         Type::Choice {
             optional: false, ..
         } => Value::Choice(0),

@@ -118,7 +118,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
 fn type_name(ty: &Type) -> &'static str {
     match ty {
         Type::YesNo => "yes/no",
-        Type::Number { .. } if ty.is_duration() => "duration",
+        Type::Duration { .. } => "duration",
         Type::Number { .. } => "number",
         Type::Choice { .. } => "choice",
         Type::Client | Type::Grant(_) => "client",

@@ -123,6 +123,7 @@ impl Narrator<'_> {
                 Type::Grant(_) => return None,
                 Type::YesNo
                 | Type::Number { .. }
+                | Type::Duration { .. }
                 | Type::Client
                 | Type::Server(_)
                 | Type::Counter(_) => true,

@@ -77,7 +77,9 @@ fn condition(place: &str, ty: &Type) -> String {
         Type::Table(Domain::Client, entry) => condition(&format!("{place}[any client]"), entry),
         Type::Table(_, entry) => condition(&format!("{place}[any server of lock]"), entry),
         Type::Data(_) => format!("version of {place} is none"),
-        Type::Number { .. } | Type::Choice { .. } => format!("{place} is {place}"),
+        Type::Number { .. } | Type::Duration { .. } | Type::Choice { .. } => {
+            format!("{place} is {place}")
+        }
         _ => format!("{place} is none"),
     }
 }
