@@ -129,7 +129,8 @@ impl Trace {
 
     pub(crate) fn main_line(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
         use Instruction::{
-            Await, Branch, Call, Either, NextTick, Send, Step, Wait, WaitAny, WaitUntil, Want,
+            Await, Branch, Call, Either, NextTick, Send, Step, Under, Wait, WaitAny, WaitUntil,
+            Want,
         };
         let step = &self.steps[position];
         let is_client = matches!(step.event, Event::Act { .. } | Event::Handle { .. });
@@ -138,7 +139,7 @@ impl Trace {
                 // The step takes the answer of this call.
                 Call(_) if step.thread().is_some() && step.lines.first() == Some(at) => 2,
                 Call(_) | Send(_) if is_client => 0,
-                Branch(..) | Either(_) | Want(_) | Await { .. } => 3,
+                Branch(..) | Either(_) | Want(_) | Under(_) | Await { .. } => 3,
                 Step | Wait { .. } | WaitUntil(_) | WaitAny | NextTick => 4,
                 _ => 1,
             }

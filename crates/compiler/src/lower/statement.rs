@@ -87,6 +87,7 @@ impl<'a> Builder<'a> {
     pub(super) fn statement(&mut self, scope: &Scope, point: Point, line: &Instruction) {
         let pc = point.pc;
         match line {
+            Instruction::Under(_) => self.continue_at(scope, point, pc + 1),
             Instruction::Jump(target) => self.continue_at(scope, point, *target),
             Instruction::Branch(condition, otherwise) => {
                 let condition = self.condition(scope, condition);
@@ -236,6 +237,7 @@ impl<'a> Builder<'a> {
             | Instruction::Jump(_)
             | Instruction::Branch(..)
             | Instruction::Either(_)
+            | Instruction::Under(_)
             | Instruction::Refuse
             | Instruction::NoAnswer
             | Instruction::Return(_)

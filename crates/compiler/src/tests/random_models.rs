@@ -37,7 +37,7 @@ macro_rules! variants {
 
 variants! {
     Instruction: Step Jump Branch Either Set Grant Clear Revoke Raise StartTimer Push Remove Read Write Refuse
-        NoAnswer Return Call Send Notify Await Wait WaitUntil WaitAny NextTick Want Hold Drop Serve Effect
+        NoAnswer Return Call Send Notify Await Wait WaitUntil WaitAny NextTick Want Under Hold Drop Serve Effect
         StartThread StopThread Stop End;
     Expr: Value Load Caller MeClient MeServer Now Not And Or Is Less Plus Minus Choose IsRunning LeftOf VersionOf
         SnapshotOf IsStopped IsUp LengthOf In First Pick AnyOf FreshId Record;

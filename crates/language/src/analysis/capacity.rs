@@ -342,7 +342,10 @@ fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc,
         // A label that follows only tests takes no time, so it counts as part of this step.
         let goes_on = match line {
             Instruction::Either(targets) => targets.len() == 1,
-            _ => matches!(line, Instruction::Jump(_) | Instruction::Branch(..)),
+            _ => matches!(
+                line,
+                Instruction::Jump(_) | Instruction::Branch(..) | Instruction::Under(_)
+            ),
         };
         let is_busy = is_busy || !(goes_on || is_leaving && !matches!(line, Instruction::Step));
         for next in successors(&code.lines, at) {

@@ -21,7 +21,7 @@ pub struct Annotations {
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
-    /// Where a thread takes its client's newest grant. A written `under` is an `Either` with one target.
+    /// Where a thread takes its client's newest grant.  That is at each [`Instruction::Under`], and where advice tries one.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
 }
 

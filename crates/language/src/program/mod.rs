@@ -741,6 +741,8 @@ pub enum Instruction {
     NextTick,
     /// Opens an attempt to get a lock, if none is open.
     Want(LockId),
+    /// The thread takes its client's newest grant, and works under it.
+    Under(LockId),
     /// The client acts as holder from now on.
     Hold {
         /// The lock.

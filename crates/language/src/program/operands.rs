@@ -48,6 +48,7 @@ macro_rules! traversal {
                     | Instruction::Stop
                     | Instruction::End => Vec::new(),
                     Instruction::Want(_id)
+                    | Instruction::Under(_id)
                     | Instruction::Drop(_id)
                     | Instruction::Serve(Snapshot::LastRead(_id))
                     | Instruction::StartThread(_id)

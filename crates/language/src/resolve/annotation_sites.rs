@@ -9,19 +9,17 @@ use crate::syntax::ast::Span;
 pub(super) struct Sites {
     /// With the locks that each of its names can stand for.
     pub indefinitely: Vec<(u16, Span, Vec<Vec<LockId>>)>,
-    /// Until [`Sites::locate`], each is lowered as a `want`, which names its lock in the same way.
-    pub under: Vec<(u16, Span)>,
     /// The threads that are declared `background`.
     pub background: Vec<CodeId>,
 }
 
 impl Sites {
-    pub(super) fn locate(self, codes: &mut [Code]) -> Annotations {
+    pub(super) fn locate(self, codes: &[Code]) -> Annotations {
         let mut annotations = Annotations::default();
         annotations.work.background.extend(self.background);
         for (id, code) in (0..).zip(codes) {
             let source = code.source;
-            for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {
+            for ((pc, line), span) in (0..).zip(&code.lines).zip(&code.spans) {
                 let marks = self.indefinitely.iter();
                 for (_, _, names) in
                     marks.filter(|it| it.0 == source && is_marked_by(&it.1, line, span))
@@ -35,11 +33,8 @@ impl Sites {
                         all[index].extend(locks);
                     }
                 }
-                if let Instruction::Want(lock) = *line
-                    && self.under.contains(&(source, span.clone()))
-                {
+                if let Instruction::Under(lock) = *line {
                     annotations.under.insert((id, pc, lock));
-                    *line = Instruction::Either(vec![pc + 1]);
                 }
             }
         }

@@ -159,7 +159,7 @@ fn resolve_once(
 fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     report.begin_pass();
     let mut program = program::program(env, report);
-    program.annotations = std::mem::take(&mut env.annotations).locate(&mut program.codes);
+    program.annotations = std::mem::take(&mut env.annotations).locate(&program.codes);
     property::add_all(env, report, &mut program);
     program
 }

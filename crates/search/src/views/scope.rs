@@ -180,6 +180,7 @@ fn check_line(program: &Program, line: &Instruction) -> Verdict {
         | Instruction::Jump(_)
         | Instruction::Branch(..)
         | Instruction::Either(_)
+        | Instruction::Under(_)
         | Instruction::Grant { .. }
         | Instruction::Clear(_)
         | Instruction::Revoke(_)

@@ -91,6 +91,7 @@ impl Run<'_> {
                 self.enter_label(id, pc);
                 Next::Line(pc + 1)
             }
+            Instruction::Under(_) => Next::Line(pc + 1),
             Instruction::Jump(to) => Next::Line(*to),
             Instruction::Branch(condition, otherwise) => {
                 Next::Line(self.branch(frame, pc, condition, *otherwise)?)
@@ -326,7 +327,7 @@ impl Run<'_> {
             self.signal_all(Agent::Handler(client).signals_at(self.program(), number, pc));
             self.outdate_locals(&mut frame);
             pc = match line {
-                Instruction::Step => pc + 1,
+                Instruction::Step | Instruction::Under(_) => pc + 1,
                 Instruction::Jump(to) => *to,
                 Instruction::Branch(condition, otherwise) => {
                     self.branch(&mut frame, pc, condition, *otherwise)?

@@ -162,7 +162,7 @@ impl<'a> Dependences<'a> {
             }
             let decides = match line {
                 Instruction::Branch(..) => !program.is_assertion(id, *pc),
-                Instruction::Either(_) => true,
+                Instruction::Either(_) | Instruction::Under(_) => true,
                 Instruction::WaitUntil(_) | Instruction::Await { .. } => index == 0,
                 // To continue after a failure is a decision, even if the code does not test for it.
                 Instruction::Call(call) => has_failed || index == 0 && program.callee(call).waits,

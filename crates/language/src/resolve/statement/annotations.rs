@@ -1,4 +1,4 @@
-//! Lowers the annotations `indefinitely`, `under` and `background`, which end up in the program's `Annotations`.
+//! Lowers the annotations `indefinitely` and `under`.
 
 use crate::program::Instruction;
 use crate::resolve::annotation_sites::is_marked_by;
@@ -49,8 +49,6 @@ impl Lower<'_, '_> {
         if locks.len() > 1 {
             self.report.error(span, "`under` takes one lock");
         }
-        self.want_or_drop(locks.first(), "under", Instruction::Want, span);
-        let site = (self.text().source, span.clone());
-        self.env.annotations.under.push(site);
+        self.want_or_drop(locks.first(), "under", Instruction::Under, span);
     }
 }
