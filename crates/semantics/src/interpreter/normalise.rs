@@ -12,7 +12,6 @@ use smallvec::SmallVec;
 
 use super::counter::{key_offset, note_maximum};
 use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
-use super::timed::stamp::ValueKind;
 use crate::next_state::{IDS_PER_POOL, SlotType};
 
 impl State {
@@ -250,9 +249,10 @@ fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked>
 /// Visits the scalars and tables within a value.
 #[inline]
 fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
-    match ValueKind::of(value) {
-        ValueKind::Compound(_) => nested_parts(ty, value, visit),
-        ValueKind::Scalar | ValueKind::Stamp => visit(ty, value),
+    if value.parts().is_some() {
+        nested_parts(ty, value, visit);
+    } else {
+        visit(ty, value);
     }
 }
 
@@ -315,9 +315,9 @@ impl State {
     /// Visits every scalar value.
     fn visit_values(&self, look: &mut impl FnMut(&Value)) {
         fn deep(value: &Value, look: &mut impl FnMut(&Value)) {
-            match ValueKind::of(value) {
-                ValueKind::Compound(all) => all.iter().for_each(|part| deep(part, look)),
-                ValueKind::Scalar | ValueKind::Stamp => look(value),
+            match value.parts() {
+                Some(all) => all.iter().for_each(|part| deep(part, look)),
+                None => look(value),
             }
         }
         let services = self

@@ -142,7 +142,10 @@ pub fn describe_instant(ty: &Type, offset: i32) -> String {
 /// As [`describe_instant`], in a timed program: "now + 30 s". `None` for other values.
 #[must_use]
 pub fn describe_stamp(value: &Value) -> Option<String> {
-    Some(match value.distance_from_now()? {
+    let Value::Stamp(stamp) = value else {
+        return None;
+    };
+    Some(match stamp.distance_from_now() {
         0 => "now".to_owned(),
         distance @ 1.. => format!("now + {}", format(distance)),
         distance => format!("now - {}", format(-distance)),

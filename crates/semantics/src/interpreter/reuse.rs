@@ -41,6 +41,7 @@ impl Clone for Value {
             Value::Snapshot { data, current } => Value::Snapshot { data, current },
             Value::Grant { to, left } => Value::Grant { to, left },
             Value::Data => Value::Data,
+            Value::Stamp(ref stamp) => Value::Stamp(stamp.clone()),
             Value::List(ref parts) => Value::List(parts.clone()),
             Value::Record(ref parts) => Value::Record(parts.clone()),
             Value::Table(ref parts) => Value::Table(parts.clone()),
@@ -53,6 +54,7 @@ impl Clone for Value {
             (Value::List(own), Value::List(parts))
             | (Value::Record(own), Value::Record(parts))
             | (Value::Table(own), Value::Table(parts)) => own.clone_from(parts),
+            (Value::Stamp(own), Value::Stamp(stamp)) => own.clone_from(stamp),
             (own, _) => *own = source.clone(),
         }
     }

@@ -7,7 +7,6 @@ use fencepost_language::program::{DataId, ThreadId, Type};
 use super::run::{Frame, Run};
 use super::signal::{Signal, SnapshotOf};
 use super::state::{Reply, State, Value};
-use super::timed::stamp::ValueKind;
 
 /// The snapshots in some values, outdated ones first.
 pub(super) fn snapshots_in<'a>(
@@ -76,7 +75,7 @@ impl Run<'_> {
 pub(super) fn outdate_in(value: &mut Value, data: DataId) {
     if let Value::Snapshot { data: of, current } = value {
         *current &= *of != data;
-    } else if let ValueKind::Compound(all) = ValueKind::of_mut(value) {
+    } else if let Some(all) = value.parts_mut() {
         all.iter_mut().for_each(|part| outdate_in(part, data));
     }
 }

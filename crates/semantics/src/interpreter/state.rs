@@ -10,6 +10,7 @@ use fencepost_language::program::{
 };
 
 use super::clock_state::ClocksState;
+use super::timed::stamp::Stamp;
 
 /// The global state of a model.
 #[derive(Debug, PartialEq, Eq, Hash)]
@@ -227,6 +228,8 @@ pub enum Value {
     Timer(Ticks),
     /// A reading of a clock: how many ticks ahead of now.
     Instant(i32),
+    /// A reading of a clock in a timed program.
+    Stamp(Box<Stamp>),
     /// A snapshot, or a version, of a protected value: whether it is the current one.
     Snapshot {
         /// Of which value.
@@ -249,6 +252,26 @@ pub enum Value {
     },
     /// A protected value. Its content is abstracted away, and reconstructed for traces.
     Data,
+}
+
+impl Value {
+    /// The members of a queue, set, record or table.
+    #[inline]
+    pub(super) fn parts(&self) -> Option<&[Value]> {
+        match self {
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Some(all),
+            _ => None,
+        }
+    }
+
+    /// As [`Value::parts`], to change them.
+    #[inline]
+    pub(super) fn parts_mut(&mut self) -> Option<&mut [Value]> {
+        match self {
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Some(all),
+            _ => None,
+        }
+    }
 }
 
 impl State {

@@ -77,7 +77,7 @@ impl Value {
                 to: Some(client), ..
             } => ObservedValue::Client(*client),
             Value::Grant { to: None, .. } => ObservedValue::None,
-            Value::List(_) | Value::Record(_) | Value::Table(_) | Value::Data => {
+            Value::Stamp(_) | Value::List(_) | Value::Record(_) | Value::Table(_) | Value::Data => {
                 ObservedValue::Whole
             }
         }

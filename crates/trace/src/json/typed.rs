@@ -98,7 +98,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
             .zip(all)
             .map(|((name, ty), it)| (name, plain(program, ty, it)))
             .collect(),
-        _ if value.distance_from_now().is_some() => json!(value.distance_from_now()),
+        (_, Value::Stamp(stamp)) => json!(stamp.distance_from_now()),
         _ => match value.shown() {
             ObservedValue::YesNo(flag) | ObservedValue::Snapshot(flag) => json!(flag),
             ObservedValue::Number(index) if ty.is_duration() => json!(time::signed(program, index)),

@@ -4,7 +4,6 @@ use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr, Instruction, Program, Ticks};
 
 use super::Site;
-use super::stamp::ValueKind;
 use crate::interpreter::instance::actions;
 use crate::interpreter::{DeliveryStage, Reply, State, Value};
 
@@ -72,7 +71,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
 
     fn values(&mut self, owner: ClockOwner, values: &mut [Value]) {
         for value in values {
-            if let ValueKind::Compound(parts) = ValueKind::of_mut(value) {
+            if let Some(parts) = value.parts_mut() {
                 self.values(owner, parts);
             }
             let (site, left) = match value {

@@ -8,7 +8,7 @@ use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
 use super::settle::clock_id;
-use super::stamp::{Reading, Stamp, ValueKind};
+use super::stamp::Reading;
 use super::timer::{handle, timer_of};
 use super::{Site, Timer};
 use crate::interpreter::run::Run;
@@ -26,14 +26,11 @@ impl Run<'_> {
         let Some(timing) = &program.timing else {
             return;
         };
-        match ValueKind::of_mut(value) {
-            ValueKind::Stamp => Stamp::update(value, |it| {
-                (it.reading, it.earlier) = (Reading::Untracked, Vec::new());
-            }),
-            ValueKind::Scalar => {
-                let Value::Timer(countdown @ 1..) = value else {
-                    return;
-                };
+        match value {
+            Value::Stamp(stamp) => {
+                (stamp.reading, stamp.earlier) = (Reading::Untracked, Vec::new())
+            }
+            Value::Timer(countdown @ 1..) => {
                 let timer = match timer_of(*countdown) {
                     Some(at) => Timer {
                         site: Site::Dead,
@@ -47,8 +44,8 @@ impl Run<'_> {
                 *countdown = handle(self.state.timers.len());
                 self.state.timers.push(timer);
             }
-            ValueKind::Compound(parts) => {
-                for part in parts {
+            _ => {
+                for part in value.parts_mut().into_iter().flatten() {
                     self.mark_timers_dead(part, owner);
                 }
             }

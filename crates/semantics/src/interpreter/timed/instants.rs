@@ -38,22 +38,25 @@ impl Run<'_> {
         let skews = self.skews(timing);
         let setting = skews.current(clock);
         let setting = setting.filter(|_| timing.stamps.sources.contains_key(&code));
-        Value::from(Stamp {
+        Value::Stamp(Box::new(Stamp {
             reading: setting.map_or(Reading::Untracked, |_| Reading::Current(code)),
             setting: setting.unwrap_or(u8::MAX),
             plus: 0,
             age: 0,
             lead: setting.map_or(0, |it| skews.lead(it)),
             earlier: Vec::new(),
-        })
+        }))
     }
 
     /// An instant plus the duration with index `by`, or minus it if that is negative. `None` for other values.
     pub(in crate::interpreter) fn move_instant(&self, at: &Value, by: i32) -> Option<Value> {
-        let mut stamp = Stamp::of(at)?;
+        let Value::Stamp(stamp) = at else {
+            return None;
+        };
+        let mut stamp = stamp.clone();
         let timing = self.program().timing.as_ref()?;
         stamp.plus += timing.durations[by.unsigned_abs() as usize] * Nanos::from(by.signum());
-        Some(stamp.into())
+        Some(Value::Stamp(stamp))
     }
 
     /// Whether the first operand is less than the second, if their order depends on time.
@@ -65,9 +68,11 @@ impl Run<'_> {
         let Some(timing) = &self.program().timing else {
             return Ok(None);
         };
-        match Stamp::of(one.1).zip(Stamp::of(other.1)) {
-            Some((one, other)) => self.is_before(timing, &one, &other).map(Some),
-            None => Ok(self.state.compare_remainder(timing, one, other)),
+        match (one.1, other.1) {
+            (Value::Stamp(one), Value::Stamp(other)) => {
+                self.is_before(timing, one, other).map(Some)
+            }
+            _ => Ok(self.state.compare_remainder(timing, one, other)),
         }
     }
 
@@ -154,14 +159,15 @@ impl Run<'_> {
             return Ok(Vec::new());
         }
         let (mut stored, mut current) = (Vec::new(), Vec::new());
-        self.state
-            .for_each(program, &mut |_, value| match Stamp::of(value)
-                .map(|it| (it.reading, it.setting))
-            {
-                Some((Reading::Stored(position), _)) => stored.push(position),
-                Some((Reading::Current(code), setting)) => current.push((setting, code)),
-                _ => {}
-            });
+        self.state.for_each(program, &mut |_, value| {
+            if let Value::Stamp(stamp) = value {
+                match stamp.reading {
+                    Reading::Stored(position) => stored.push(position),
+                    Reading::Current(code) => current.push((stamp.setting, code)),
+                    Reading::Past | Reading::Untracked => {}
+                }
+            }
+        });
         stored.sort_unstable();
         stored.dedup();
         current.sort_unstable();
@@ -190,7 +196,7 @@ impl Run<'_> {
         }
         let renumbered = |old: u16| (0..).zip(&stored).find(|it| *it.1 == old).map(|it| it.0);
         self.state.for_each(program, &mut |_, value| {
-            Stamp::update(value, |stamp| {
+            if let Value::Stamp(stamp) = value {
                 let mut added = (first..).zip(&current).zip(&relations);
                 if let Reading::Current(code) = stamp.reading
                     && let Some(((reading, _), earlier)) =
@@ -205,7 +211,7 @@ impl Run<'_> {
                 stamp.earlier = earlier
                     .filter_map(|it| Some((renumbered(it.0)?, it.1)))
                     .collect();
-            });
+            }
         });
         for timer in &mut timers {
             if let Site::Threshold { reading, .. } = &mut timer.site {
@@ -265,7 +271,11 @@ fn lowest_pending(timers: &[Timer], of: u16, on: u8) -> Option<u8> {
 impl State {
     fn each_stamp(&mut self, program: &Program, mut change: impl FnMut(&mut Stamp)) {
         if program.stamps().is_some_and(|it| it.reads_clock) {
-            self.for_each(program, &mut |_, value| Stamp::update(value, &mut change));
+            self.for_each(program, &mut |_, value| {
+                if let Value::Stamp(stamp) = value {
+                    change(stamp);
+                }
+            });
         }
     }
 
