@@ -9,7 +9,7 @@ mod models;
 use divan::Bencher;
 use fencepost_search::fast::Reductions;
 use fencepost_search::stateright_bfs::StaterightBfs;
-use fencepost_search::{Engine, Fast, Limits, Pass, Reference, Task, driver};
+use fencepost_search::{Engine, Fast, Limits, Pass, Plain, Task, driver};
 
 fn main() {
     divan::main();
@@ -42,7 +42,7 @@ fn stateright(bencher: Bencher<'_, '_>, name: &str) {
 
 #[divan::bench(args = MODELS, sample_count = 5)]
 fn plain(bencher: Bencher<'_, '_>, name: &str) {
-    explore(bencher, name, &Reference);
+    explore(bencher, name, &Plain);
 }
 
 #[divan::bench(args = MODELS, sample_count = 5)]

@@ -72,7 +72,7 @@ fn only_its_encoding_names_a_variant_with_two_meanings() {
         let owners: &[&str] = match word {
             "Event::Jump" => &["interpreter/event.rs", "interpreter/event_kind.rs"],
             "PauseTarget::Thread" => &["program/pauses.rs"],
-            "Trigger::Grant" | "deeds" => &["semantics/src/coverage.rs"],
+            "Trigger::Grant" | "triggers" => &["semantics/src/coverage.rs"],
             _ => return false,
         };
         !owners.iter().any(|it| path.ends_with(it))

@@ -6,7 +6,7 @@ use fencepost_loader::Model;
 use fencepost_pipeline::Error;
 use fencepost_report::formats::text;
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_search::{Cause, Failure, INTERNAL_ERROR};
+use fencepost_search::{Cause, Failure};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
@@ -53,7 +53,9 @@ fn classify(cause: Cause, message: String) -> CliError {
         Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {
             CliError::InvalidInput(message)
         }
-        INTERNAL_ERROR | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
+        Cause::Internal | Cause::Start | Cause::Stopped | Cause::Lost => {
+            CliError::Internal(message)
+        }
     }
 }
 

@@ -14,7 +14,7 @@ use fencepost_document::{duration, read};
 use fencepost_explore::CheckRequest;
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
-use fencepost_search::{Engine, Limits, Reference, SharedUsage, StaterightBfs};
+use fencepost_search::{Engine, Limits, Plain, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
 use super::output::emit_stderr;
@@ -121,7 +121,7 @@ impl SearchArgs {
                 Backend::Cluster(fast, session.map_err(cluster_error)?)
             }
             (None, EngineKind::Fast) => Backend::Fast(fast),
-            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Reference)),
+            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Plain)),
             (None, EngineKind::Stateright) => {
                 Backend::Interpreted(Box::new(StaterightBfs { threads }))
             }
@@ -189,7 +189,7 @@ impl SearchArgs {
     }
 
     /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
-    /// is sequential, and stateright counts its states only at the end.
+    /// is plain_search, and stateright counts its states only at the end.
     fn check_engine_options(&self) -> Result<(), CliError> {
         let option = match self.engine {
             EngineKind::Fast => return Ok(()),
@@ -248,7 +248,7 @@ impl SearchArgs {
 
     fn engine(&self, threads: usize) -> Box<dyn Engine + Sync> {
         match self.engine {
-            EngineKind::Plain => Box::new(Reference),
+            EngineKind::Plain => Box::new(Plain),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
             EngineKind::Fast => Box::new(Fast {
                 threads,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use fencepost_catalogue as catalogue;
 use fencepost_loader::{Fencing, Model, ModelFile, Override};
 use fencepost_search::{
-    Abort, Engine, Failure, Findings, Limits, Pass, Reference, Restart, Task, Until, driver,
+    Abort, Engine, Failure, Findings, Limits, Pass, Plain, Restart, Task, Until, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckSet, Property};
@@ -153,7 +153,7 @@ pub(crate) fn one_pass(
 
 /// Explores the whole state space for every applicable property.
 pub(crate) fn explore(model: &Model) -> Findings {
-    search(&Reference, model, asked_of(model), &Limits::default()).expect("no runtime error")
+    search(&Plain, model, asked_of(model), &Limits::default()).expect("no runtime error")
 }
 
 /// The properties that a search found violated.

@@ -7,7 +7,7 @@ use fencepost_loader::{Fencing, Model as Spec};
 use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
 use fencepost_search::stateright_bfs::ExhaustiveModel;
-use fencepost_search::{Fast, Findings, Limits, Pass, Reference, StaterightBfs};
+use fencepost_search::{Fast, Findings, Limits, Pass, Plain, StaterightBfs};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::CheckSet;
 use proptest::prelude::*;
@@ -25,7 +25,7 @@ fn compare(model: &Spec) -> bool {
     for property in applicable(model).filter(|property| !property.is_about_loops()) {
         let asked: CheckSet = [property].into_iter().collect();
         let pass = Pass::new(&task(model, asked));
-        let Some(ours) = try_pass(&Reference, &pass, &Limits::default()).unwrap() else {
+        let Some(ours) = try_pass(&Plain, &pass, &Limits::default()).unwrap() else {
             return false;
         };
         let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked.into()), property);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_search::{
-    Engine, Fast, Findings, Limit, Limits, Reference, StaterightBfs, Undecided, Verdict,
+    Engine, Fast, Findings, Limit, Limits, Plain, StaterightBfs, Undecided, Verdict,
 };
 
 use crate::common::{asked_of, model, search};
@@ -36,7 +36,7 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
         ..Fast::default()
     };
     let engines: [&dyn Engine; 4] = [
-        &Reference,
+        &Plain,
         &StaterightBfs { threads: 2 },
         &Fast::default(),
         &parallel,

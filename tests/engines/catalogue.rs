@@ -7,7 +7,7 @@ use fencepost_catalogue as catalogue;
 use fencepost_check::Options;
 use fencepost_document::SpecError;
 use fencepost_loader::{Model, ModelFile, Override, STORAGE, Variant};
-use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_search::{Engine, Fast, Findings, Limits, Plain, Verdict};
 use fencepost_semantics::property::Property;
 
 use super::work::{self, Group};
@@ -417,7 +417,7 @@ fn fails(verdict: &Verdict) -> bool {
 
 /// The properties that fail in a model.
 fn failures(model: &Model) -> BTreeSet<Property> {
-    let verdicts = verdicts(model, &Reference).into_iter();
+    let verdicts = verdicts(model, &Plain).into_iter();
     verdicts
         .filter(|(_, verdict)| fails(verdict))
         .map(|(property, _)| property)
@@ -485,7 +485,7 @@ fn corruption(name: &str, overrides: &[&str]) -> [&'static str; 2] {
         .map(|argument| Override::parse(argument).unwrap())
         .collect();
     let file = catalogue::get(name).unwrap();
-    let verdicts = verdicts(&file.model(None, &overrides).unwrap(), &Reference);
+    let verdicts = verdicts(&file.model(None, &overrides).unwrap(), &Plain);
     [Property::StaleOverwrite, Property::LostUpdate].map(|property| verdicts[&property].word())
 }
 

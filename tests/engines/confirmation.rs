@@ -6,7 +6,7 @@ use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError};
 use fencepost_analyses::sweep::{Axis, Plan, SweepOptions};
 use fencepost_catalogue as catalogue;
 use fencepost_report::ReportOptions;
-use fencepost_search::{Abort, Engine, Fast, Findings, INTERNAL_ERROR, Limits, Pass};
+use fencepost_search::{Abort, Cause, Engine, Fast, Findings, Limits, Pass};
 use fencepost_semantics::property::Property;
 
 use crate::runs::invocation;
@@ -38,7 +38,7 @@ fn a_sweep_confirms_its_counterexamples() {
         on_cell: &|| {},
     };
     let failure = plan.compute(&options).unwrap_err().failure;
-    assert_eq!(failure.cause, INTERNAL_ERROR);
+    assert_eq!(failure.cause, Cause::Internal);
     assert!(failure.message.contains("does not confirm"), "{failure}");
 }
 

@@ -4,7 +4,7 @@
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Fast, Findings, Limits, Pass, Reference};
+use fencepost_search::{Fast, Findings, Limits, Pass, Plain};
 use fencepost_semantics::property::{CheckId, Property};
 use proptest::prelude::*;
 
@@ -43,7 +43,7 @@ fn reference(model: &Model, limit: usize) -> Option<Findings> {
         return None;
     }
     let found =
-        search(&Reference, model, asked_of(model), &max_states(limit)).expect("no runtime error");
+        search(&Plain, model, asked_of(model), &max_states(limit)).expect("no runtime error");
     found.limit().is_none().then_some(found)
 }
 

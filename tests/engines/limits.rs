@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{
-    Cause, Counterexample, Engine, Fast, Findings, Limit, Limits, ProgressHandle, Reference,
+    Cause, Counterexample, Engine, Fast, Findings, Limit, Limits, Plain, ProgressHandle,
     StaterightBfs,
 };
 use fencepost_semantics::interpreter::Product;
@@ -113,7 +113,7 @@ fn an_interrupt_stops_every_engine() {
         ..Limits::default()
     };
     stops_at(&limits, Limit::Interrupted);
-    let others: [&dyn Engine; 2] = [&Reference, &StaterightBfs { threads: 2 }];
+    let others: [&dyn Engine; 2] = [&Plain, &StaterightBfs { threads: 2 }];
     for engine in others {
         let large = large();
         let found = one_pass(engine, &task(&large, asked_of(&large)), &limits);
@@ -211,7 +211,7 @@ fn a_runtime_error_is_a_failure_with_the_same_path_in_every_engine() {
 
 fn fails_with_a_path(model: &Model, why: &str) {
     let task = task(model, asked_of(model));
-    let plain = one_pass(&Reference, &task, &Limits::default()).expect_err("a runtime error");
+    let plain = one_pass(&Plain, &task, &Limits::default()).expect_err("a runtime error");
     assert!(plain.message.contains(why), "{}", plain.message);
     assert_eq!(plain.cause, Cause::Model);
     for reductions in [Reductions::NONE, Reductions::ALL] {
@@ -233,7 +233,7 @@ fn fails_with_a_path(model: &Model, why: &str) {
 #[ignore = "slow"]
 fn the_progress_handle_reports_states_depth_and_queue() {
     let model = large();
-    let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
+    let engines: [&dyn Engine; 2] = [&Plain, &Fast::default()];
     for engine in engines {
         let watch = Arc::new(ProgressHandle::default());
         let limits = Limits {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::{Engine, Fast, Limits, Reference, Task};
+use fencepost_search::{Engine, Fast, Limits, Plain, Task};
 use fencepost_semantics::property::{CheckSet, Property};
 use proptest::prelude::*;
 
@@ -28,7 +28,7 @@ fn explore_without_ranks(model: &Model) -> (CheckSet, usize) {
         program: Arc::new(without_ranks(model)),
         asked: asked_of(model).into(),
     };
-    let found = one_pass(&Reference, &task, &Limits::default()).expect("no runtime error");
+    let found = one_pass(&Plain, &task, &Limits::default()).expect("no runtime error");
     (violated(&found), found.statistics.states)
 }
 
@@ -72,7 +72,7 @@ fn a_counter_that_is_reset_is_bounded_and_violates_token_order() {
          wait 2\n  done: drop\n'''\n",
     );
     let asked: CheckSet = [Property::TokenOrder].into_iter().collect();
-    let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
+    let engines: [&dyn Engine; 2] = [&Plain, &Fast::default()];
     for engine in engines {
         let found = search(engine, &model, asked, &Limits::default());
         let found = found.expect("no runtime error");

@@ -3,7 +3,7 @@
 use fencepost_check::RuntimeError;
 use fencepost_loader::Model;
 use fencepost_search::fast::Reductions;
-use fencepost_search::{Engine, Failure, Fast, Limits, Reference, StaterightBfs};
+use fencepost_search::{Engine, Failure, Fast, Limits, Plain, StaterightBfs};
 
 use crate::common::{asked_of, model, search};
 
@@ -27,7 +27,7 @@ fn text(service: &str, client: &str, tables: &str) -> String {
 fn failure(model: &Model) -> Option<Failure> {
     let run =
         |engine: &dyn Engine| search(engine, model, asked_of(model), &Limits::default()).err();
-    let plain = run(&Reference);
+    let plain = run(&Plain);
     assert_eq!(run(&StaterightBfs { threads: 2 }), plain);
     for (threads, reductions) in [
         (1, Reductions::NONE),

@@ -293,7 +293,7 @@ impl NextState for Compiled {
             .any(|group| self.transitions(group, None, state, &mut |_, _| {}) == Ok(true))
     }
 
-    fn recurring_dues(&self) -> Vec<usize> {
+    fn recurring_urgencies(&self) -> Vec<usize> {
         let (urgent, may_stop) = (&self.system.urgent, may_stop_time(self.program()));
         (0..urgent.len())
             .filter(|it| may_stop && urgent[*it].recurs)
@@ -308,11 +308,11 @@ impl NextState for Compiled {
             .any(|it| self.holds(&it.condition, state))
     }
 
-    fn dues(&self) -> &[SlotSet] {
+    fn urgency_reads(&self) -> &[SlotSet] {
         &self.urgent_reads
     }
 
-    fn is_due(&self, index: usize, state: &Slots) -> bool {
+    fn is_urgent(&self, index: usize, state: &Slots) -> bool {
         self.holds(&self.system.urgent[index].condition, state)
     }
 
@@ -420,19 +420,19 @@ impl NextState for Compiled {
         format!("{:?}", self.program())
     }
 
-    fn doubts(&self) -> u64 {
+    fn failed_assumptions(&self) -> u64 {
         self.speculations()
             .map(|(bit, failed)| u64::from(failed.load(Relaxed)) << bit)
             .sum()
     }
 
-    fn doubt(&self, bits: u64) {
+    fn merge_failed_assumptions(&self, bits: u64) {
         for (bit, failed) in self.speculations() {
             failed.fetch_or(bits >> bit & 1 != 0, Relaxed);
         }
     }
 
-    fn executed(&self) -> Vec<u8> {
+    fn encoded_coverage(&self) -> Vec<u8> {
         [
             &self.cutoffs().bits().to_le_bytes()[..],
             &self.system.monitors.subjects().to_bytes(),
@@ -441,7 +441,7 @@ impl NextState for Compiled {
         .concat()
     }
 
-    fn execute(&self, executed: &[u8]) {
+    fn merge_coverage(&self, executed: &[u8]) {
         if let Some((cutoffs, rest)) = executed.split_first_chunk() {
             self.cutoffs().merge(u32::from_le_bytes(*cutoffs));
             let lines = self.system.monitors.subjects().merge(rest);

@@ -202,7 +202,7 @@ mod tests {
     use fencepost_semantics::cancel::CLOCK_STRIDE;
 
     use super::*;
-    use crate::{sequential, threads};
+    use crate::{plain_search, threads};
 
     #[test]
     fn work_counts_as_states_only_on_request() {
@@ -225,7 +225,7 @@ mod tests {
         let long = || (0..CLOCK_STRIDE).for_each(|_| checkpoint());
         let work = || {
             threads::each(0..4, |_| {
-                catch(|| sequential::guarded(long, Vec::new).is_ok())
+                catch(|| plain_search::guarded(long, Vec::new).is_ok())
             })
         };
         let results = Deadline::new(&limits, Instant::now()).run(work);

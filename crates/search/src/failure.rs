@@ -23,7 +23,7 @@ pub enum Cause {
     /// A run-time error of the model, such as a value out of range.
     Model,
     /// An internal error of the checker, such as a panic.
-    World,
+    Internal,
     /// The workers could not be started.
     Start,
     /// The host list or process number is invalid.
@@ -37,9 +37,6 @@ pub enum Cause {
     /// A peer was lost during the search.
     Lost,
 }
-
-/// [`Cause::World`] under a name that says what it means.
-pub const INTERNAL_ERROR: Cause = Cause::World;
 
 impl Failure {
     /// A failure without a path.

@@ -14,7 +14,7 @@ use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};
-use crate::failure::{Cause, Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 use crate::parallel::cluster::{ClusterSession, on_process_0};
@@ -80,7 +80,7 @@ impl Engine for Distributed<'_> {
         let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
         let own = self.engine.compile_and(pass, search);
         if let Err(Abort::Failure(failure)) = &own
-            && ![Cause::Model, INTERNAL_ERROR].contains(&failure.cause)
+            && ![Cause::Model, Cause::Internal].contains(&failure.cause)
         {
             return own;
         }

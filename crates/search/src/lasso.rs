@@ -1,4 +1,4 @@
-//! Lasso search on an explicit graph: the reference engine's liveness check.
+//! Lasso search on an explicit graph: the plain engine's liveness check.
 //!
 //! A lasso is a stem followed by a cycle that meets an [`AcceptanceCondition`]. In a finite graph
 //! one exists exactly if a strongly connected component (Kosaraju's algorithm) of the allowed
@@ -9,7 +9,7 @@ use std::collections::{HashMap, HashSet};
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::trap::components;
 
-use super::sequential::cheapest_path;
+use super::plain_search::cheapest_path;
 
 /// A fault-free transition that the cycle may take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

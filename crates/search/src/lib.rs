@@ -3,7 +3,7 @@
 //! Start at [`driver::check`]. It runs one of these engines, as often as needed:
 //!
 //! - [`Fast`], the default, searches the compiled model on several threads ([`parallel`]).
-//! - [`Reference`] searches the interpreter's states. The others are tested against it.
+//! - [`Plain`] searches the interpreter's states. The others are tested against it.
 //! - [`StaterightBfs`] is an independent cross-check.
 //! - The zone engine searches timed programs.
 
@@ -22,9 +22,9 @@ mod limits;
 pub mod memory;
 pub mod meter;
 pub mod parallel;
+pub mod plain;
+pub mod plain_search;
 mod reductions;
-pub mod reference;
-pub mod sequential;
 pub mod size;
 pub mod stateright_bfs;
 #[cfg(test)]
@@ -38,13 +38,13 @@ pub use confirmation::confirm_in_time;
 pub use counterexample::Counterexample;
 pub use driver::{Checked, Steps, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};
-pub use failure::{Cause, Failure, INTERNAL_ERROR};
+pub use failure::{Cause, Failure};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
 pub use hints::{Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZONE, Sketch};
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
-pub use reference::Reference;
+pub use plain::Plain;
 pub use stateright_bfs::StaterightBfs;
 pub use verdict::Verdict;
 pub use zones::{Constraint, pause_length};

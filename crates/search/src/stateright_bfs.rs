@@ -2,7 +2,7 @@
 //!
 //! Each run checks one property, because with several stateright keeps the last discovery instead
 //! of the first. Counterexamples are real but need not be minimal. Liveness is delegated to
-//! [`Reference`].
+//! [`Plain`].
 //!
 //! State and memory limits are not enforced. On a timeout, interrupt or memory shortage the model
 //! stops yielding successors. It yields them again afterwards, because stateright rebuilds paths by
@@ -22,10 +22,10 @@ use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, MemoryGuard};
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart};
-use crate::failure::{Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
-use crate::reference::Reference;
+use crate::plain::Plain;
 use crate::threads;
 
 /// stateright's name for the one property of a run.
@@ -41,7 +41,7 @@ pub struct StaterightBfs {
 impl Engine for StaterightBfs {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         if pass.safety().is_empty() || pass.builds_lassos && !pass.liveness().is_empty() {
-            return Reference.search(pass, limits);
+            return Plain.search(pass, limits);
         }
         threads::check(self.threads)?;
         let begin = Instant::now();
@@ -68,8 +68,8 @@ impl Engine for StaterightBfs {
                 return Err(Restart::InexactRanks(*class).into());
             }
             if problems.error.get().is_some() {
-                // stateright has no path to the error; the reference engine finds one.
-                return Reference.search(pass, limits);
+                // stateright has no path to the error; the plain engine finds one.
+                return Plain.search(pass, limits);
             }
             // All runs explore the same states, so only one is counted.
             let counted = if all.stop == Stop::Complete {
@@ -86,7 +86,7 @@ impl Engine for StaterightBfs {
         }
         if all.stop == Stop::Answered {
             // Breadth-first order ignores faults, so a model error may be cheaper than the violations and yet unseen.
-            Reference.search(pass, limits)?;
+            Plain.search(pass, limits)?;
         }
         all.cutoffs.extend(product.cutoffs.met());
         if all.stop == Stop::Complete {
@@ -106,8 +106,8 @@ impl StaterightBfs {
             let checker = model.clone().checker();
             checker.threads(self.threads.max(1)).spawn_bfs().join()
         };
-        let checker = super::sequential::guarded(run, Vec::new)
-            .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?;
+        let checker = super::plain_search::guarded(run, Vec::new)
+            .map_err(|panicked| Failure::new(Cause::Internal, panicked.message))?;
         stop.is_finished.store(true, Ordering::Relaxed);
         let rebuild = || {
             let path = checker.discovery(CHECKED);

@@ -48,8 +48,8 @@ impl CoverageRecorder {
 pub struct Coverage {
     /// Uncovered code, in program order.
     pub never: Vec<Uncovered>,
-    /// The triggers that occurred. Read them with [`CheckId::unreached_trigger`], because user properties reuse two of them.
-    pub deeds: BTreeSet<Trigger>,
+    /// The triggers that occurred.
+    pub triggers: BTreeSet<Trigger>,
 }
 
 /// An action without which a property holds vacuously.
@@ -71,6 +71,8 @@ pub enum Trigger {
     Effect,
     /// A client executes `want`.
     Want,
+    /// The condition of the selected user property is tested.
+    Condition,
 }
 
 impl Trigger {
@@ -102,18 +104,18 @@ impl CheckId {
     /// Why the property holds vacuously, if no statement that a violation needs was executed.
     pub fn unreached_trigger(self, coverage: &Coverage) -> Option<&'static str> {
         let (trigger, absence) = self.trigger();
-        (!coverage.deeds.contains(&trigger)).then_some(absence)
+        (!coverage.triggers.contains(&trigger)).then_some(absence)
     }
 
-    /// The property's entry in [`Coverage::deeds`], and the text that reports its absence.
+    /// The property's entry in [`Coverage::triggers`], and the text that reports its absence.
     fn trigger(self) -> (Trigger, &'static str) {
         match self {
             CheckId::BuiltIn(property) => Trigger::needed_by(property),
             CheckId::LeakedLock => (Trigger::Grant, "no lock is ever granted"),
             CheckId::Starvation => (Trigger::Want, "no client ever wants the lock"),
-            // `Coverage::of` records the requirement of a user property as one of these.
-            CheckId::UserSafety => (Trigger::Grant, "its condition is never tested"),
-            CheckId::UserLiveness => (Trigger::Hold, "its condition is never tested"),
+            CheckId::UserSafety | CheckId::UserLiveness => {
+                (Trigger::Condition, "its condition is never tested")
+            }
         }
     }
 }
@@ -223,14 +225,11 @@ impl Coverage {
                 }
             }
         }
-        if let Some(check) = CheckId::selected_in(program).filter(|it| it.is_user()) {
-            let (trigger, _) = check.trigger();
-            occurred.remove(&trigger);
-            if vacuity::requirement(program)
+        if CheckId::selected_in(program).is_some_and(CheckId::is_user)
+            && vacuity::requirement(program)
                 .is_none_or(|(lines, _)| lines.iter().any(|(code, pc)| of_this(*code, *pc).0))
-            {
-                occurred.insert(trigger);
-            }
+        {
+            occurred.insert(Trigger::Condition);
         }
         // Report each instruction, and then each source location, once.
         never.dedup_by(|later, earlier| later.code == earlier.code && later.pc == earlier.pc);
@@ -241,7 +240,7 @@ impl Coverage {
         });
         Coverage {
             never,
-            deeds: occurred,
+            triggers: occurred,
         }
     }
 

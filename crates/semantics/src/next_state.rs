@@ -3,14 +3,6 @@
 //! A state is a vector with one small integer per [`Slot`]. Transitions are partitioned into
 //! [`Group`]s with declared read and write sets: a group behaves identically in all states that
 //! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
-//!
-//! [`NextState`] is released, so three groups of methods keep names that need a translation:
-//!
-//! | Methods | Subject |
-//! |---|---|
-//! | `dues`, `is_due`, `recurring_dues` | Urgency conditions, such as an overdue message. No tick passes while one holds |
-//! | `doubts`, `doubt` | Read and merge the compiler's speculative assumptions that have failed |
-//! | `executed`, `execute` | Read and merge code coverage. Neither runs a transition |
 
 pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet};
@@ -74,18 +66,18 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     /// Whether the tick is enabled: nothing urgent is left.
     fn can_tick(&self, state: &Slots) -> bool;
     /// The read sets of the urgency conditions, which can be cached separately. If there are any,
-    /// the tick is enabled exactly when none [holds](NextState::is_due).
-    fn dues(&self) -> &[SlotSet] {
+    /// the tick is enabled exactly when none [holds](NextState::is_urgent).
+    fn urgency_reads(&self) -> &[SlotSet] {
         &[]
     }
     /// Whether an urgency condition holds.
-    fn is_due(&self, index: usize, state: &Slots) -> bool {
+    fn is_urgent(&self, index: usize, state: &Slots) -> bool {
         let _ = index;
         !self.can_tick(state)
     }
     /// Indices of the urgency conditions that can recur without a tick. Time can only stop in a cycle of states
     /// in each of which one of them holds. If there are none, engines do not look for stopped time.
-    fn recurring_dues(&self) -> Vec<usize> {
+    fn recurring_urgencies(&self) -> Vec<usize> {
         Vec::new()
     }
     /// Whether a bound removes a fault-free transition from this state.
@@ -136,17 +128,17 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     }
     /// The speculative assumptions that have failed, one bit each. If any has, the results are
     /// invalid and the model must be rebuilt without it.
-    fn doubts(&self) -> u64 {
+    fn failed_assumptions(&self) -> u64 {
         0
     }
     /// Merges another process's failed assumptions.
-    fn doubt(&self, _: u64) {}
+    fn merge_failed_assumptions(&self, _: u64) {}
     /// The coverage so far, in a format private to the model.
-    fn executed(&self) -> Vec<u8> {
+    fn encoded_coverage(&self) -> Vec<u8> {
         Vec::new()
     }
     /// Merges another process's coverage.
-    fn execute(&self, _: &[u8]) {}
+    fn merge_coverage(&self, _: &[u8]) {}
 }
 
 /// The properties of a [`NextState`] model.

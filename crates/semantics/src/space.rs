@@ -189,19 +189,19 @@ impl StateSpace for SlotSpace<'_> {
     }
 
     fn lagged(&self) -> Option<ClassId> {
-        None // Reported through `NextState::doubts`.
+        None // Reported through `NextState::failed_assumptions`.
     }
 
     fn stops_time(&self, state: &Vec<u16>, _: &[Transition<Vec<u16>>]) -> Option<String> {
         let model = self.rules;
-        let conditions = model.recurring_dues();
+        let conditions = model.recurring_urgencies();
         let trap = Traps::default().find(state, |state| {
-            if !conditions.iter().any(|it| model.is_due(*it, state)) || model.is_cut(state) {
+            if !conditions.iter().any(|it| model.is_urgent(*it, state)) || model.is_cut(state) {
                 return None;
             }
             let all = naive::transitions(model, state).ok()?.into_iter();
             Some(all.filter(|it| it.0.faults == 0).map(|it| it.1).collect())
         });
-        (trap.is_some() && model.doubts() == 0).then(|| trap::MESSAGE.into())
+        (trap.is_some() && model.failed_assumptions() == 0).then(|| trap::MESSAGE.into())
     }
 }

@@ -4,7 +4,7 @@ mod relays;
 
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Fast, Limits, Reference, StaterightBfs};
+use fencepost_search::{Fast, Limits, Plain, StaterightBfs};
 use fencepost_semantics::property::{CheckSet, Property};
 
 use crate::common::{applicable, asked_of, model, search, violable, violated};
@@ -43,7 +43,7 @@ loop
 fn violations(model: &Model) -> CheckSet {
     let limits = Limits::default();
     let asked = asked_of(model);
-    let plain = search(&Reference, model, asked, &limits).expect("no error");
+    let plain = search(&Plain, model, asked, &limits).expect("no error");
     let fast = cross_checked(|| search(&Fast::default(), model, asked, &limits)).expect("no error");
     let stateright = search(
         &StaterightBfs { threads: 1 },

@@ -9,8 +9,8 @@ use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Steps, Stop,
-    Task, Undecided, Until, Verdict, driver,
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Steps, Stop, Task,
+    Undecided, Until, Verdict, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -133,7 +133,7 @@ impl Query {
             let Counterexample { choices, loop_from } = found;
             let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
             confirmed.map_err(|why| Failure {
-                cause: INTERNAL_ERROR,
+                cause: Cause::Internal,
                 message: format!(
                     "concrete replay does not confirm the counterexample to `{}`: {why}",
                     property.id(&program)

@@ -194,7 +194,7 @@ mod tests {
     use super::RuntimeError;
     use crate::run::search::Query;
     use fencepost_loader::ModelFile;
-    use fencepost_search::{Limits, Reference};
+    use fencepost_search::{Limits, Plain};
     use fencepost_semantics::property::Property;
 
     #[test]
@@ -207,7 +207,7 @@ mod tests {
         let file = file.unwrap_or_else(|found| panic!("{}", found[0]));
         let model = file.model(None, &[]).expect("it can be searched");
         let query = Query::new(model.clone(), vec![Property::GrantOverlap.into()]);
-        let found = query.search(&Reference, &Limits::default());
+        let found = query.search(&Plain, &Limits::default());
         let failure = found.expect_err("the queue overflows");
         let result = RuntimeError::of(&failure, &model).expect("it is the model's");
         let result = result.render(false);

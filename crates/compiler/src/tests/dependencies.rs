@@ -142,9 +142,9 @@ pub(super) fn check(
         if system.can_tick(&state) != system.can_tick(&blend) {
             return Err(format!("the tick: {state:?}\n{blend:?}"));
         }
-        for (index, reads) in system.dues().iter().enumerate() {
-            if system.is_due(index, &state)
-                != system.is_due(index, &mixed(system, &state, other, reads))
+        for (index, reads) in system.urgency_reads().iter().enumerate() {
+            if system.is_urgent(index, &state)
+                != system.is_urgent(index, &mixed(system, &state, other, reads))
             {
                 return Err(format!("urgency condition {index}: {state:?}"));
             }

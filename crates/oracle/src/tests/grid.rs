@@ -94,7 +94,7 @@ pub(super) fn agrees_with_grid(
             product: Product::new(program, zones.asked.into()),
             grid: SECOND / parts,
         };
-        let grid = reference::search_space(&space, zones.asked, Until::Complete, &limits)
+        let grid = plain::search_space(&space, zones.asked, Until::Complete, &limits)
             .map_err(|it| it.message)?;
         if let Some(property) = grid
             .violations

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Engine, Failure, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_search::{Cause, Engine, Failure, Fast, Findings, Limits, Plain, Verdict};
 use fencepost_semantics::property::{CheckSet, Level, Property};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
@@ -175,12 +175,12 @@ fn same_findings(
     }));
 }
 
-/// The reference engine has no symmetry, and so it needs no relaxed liveness conditions.
+/// The plain engine has no symmetry, and so it needs no relaxed liveness conditions.
 #[test]
 #[ignore = "slow"]
 fn symmetry_changes_no_verdict_and_no_counterexample() {
     same_findings(
-        |program, max_states| search_with(&Reference, program, asked(program), max_states),
+        |program, max_states| search_with(&Plain, program, asked(program), max_states),
         |reduced, full| reduced == full,
     );
 }

@@ -2,7 +2,7 @@
 
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::driver::{Steps, check_with};
-use fencepost_search::{Hints, Limits, PauseRange, Reference, Task};
+use fencepost_search::{Hints, Limits, PauseRange, Plain, Task};
 use fencepost_semantics::property::Property;
 
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -36,7 +36,7 @@ fn longest(text: &str, count: u32, settings: &[&str]) -> Option<i64> {
             ..Hints::default()
         };
         check_with(
-            &Reference,
+            &Plain,
             &task,
             Steps::AsGiven,
             fencepost_search::Until::AnyViolated,

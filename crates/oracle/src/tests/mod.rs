@@ -21,9 +21,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::driver::run_pass;
-use fencepost_search::{
-    Engine, Failure, Fast, Findings, Limits, Pass, Reference, StaterightBfs, Task,
-};
+use fencepost_search::{Engine, Failure, Fast, Findings, Limits, Pass, Plain, StaterightBfs, Task};
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
@@ -97,7 +95,7 @@ fn small_models_get_their_known_verdicts() {
                     (selected, property)
                 }
             };
-            let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
+            let engines: [&dyn Engine; 2] = [&Fast::default(), &Plain];
             for engine in &engines[..scale(1, 2)] {
                 let (findings, program) = check_program(
                     *engine,
@@ -176,11 +174,11 @@ fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
         };
         let code = if client == "s.op" { "s.op" } else { "c" };
         assert!(
-            failure(&Reference)
+            failure(&Plain)
                 .message
                 .starts_with(&format!("in `{code}`: `none` is stored"))
         );
-        assert_eq!(failure(&Fast::default()), failure(&Reference));
+        assert_eq!(failure(&Fast::default()), failure(&Plain));
     }
 }
 
@@ -188,7 +186,7 @@ fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
 fn engines_apply_static_cutoffs_when_called_directly() {
     let text = include_str!("../../../../tests/soundness/lock-index-unknown.toml");
     let drifting = include_str!("../../../../tests/soundness/drifting-clock-is-read.toml");
-    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Plain, &StaterightBfs { threads: 1 }];
     for (text, property) in [
         (text, Property::StuckLock),
         (drifting, Property::DuplicateEffect),
@@ -370,7 +368,7 @@ fn one_search_with_merged_notices_proves_nothing() {
         program,
         asked: [Property::DuplicateEffect].into_iter().collect(),
     };
-    let findings = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
+    let findings = run_pass(&Plain, &Pass::new(&task), &Limits::default()).unwrap();
     assert_eq!(
         findings.verdict(Property::DuplicateEffect, &[]).word(),
         "unknown"
@@ -387,7 +385,7 @@ fn both_back_ends_allow_255_alternatives_and_no_more() {
                 .program,
             asked: [Property::DuplicateEffect].into_iter().collect(),
         };
-        let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
+        let engines: [&dyn Engine; 2] = [&Fast::default(), &Plain];
         for engine in engines {
             let error = fencepost_search::check(engine, &task, &Limits::default()).err();
             assert_eq!(

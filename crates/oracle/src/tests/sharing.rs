@@ -2,7 +2,7 @@
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Engine, Fast, Limits, Reference};
+use fencepost_search::{Cause, Engine, Fast, Limits, Plain};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyId};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_sharing;
@@ -246,7 +246,7 @@ fn an_invalid_lock_index_is_a_model_error() {
             client,
         )
         .unwrap();
-        for engine in [&Fast::default() as &dyn Engine, &Reference] {
+        for engine in [&Fast::default() as &dyn Engine, &Plain] {
             let failure =
                 check_program(engine, &model.program, all(), &Limits::default()).unwrap_err();
             assert_eq!(failure.cause, Cause::Model);

@@ -5,7 +5,7 @@ mod durations;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
-use fencepost_search::{Cause, Findings, Limits, Reference};
+use fencepost_search::{Cause, Findings, Limits, Plain};
 use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_model::in_seconds;
@@ -30,7 +30,7 @@ fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String
         ..Limits::default()
     };
     let (reduced, program) =
-        check_program(&Reference, program, safety.into(), &limits).map_err(|it| it.message)?;
+        check_program(&Plain, program, safety.into(), &limits).map_err(|it| it.message)?;
     confirm_all(&program, &reduced)?;
     let differs = |it: &_| reduced.verdict(*it, &[]).word() != all.verdict(*it, &[]).word();
     match safety.iter().find(differs) {
@@ -95,7 +95,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
             states: Some(1_000),
             ..Limits::default()
         };
-        let compare = |(asked, program)| match check_program(&Reference, &program, asked, &limits) {
+        let compare = |(asked, program)| match check_program(&Plain, &program, asked, &limits) {
             Ok((zones, program)) if zones.limit().is_none() && is_exact(&zones) => {
                 confirm_all(&program, &zones)?;
                 agrees_with_grid(&program, &zones, 6_000).map(usize::from)

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
-use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Plain, Verdict};
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::random_property;
@@ -341,7 +341,7 @@ fn an_undefined_condition_is_a_model_error() {
             LEASE,
             &format!("always = '{premise} implies B.token <= lock.last'"),
         ));
-        for engine in [&Fast::default() as &dyn Engine, &Reference] {
+        for engine in [&Fast::default() as &dyn Engine, &Plain] {
             let failure = check_program(
                 engine,
                 &program,

@@ -8,7 +8,7 @@ mod names;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
-use fencepost_search::{Engine, Fast, Reference};
+use fencepost_search::{Engine, Fast, Plain};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::sample;
@@ -190,7 +190,7 @@ fn work_is_tracked_alike() {
         "job-without-hold",
     ] {
         let model = soundness_case(name);
-        violations(name, &model, &Reference);
+        violations(name, &model, &Plain);
         let output = export(&model).verify("", 10_000);
         assert!(!output.contains("unknown: "), "{name}: {output}");
     }
@@ -207,7 +207,7 @@ fn a_table_of_counters_is_ranked_per_key() {
         )
     };
     let (program, asked) = keyed("token-per-key");
-    let summary = compare(&program, asked, &Reference, 10_000).unwrap();
+    let summary = compare(&program, asked, &Plain, 10_000).unwrap();
     assert!(matches!(summary, Some(Summary::Complete { violated, .. }) if violated.is_empty()));
     for name in ["fence-of-another-key", "counter-per-key-reset"] {
         let (program, asked) = keyed(name);
@@ -258,7 +258,7 @@ fn spin_agrees_on_the_study_guide() {
     };
     for rule in ["off", "on", "reads", "strict", "cas", "owner", "ask"] {
         let set = [Override::new("resource.fencing", rule)];
-        violations(rule, &parse(two).model(None, &set).unwrap(), &Reference);
+        violations(rule, &parse(two).model(None, &set).unwrap(), &Plain);
         violations(rule, &parse(&three).model(None, &set).unwrap(), &fast);
     }
 }
@@ -268,7 +268,7 @@ fn spin_agrees_on_the_study_guide() {
 fn spin_accepts_the_catalogue_and_agrees_on_small_variants() {
     let (mut compared, mut differences) = (0, Vec::new());
     for (name, model) in variants() {
-        match compare(&model.program, safety(&model), &Reference, 2_000) {
+        match compare(&model.program, safety(&model), &Plain, 2_000) {
             Ok(Some(Summary::Complete { .. })) => compared += 1,
             Ok(None) => assert_eq!(export(&model).spin("-a"), "", "{name}"),
             other => differences.push(format!("{name}: {other:?}")),
@@ -288,7 +288,7 @@ fn spin_agrees_on_delayed_messages_and_initial_states() {
         include_str!("models/left-over.toml"),
         include_str!("models/gossip.toml"),
     ] {
-        violations(text, &model(text), &Reference);
+        violations(text, &model(text), &Plain);
     }
 }
 
@@ -296,7 +296,7 @@ fn spin_agrees_on_delayed_messages_and_initial_states() {
 #[ignore = "needs spin and cc"]
 fn spin_agrees_under_each_fault() {
     assert_eq!(
-        violations("no fault", &model(FAULTS), &Reference),
+        violations("no fault", &model(FAULTS), &Plain),
         CheckSet::EMPTY
     );
     let with = |fault: &str| format!("{FAULTS}{fault}\n");
@@ -344,7 +344,7 @@ fn spin_agrees_under_each_fault() {
         ),
     ] {
         assert!(
-            violations(&text, &model(&text), &Reference).contains(property),
+            violations(&text, &model(&text), &Plain).contains(property),
             "{text}"
         );
     }
@@ -363,7 +363,7 @@ fn spin_agrees_on_random_programs() {
             0 => Property::ALL.into_iter().collect(),
             _ => safety(&model),
         };
-        compare(&model.program, asked, &Reference, 5_000)
+        compare(&model.program, asked, &Plain, 5_000)
     }));
 }
 
@@ -374,7 +374,7 @@ fn spin_agrees_on_random_models_of_data() {
         let model = model(&random_data::text(seed));
         match model.program.has_ambiguous_snapshots() {
             true => Ok(None),
-            false => compare(&model.program, safety(&model), &Reference, 5_000),
+            false => compare(&model.program, safety(&model), &Plain, 5_000),
         }
     });
     assert!(
@@ -394,7 +394,7 @@ fn spin_agrees_on_random_user_properties() {
         let name =
             ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
         let program = PropertyId::from_name(name).select(&program).unwrap();
-        compare(&program, CheckSet::selected_in(&program), &Reference, 5_000)
+        compare(&program, CheckSet::selected_in(&program), &Plain, 5_000)
     }));
 }
 
@@ -403,7 +403,7 @@ fn spin_agrees_on_random_user_properties() {
 fn spin_agrees_on_shared_grants() {
     assert_most_are_complete(&each_seed(seeds(4, 8), |seed| {
         let model = model(&random_sharing::text(seed));
-        compare(&model.program, safety(&model), &Reference, 5_000)
+        compare(&model.program, safety(&model), &Plain, 5_000)
     }));
 }
 
@@ -412,7 +412,7 @@ fn spin_agrees_on_shared_grants() {
 fn spin_agrees_on_rival_threads() {
     assert_most_are_complete(&each_seed(seeds(4, 6), |seed| {
         let model = model(&random_threads::text(seed));
-        compare(&model.program, safety(&model), &Reference, 5_000)
+        compare(&model.program, safety(&model), &Plain, 5_000)
     }));
 }
 
@@ -420,9 +420,6 @@ fn spin_agrees_on_rival_threads() {
 #[ignore = "needs spin and cc"]
 fn actions_and_quantifiers_have_the_same_states() {
     for text in (0..5).map(fencepost_test_support::random_actions::text) {
-        assert_eq!(
-            violations(&text, &model(&text), &Reference),
-            CheckSet::EMPTY
-        );
+        assert_eq!(violations(&text, &model(&text), &Plain), CheckSet::EMPTY);
     }
 }

@@ -37,13 +37,13 @@ use self::board::{Aim, Attempt, Board, Status};
 pub use self::strategy::AFTER_FAILURE;
 use self::strategy::{CHEAP_PROOF, Strategy};
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
-use crate::failure::{Cause, Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Statistics, Stop, Undecided};
 use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::meter::Purpose;
 use crate::parallel::cluster::on_process_0;
-use crate::reference::Reference;
+use crate::plain::Plain;
 use crate::zones::{FIRST_PROBE, Zones};
 
 /// The message for a defect of an engine.
@@ -190,7 +190,7 @@ impl<'a> Driver<'a> {
     fn engine(&self) -> &dyn Engine {
         match self.task.program.timing {
             Some(_) => &self.zones,
-            None if self.task.is_interpreted => &Reference,
+            None if self.task.is_interpreted => &Plain,
             None => self.engine,
         }
     }
@@ -461,7 +461,7 @@ impl<'a> Driver<'a> {
             }
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
         };
-        let recurred = || Failure::new(INTERNAL_ERROR, REPEATED_RESTART);
+        let recurred = || Failure::new(Cause::Internal, REPEATED_RESTART);
         let program = Arc::new(program.ok_or_else(recurred)?);
         self.task.derives_promises = true;
         self.earlier.push(Checked {

@@ -8,7 +8,7 @@ use fencepost_test_support::catalogue;
 
 use super::*;
 use crate::fast::Reductions;
-use crate::{Fast, INTERNAL_ERROR, Limit, StaterightBfs, Stop, Verdict};
+use crate::{Cause, Fast, Limit, StaterightBfs, Stop, Verdict};
 
 /// The study guide with one server and short leases.
 fn study_guide(asked: &[Property]) -> Task {
@@ -51,7 +51,7 @@ fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_count
         Property::BeliefOverlap,
         Property::LostUpdate,
     ]);
-    let complete = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
+    let complete = run_pass(&Plain, &Pass::new(&task), &Limits::default()).unwrap();
     assert_eq!(
         (complete.stop, complete.violations.len()),
         (Stop::Complete, 3)
@@ -63,9 +63,9 @@ fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_count
             it.statistics.depth,
         )
     };
-    let expected = counts(&findings(&Reference, &task));
+    let expected = counts(&findings(&Plain, &task));
     assert!(expected.0 < complete.statistics.states);
-    let engines: [&dyn Engine; 4] = [&Reference, &unreduced(1), &unreduced(2), &unreduced(3)];
+    let engines: [&dyn Engine; 4] = [&Plain, &unreduced(1), &unreduced(2), &unreduced(3)];
     for engine in engines {
         let early = findings(engine, &task);
         assert_eq!((early.stop, counts(&early)), (Stop::Answered, expected));
@@ -80,7 +80,7 @@ fn a_search_continues_while_any_property_has_no_counterexample() {
     for open in [Property::GrantOverlap, Property::StuckLock] {
         let task = study_guide(&[Property::LostUpdate, open]);
         let engines: [&dyn Engine; 4] = [
-            &Reference,
+            &Plain,
             &unreduced(2),
             &Fast::default(),
             &StaterightBfs { threads: 1 },
@@ -114,7 +114,7 @@ loop
   add: meter.add
 '''";
     let task = assertions(text);
-    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Plain, &StaterightBfs { threads: 1 }];
     for engine in engines {
         let found = findings(engine, &task);
         assert_eq!((found.stop, found.violations.len()), (Stop::Answered, 1));
@@ -190,7 +190,7 @@ fn a_counterexample_survives_a_restart_that_a_limit_ends() {
     let task = study_guide(&[Property::UnlockedWrite, Property::StuckLock]);
     let engine = scripted(|number, pass| match number {
         0 => {
-            let mut found = Reference.search(pass, &Limits::default()).unwrap();
+            let mut found = Plain.search(pass, &Limits::default()).unwrap();
             found.unviolated = CheckSet::EMPTY;
             Some(Ok(found))
         }
@@ -222,7 +222,7 @@ fn a_restart_that_changes_nothing_is_an_internal_error() {
     ] {
         let engine = scripted(|_, _| Some(Err(reason.into())));
         let failure = check(&engine, &task, &Limits::default()).unwrap_err();
-        assert_eq!(failure, Failure::new(INTERNAL_ERROR, REPEATED_RESTART));
+        assert_eq!(failure, Failure::new(Cause::Internal, REPEATED_RESTART));
     }
 }
 
@@ -249,7 +249,7 @@ loop
 [adversary]
 meter.damage = 1";
     let task = assertions(text);
-    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Plain, &StaterightBfs { threads: 1 }];
     for engine in engines {
         let failure = check(engine, &task, &Limits::default()).unwrap_err();
         assert!(failure.message.contains("outside the bounds"), "{failure}");
@@ -290,7 +290,7 @@ thread main
         program: file.program(None, &[]).unwrap(),
         asked: [Property::DuplicateEffect].into_iter().collect(),
     };
-    let merged = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
+    let merged = run_pass(&Plain, &Pass::new(&task), &Limits::default()).unwrap();
     let doubt = Verdict::Unknown(Undecided::MergedNotices);
     assert_eq!(merged.verdict(Property::DuplicateEffect, &[]), doubt);
     let (found, searches) = counted(&task);

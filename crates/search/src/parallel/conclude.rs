@@ -16,12 +16,12 @@ use super::store::Store;
 use super::{graph, paths};
 use crate::cancel::GRACE;
 use crate::engine::Until;
-use crate::failure::{Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::family::Family;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
 use crate::limits::Limit;
+use crate::plain_search::guarded;
 use crate::reductions::Reductions;
-use crate::sequential::guarded;
 use crate::threads;
 
 impl Job {
@@ -38,7 +38,7 @@ impl Job {
         if !self.is_void() {
             let build = || self.build_counterexamples(store, summary, edges, &mut findings);
             let built = guarded(build, Vec::new);
-            built.map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))??;
+            built.map_err(|panicked| Failure::new(Cause::Internal, panicked.message))??;
         }
         findings.may_be_suboptimal = findings.limit().is_some();
         findings.statistics.time = self.budget.elapsed();
@@ -47,7 +47,7 @@ impl Job {
 
     /// Whether the search stops at a failed assumption of the compiler. It is then repeated, so its paths are of no use.
     pub(super) fn is_void(&self) -> bool {
-        self.goal.until != Until::Complete && self.system.doubts() != 0
+        self.goal.until != Until::Complete && self.system.failed_assumptions() != 0
     }
 
     fn sum_up(&self, summary: &Summary) -> Findings {
@@ -148,7 +148,7 @@ impl Job {
         };
         let open = guarded(|| self.find_lassos_in_time(&space, edges, loops), Vec::new);
         space.restore(store);
-        let open = open.map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))??;
+        let open = open.map_err(|panicked| Failure::new(Cause::Internal, panicked.message))??;
         loops
             .undecided
             .extend(open.iter().map(|id| (id, Undecided::Unconfirmed)));
@@ -245,10 +245,10 @@ impl Job {
 
     /// A violation without a counterexample is an internal error, unless the search is void anyway.
     fn lost(&self) -> Result<(), Failure> {
-        if self.system.doubts() != 0 {
+        if self.system.failed_assumptions() != 0 {
             return Ok(());
         }
         let message = "a property is violated, but its counterexample could not be rebuilt";
-        Err(Failure::new(INTERNAL_ERROR, message))
+        Err(Failure::new(Cause::Internal, message))
     }
 }

@@ -29,7 +29,7 @@ use super::tree::Scratch;
 use crate::Limit;
 use crate::counterexample::Counterexample;
 use crate::family::Family;
-use crate::sequential::{Cost, cheapest_path};
+use crate::plain_search::{Cost, cheapest_path};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum CycleVerdict {
@@ -41,7 +41,7 @@ pub(super) enum CycleVerdict {
     Lost,
 }
 
-/// A liveness counterexample. The derived order ranks lassos as the reference engine does.
+/// A liveness counterexample. The derived order ranks lassos as the plain engine does.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Lasso {
     cost: Cost,

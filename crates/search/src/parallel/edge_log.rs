@@ -15,7 +15,7 @@ use super::queue::PackedRoots;
 use super::stored_successors::Filter;
 use super::transitions::Transitions;
 use super::tree::Root;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 
 /// It keeps the number of edges below 2^32. Small in the crate's tests, so that they exceed it.
 const MAX_BYTES: usize = if cfg!(test) {

@@ -9,7 +9,7 @@ use super::pack::ExpandError;
 use super::successors::Successors;
 use super::symmetry::Symmetry;
 use super::transitions::Transitions;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 
 #[derive(Debug)]
 pub(super) struct Expander {

@@ -75,9 +75,9 @@ pub(crate) use self::sample::slot_values;
 use self::symmetry::Symmetry;
 use self::transition_cache::TransitionCache;
 
+use super::plain_search::guarded;
 pub use super::reductions::Reductions;
-use super::sequential::guarded;
-use crate::INTERNAL_ERROR;
+use crate::Cause;
 use fencepost_semantics::next_state::NextState;
 
 use super::{Failure, Findings, Limits, threads};
@@ -155,7 +155,7 @@ impl Job {
     ) -> Result<Arc<Job>, Failure> {
         let prepared = guarded(|| Job::prepare(model, limits, search, goal), Vec::new);
         prepared
-            .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?
+            .map_err(|panicked| Failure::new(Cause::Internal, panicked.message))?
             .map(Arc::new)
     }
 
@@ -171,7 +171,7 @@ impl Job {
         let system = &model.system;
         let packing = Arc::new(Packing::new(system));
         let normaliser = Arc::new(Normaliser::of(&**system));
-        let invalid = |error: pack::ExpandError| Failure::new(INTERNAL_ERROR, error.to_string());
+        let invalid = |error: pack::ExpandError| Failure::new(Cause::Internal, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
             .pack(&system.initial(), &mut initial)

@@ -19,8 +19,8 @@ use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use super::tree::Scratch;
 use crate::counterexample::Counterexample;
-use crate::sequential::Cost;
-use crate::{Cause, Failure, INTERNAL_ERROR, cancel, threads};
+use crate::plain_search::Cost;
+use crate::{Cause, Failure, cancel, threads};
 
 /// Bit set of the goals that a state leads to.
 type Marks = u32;
@@ -93,7 +93,7 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
     let cause = if failed.is_model_error {
         Cause::Model
     } else {
-        INTERNAL_ERROR
+        Cause::Internal
     };
     let message = match &path {
         Some(path) => error_message(space, &path.end).unwrap_or_else(|| failed.message.clone()),

@@ -84,7 +84,7 @@ pub(super) struct Member {
 #[derive(Clone, Debug)]
 pub(super) struct Urgency {
     pub(super) conditions: Vec<usize>,
-    /// Whether they [can recur](NextState::recurring_dues) without a tick.
+    /// Whether they [can recur](NextState::recurring_urgencies) without a tick.
     pub(super) recurs: bool,
     pub(super) lookup: Lookup,
 }
@@ -240,11 +240,11 @@ impl Builder {
     }
 
     fn urgency_guards(&self) -> Vec<Urgency> {
-        let all = match self.system.dues() {
+        let all = match self.system.urgency_reads() {
             [] => std::slice::from_ref(self.system.tick_reads()),
             all => all,
         };
-        let recurring = self.system.recurring_dues();
+        let recurring = self.system.recurring_urgencies();
         let mut merged: Vec<(Vec<usize>, bool, Vec<u64>)> = Vec::new();
         for (number, reads) in all.iter().enumerate() {
             let (mask, recurs) = (self.reads(reads), recurring.contains(&number));

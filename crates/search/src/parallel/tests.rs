@@ -14,7 +14,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::*;
 use crate::Findings;
-use crate::sequential::{self, Cost};
+use crate::plain_search::{self, Cost};
 use crate::{Cause, Limit};
 use fencepost_semantics::next_state::Checks;
 use fencepost_semantics::property::Property;
@@ -69,7 +69,7 @@ struct Random {
     commands: Vec<(u16, u16, Command)>,
     parts: Vec<TickPart>,
     tick_reads: SlotSet,
-    dues: Vec<SlotSet>,
+    urgency_reads: Vec<SlotSet>,
     checks: Checks,
     like_clients: Vec<Vec<u8>>,
     like_servers: Vec<u8>,
@@ -130,7 +130,7 @@ impl Random {
             commands: Vec::new(),
             parts: Vec::new(),
             tick_reads: Vec::new(),
-            dues: Vec::new(),
+            urgency_reads: Vec::new(),
             checks: Checks {
                 asked: CheckSet::EMPTY,
                 safety: vec![Property::TokenOrder.into(), Property::StaleOverwrite.into()],
@@ -169,7 +169,7 @@ impl Random {
         }
         random.like_servers.push(0);
         if rng.happens(50) {
-            random.dues = (0..clients)
+            random.urgency_reads = (0..clients)
                 .map(|client| vec![random.client(client), random.client(client) + 1])
                 .collect();
         }
@@ -425,10 +425,10 @@ impl NextState for Random {
             state[at] == 1 && state[at + 1] == 0
         })
     }
-    fn dues(&self) -> &[SlotSet] {
-        &self.dues
+    fn urgency_reads(&self) -> &[SlotSet] {
+        &self.urgency_reads
     }
-    fn is_due(&self, due: usize, state: &Slots) -> bool {
+    fn is_urgent(&self, due: usize, state: &Slots) -> bool {
         let at = usize::from(self.client(u16::try_from(due).unwrap()));
         state[at] == 1 && state[at + 1] == 0
     }
@@ -561,7 +561,7 @@ impl fencepost_semantics::space::StateSpace for Naive {
 /// Whether an accepting cycle exists, by Kosaraju's algorithm.
 fn has_accepting_cycle(
     naive: &Naive,
-    space: &sequential::Explored<Vec<u16>>,
+    space: &plain_search::Explored<Vec<u16>>,
     condition: &AcceptanceCondition,
 ) -> bool {
     let mut graph = DiGraph::<(), u32, usize>::default();
@@ -655,7 +655,7 @@ fn check(seed: u64) -> usize {
     let enough = |progress: crate::Progress| {
         (progress.states > MAX_STATES).then_some(Limit::States(MAX_STATES))
     };
-    let explored = sequential::explore(&naive, enough);
+    let explored = plain_search::explore(&naive, enough);
     if explored.as_ref().is_ok_and(|space| space.cut_off.is_some()) {
         return 0; // Too large for the sequential search.
     }
@@ -727,7 +727,7 @@ fn check(seed: u64) -> usize {
 
 fn compare(
     naive: &Naive,
-    space: &sequential::Explored<Vec<u16>>,
+    space: &plain_search::Explored<Vec<u16>>,
     system: &Arc<dyn NextState>,
     found: &Findings,
     seed: u64,
@@ -817,13 +817,9 @@ fn all_engines_agree_on_properties_with_several_loops() {
     for seed in 0..100 {
         let system: Arc<dyn NextState> = Arc::new(with_many_loops(seed));
         let naive = Naive(Arc::clone(&system));
-        let plain = crate::reference::search_space(
-            &naive,
-            CheckSet::EMPTY,
-            crate::Until::Complete,
-            &limits,
-        )
-        .unwrap();
+        let plain =
+            crate::plain::search_space(&naive, CheckSet::EMPTY, crate::Until::Complete, &limits)
+                .unwrap();
         if plain.limit().is_some() {
             continue;
         }

@@ -28,10 +28,10 @@ pub(super) struct TimeCheck {
 impl TimeCheck {
     /// `None` if the rules cannot stop time.
     pub(super) fn new(job: &Job) -> Option<TimeCheck> {
-        let urgency_guards = job.system.recurring_dues();
+        let urgency_guards = job.system.recurring_urgencies();
         let reads = urgency_guards
             .iter()
-            .filter_map(|it| job.system.dues().get(*it))
+            .filter_map(|it| job.system.urgency_reads().get(*it))
             .flatten();
         let reads = job.packing.mask(reads);
         (!urgency_guards.is_empty()).then(|| TimeCheck {
@@ -109,7 +109,7 @@ impl TimeCheck {
             job.packing.unpack(state, &mut unpacked);
             job.system.is_cut(&unpacked)
         };
-        trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.system.doubts() == 0
+        trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.system.failed_assumptions() == 0
     }
 }
 

@@ -8,7 +8,7 @@ use fencepost_semantics::next_state::NextState;
 
 use super::{findings, load};
 use crate::reductions::Reductions;
-use crate::{Engine, Fast, Limits, Reference};
+use crate::{Engine, Fast, Limits, Plain};
 
 /// An operation, and whether it needs no more of `lease` than whether it runs.
 const OPERATIONS: [(&str, bool); 7] = [
@@ -85,7 +85,7 @@ fn the_search_finds_the_states_of_the_interpreter() {
     };
     for (operation, _) in OPERATIONS {
         let program = load(&model(operation)).unwrap();
-        let [cached, interpreted] = [&unreduced as &dyn Engine, &Reference].map(|engine| {
+        let [cached, interpreted] = [&unreduced as &dyn Engine, &Plain].map(|engine| {
             let found = findings(engine, &program, all(), &Limits::default()).unwrap();
             (found.statistics.states, found.statistics.transitions)
         });

@@ -17,7 +17,7 @@ use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::{each_random_program, findings};
 use crate::fast::{Fast, Reductions};
-use crate::{Cause, Engine, Failure, Findings, Limits, Reference, StaterightBfs, Stop};
+use crate::{Cause, Engine, Failure, Findings, Limits, Plain, StaterightBfs, Stop};
 
 /// Larger programs are skipped.
 const MAX_STATES: usize = 2_500;
@@ -37,7 +37,7 @@ pub(super) fn agree_on(
         states: Some(max_states),
         ..Limits::default()
     };
-    let reference = explored(&Reference, &limits);
+    let reference = explored(&Plain, &limits);
     if reference
         .as_ref()
         .is_ok_and(|reference| reference.limit().is_some())

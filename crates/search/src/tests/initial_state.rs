@@ -6,7 +6,7 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::Property;
 
 use super::engines::agree;
-use crate::{Findings, Limits, Reference};
+use crate::{Findings, Limits, Plain};
 
 fn model(text: &str) -> Model {
     let file = ModelFile::parse("beginning.toml", text);
@@ -22,7 +22,7 @@ fn explored(text: &str) -> (Model, Findings) {
         agree(&model.program).expect("engines agree") > 0,
         "too large"
     );
-    let found = super::findings(&Reference, &model.program, all(), &Limits::default());
+    let found = super::findings(&Plain, &model.program, all(), &Limits::default());
     (model, found.expect("no error"))
 }
 

@@ -4,7 +4,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckSet, Property};
 
 use super::{findings, load};
-use crate::{Engine, Fast, Limits, Reference, Undecided, Verdict, views};
+use crate::{Engine, Fast, Limits, Plain, Undecided, Verdict, views};
 
 const SERVICE: &str = "name = 'omission'
 [service.lock]
@@ -49,7 +49,7 @@ fn assert_prevents(cutoff: Cutoff, properties: &[Property], incomplete: &str, co
     let unknown = Verdict::Unknown(Undecided::Cutoff(cutoff));
     for (text, expected) in [(incomplete, unknown), (complete, Verdict::Proved)] {
         let program = load(text).unwrap();
-        for engine in [&Fast::default() as &dyn Engine, &Reference] {
+        for engine in [&Fast::default() as &dyn Engine, &Plain] {
             let found = findings(engine, &program, asked, &Limits::default()).unwrap();
             for property in properties {
                 assert_eq!(found.verdict(*property, &[]), expected, "{property:?}");

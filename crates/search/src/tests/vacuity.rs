@@ -12,7 +12,7 @@ use fencepost_semantics::property::Property::{
 use fencepost_semantics::property::{CheckSet, Property};
 
 use super::{findings, load};
-use crate::{Engine, Fast, Findings, Limits, Reference, Verdict};
+use crate::{Engine, Fast, Findings, Limits, Plain, Verdict};
 
 const ALL: [Property; 5] = [
     GrantOverlap,
@@ -68,7 +68,7 @@ fn assert_vacuous(text: &str, expected: &[Property]) {
         ALL.into_iter().filter(is_vacuous).collect::<Vec<_>>()
     };
     let (fast, mut separately) = (Fast::default(), Findings::default());
-    for engine in [&fast as &dyn Engine, &Reference] {
+    for engine in [&fast as &dyn Engine, &Plain] {
         assert_eq!(
             vacuous(&findings(engine, &program, asked(), &limits).unwrap()),
             expected
@@ -176,7 +176,7 @@ fn clients_compete_only_for_the_same_lock_and_beyond_its_permits() {
 fn a_bound_on_messages_leaves_a_proof_without_subject_a_proof() {
     let text = MODEL.replace("copies = 2", "copies = 1");
     let asked = [BeliefOverlap].into_iter().collect();
-    let mut found = findings(&Reference, &load(&text).unwrap(), asked, &Limits::default()).unwrap();
+    let mut found = findings(&Plain, &load(&text).unwrap(), asked, &Limits::default()).unwrap();
     found.cutoffs.insert(Cutoff::InFlightBound);
     assert!(found.vacuity(BeliefOverlap).is_some());
     assert_eq!(found.verdict(BeliefOverlap, &[]), Verdict::Proved);
@@ -189,7 +189,7 @@ fn the_processes_of_a_cluster_share_their_subjects() {
         [(); 2].map(|()| Compiled::new(&program, asked(), Options::default()).unwrap());
     walk(&busy, 1_000).unwrap();
     assert_eq!(idle.without_subject(), asked());
-    idle.execute(&busy.executed());
+    idle.merge_coverage(&busy.encoded_coverage());
     assert_eq!(idle.without_subject(), CheckSet::EMPTY);
-    assert_eq!(idle.executed(), busy.executed());
+    assert_eq!(idle.encoded_coverage(), busy.encoded_coverage());
 }

@@ -6,7 +6,7 @@ use fencepost_language::program::properties::Selection;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::{findings, load};
-use crate::{Engine, Fast, Limits, Reference};
+use crate::{Engine, Fast, Limits, Plain};
 
 /// Each lets five counters count up to 3, in any order.
 const BODIES: [&str; 3] = [
@@ -36,7 +36,7 @@ service.s.code = '''\nstate\n  x: 0..3 per 1..5\naction step\n  {body}\n'''"
 fn results_equal_the_interpreters_on_any_number_of_threads() {
     for body in BODIES {
         for invariant in ["s.x[1] <= 3", "some k in 1..5: s.x[k] < 3"] {
-            let expected = result(&Reference, body, invariant).unwrap();
+            let expected = result(&Plain, body, invariant).unwrap();
             assert_eq!(expected.0, 4_usize.pow(5));
             for threads in [1, 3] {
                 let fast = Fast {
@@ -55,6 +55,6 @@ fn a_late_model_error_keeps_its_path() {
         let body = format!("{body}\n  if x[1] + x[2] + x[3] is 9\n    x[1] = x[1] + 1");
         let path = result(&Fast::default(), &body, "s.x[1] <= 3").unwrap_err();
         assert_eq!(path.len(), 9);
-        assert_eq!(Err(path), result(&Reference, &body, "s.x[1] <= 3"));
+        assert_eq!(Err(path), result(&Plain, &body, "s.x[1] <= 3"));
     }
 }

@@ -13,7 +13,7 @@ use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
 
 use super::each_random_program;
-use crate::{Fast, Limits, Pass, Reference, Task, Until, driver, reference};
+use crate::{Fast, Limits, Pass, Plain, Task, Until, driver, reference};
 
 /// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
 fn stops_time(system: &dyn NextState) -> Option<bool> {
@@ -25,7 +25,7 @@ fn stops_time(system: &dyn NextState) -> Option<bool> {
             edges.extend((kind.faults == 0).then_some((passes.len(), to)));
         }
         passes.push(system.can_tick(&state) || system.is_cut(&state));
-        if states.len() > 500 || system.doubts() != 0 {
+        if states.len() > 500 || system.failed_assumptions() != 0 {
             return None;
         }
     }
@@ -52,9 +52,9 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
         program: Arc::clone(program),
         asked,
     });
-    let interpreted = driver::run_pass(&Reference, &pass, &limits).err();
+    let interpreted = driver::run_pass(&Plain, &pass, &limits).err();
     let fast = driver::run_pass(&Fast::default(), &pass, &limits).err();
-    let compiled = reference::search_space(
+    let compiled = plain::search_space(
         &SlotSpace { rules: &system },
         asked,
         Until::Complete,

@@ -70,11 +70,11 @@ use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::{self, Deadline};
 use crate::driver::{in_flight, pauses};
-use crate::failure::{Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings};
 use crate::limits::{Limit, Limits};
 use crate::meter::{self, End, Meter, Unit};
-use crate::sequential::guarded;
+use crate::plain_search::guarded;
 
 /// How many states of three real clients are expanded to check a proof.
 const CHECKED_STATES: usize = 4000;
@@ -180,7 +180,7 @@ fn prove_as_given(
             Vec::new,
         )
     };
-    let internal = |message| Failure::new(INTERNAL_ERROR, format!("view abstraction: {message}"));
+    let internal = |message| Failure::new(Cause::Internal, format!("view abstraction: {message}"));
     match Deadline::new(limits, Instant::now()).run(search) {
         Ok(Ok(Ok(()))) => {}
         Ok(Ok(Err(Obstacle::Unsupported(construct)))) => findings.unsupported = Some(construct),

@@ -158,7 +158,7 @@ impl Pair {
         });
         Ok(Pair {
             groups: groups.collect(),
-            may_stop_time: !instance.model.recurring_dues().is_empty(),
+            may_stop_time: !instance.model.recurring_urgencies().is_empty(),
             instance,
             closed_queue: scope.closed_queue.clone(),
         })
@@ -169,7 +169,7 @@ impl Pair {
         let model = &self.instance.model;
         let is_due = |recurs: bool| {
             let mut urgent = model.system().urgent.iter().enumerate();
-            urgent.any(|(at, it)| it.recurs == recurs && model.is_due(at, state))
+            urgent.any(|(at, it)| it.recurs == recurs && model.is_urgent(at, state))
         };
         let is_busy = self.may_stop_time.then(|| is_due(true))?;
         (is_busy || !is_due(false)).then(|| Candidate {

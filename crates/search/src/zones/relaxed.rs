@@ -107,7 +107,7 @@ mod tests {
     use super::*;
     use crate::cancel::Deadline;
     use crate::zones::symmetry::interchangeable;
-    use crate::{Checked, Limits, Reference, Task, check};
+    use crate::{Checked, Limits, Plain, Task, check};
 
     fn proves(relaxation: Relaxation, program: &Arc<Program>, property: Property) -> bool {
         let search = relaxation.start(
@@ -158,7 +158,7 @@ mod tests {
             };
             let Ok(Checked {
                 program, findings, ..
-            }) = check(&Reference, &task, &limits)
+            }) = check(&Plain, &task, &limits)
             else {
                 return Ok(0);
             };

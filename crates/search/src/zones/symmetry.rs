@@ -85,7 +85,7 @@ mod tests {
 
     use super::*;
     use crate::zones::conditions::Condition;
-    use crate::{Limits, Pass, Reference, Task};
+    use crate::{Limits, Pass, Plain, Task};
 
     /// The age of the awaited timer, the label and the target. `None` stands for a model error.
     type Step = (Option<i64>, Option<(Label, ProductState)>);
@@ -210,7 +210,7 @@ mod tests {
                     renames_clients,
                     ..Pass::new(&task)
                 };
-                let found = crate::driver::run_pass(&Reference, &pass, &limits).ok()?;
+                let found = crate::driver::run_pass(&Plain, &pass, &limits).ok()?;
                 (found.limit().is_none() && found.undecided.is_empty()).then_some(found.unviolated)
             };
             let is_symmetric = !interchangeable(&task.program).clients.is_empty();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
-use fencepost_search::{Limits, Reference, Task};
+use fencepost_search::{Limits, Plain, Task};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckSet, Property};
 
@@ -64,7 +64,7 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
         program: model.program.clone(),
         asked,
     };
-    let found = fencepost_search::check(&Reference, &task, &Limits::default());
+    let found = fencepost_search::check(&Plain, &task, &Limits::default());
     let found = found.expect("no error").findings;
     let checked = Product::new(program, asked);
     let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();

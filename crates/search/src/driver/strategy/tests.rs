@@ -66,7 +66,7 @@ fn play_in(
         found.statistics.states = attempt.states.unwrap_or(LARGE);
         let coverage = found.coverage.insert(Coverage::default());
         if !matches!(answer, Idle | Vacuous | Stopped(_)) {
-            coverage.deeds = [Trigger::Grant, Trigger::Write, Trigger::Want].into();
+            coverage.triggers = [Trigger::Grant, Trigger::Write, Trigger::Want].into();
         }
         match *answer {
             TooLarge | Idle => {}

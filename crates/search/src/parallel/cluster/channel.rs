@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::heartbeat::Peers;
-use crate::failure::{Cause, Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 
 /// The longest wait between checks for lost peers.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -66,7 +66,7 @@ impl Channel {
         value: &T,
     ) -> Result<Vec<T>, Failure> {
         let text = serde_json::to_string(value);
-        let text = text.map_err(|error| Failure::new(INTERNAL_ERROR, error.to_string()))?;
+        let text = text.map_err(|error| Failure::new(Cause::Internal, error.to_string()))?;
         let mut values = Vec::new();
         for (peer, text) in self.broadcast_text(text)?.iter().enumerate() {
             values.push(serde_json::from_str(text).map_err(|_| self.out_of_step(peer))?);

@@ -18,7 +18,7 @@ use crate::parallel::queue::Queue;
 use crate::parallel::store::Store;
 use crate::parallel::tree::{Root, Scratch};
 use crate::parallel::word::hash;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 use crate::{Failure, Limit, cancel, threads};
 
 struct Marks<'a> {

@@ -10,7 +10,7 @@ use super::session::{ClusterSession, require_same};
 use crate::parallel::Model;
 use crate::parallel::explore::{Explored, explore};
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch};
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 use crate::{Failure, Findings, Limits, threads};
 
 impl ParallelSearch {
@@ -92,13 +92,13 @@ fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Ex
     let system = &job.system;
     let own = (
         std::mem::take(&mut explored.summary),
-        system.doubts(),
-        system.executed(),
+        system.failed_assumptions(),
+        system.encoded_coverage(),
     );
-    for (summary, doubts, executed) in channel.broadcast(&own)? {
+    for (summary, failed, coverage) in channel.broadcast(&own)? {
         explored.summary.merge(summary);
-        system.doubt(doubts);
-        system.execute(&executed);
+        system.merge_failed_assumptions(failed);
+        system.merge_coverage(&coverage);
     }
     Ok(explored)
 }

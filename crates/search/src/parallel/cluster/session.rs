@@ -16,7 +16,6 @@ use super::channel::Channel;
 use super::connect::meet;
 use super::handshake::error_text;
 use super::heartbeat::{self, Peers};
-use crate::failure::INTERNAL_ERROR;
 use crate::reductions::Reductions;
 use crate::{Cause, Failure, Limits, threads};
 
@@ -135,7 +134,7 @@ pub fn on_process_0<T: Serialize + DeserializeOwned>(
     let mut own = Vec::from_iter(session.reports().then(compute));
     let mut received = session.broadcast(&own)?.swap_remove(0);
     let value = own.pop().or(received.pop());
-    value.ok_or_else(|| Failure::new(INTERNAL_ERROR, "process 0 has sent no result"))
+    value.ok_or_else(|| Failure::new(Cause::Internal, "process 0 has sent no result"))
 }
 
 /// Gives every process the lowest limits on states and time, because these decide what is searched.

@@ -14,7 +14,7 @@ use super::worker::{Round, Worker};
 use crate::parallel::cluster::Channel;
 use crate::parallel::columns::BATCH;
 use crate::parallel::queue::Queue;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 use crate::{Cause, Failure, Limit, Progress, threads};
 
 /// The leader does smaller rounds alone. Small with debug assertions, so that tests use several

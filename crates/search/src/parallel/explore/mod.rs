@@ -28,7 +28,7 @@ use super::cluster::Channel;
 use super::edge_log::EdgeLog;
 use super::queue::Queue;
 use super::store::Store;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 use crate::{Failure, threads};
 
 /// What one process knows after the exploration.

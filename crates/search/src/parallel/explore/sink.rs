@@ -11,7 +11,7 @@ use crate::parallel::compact_set::Presence;
 use crate::parallel::queue::Queue;
 use crate::parallel::shard::Shard;
 use crate::parallel::tree::Root;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 use crate::threads;
 
 #[derive(Debug)]

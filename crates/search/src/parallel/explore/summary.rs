@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::Limit;
-use crate::sequential::Cost;
+use crate::plain_search::Cost;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(in crate::parallel) struct Summary {

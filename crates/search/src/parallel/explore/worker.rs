@@ -14,7 +14,7 @@ use crate::parallel::outbox::Outbox;
 use crate::parallel::pack::ExpandError;
 use crate::parallel::tree::{Root, Scratch, States};
 use crate::parallel::zeno::TimeCheck;
-use crate::sequential::{Cost, guarded};
+use crate::plain_search::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
 
 /// No level is finished beyond this multiple of the limit on states.

@@ -13,7 +13,7 @@ use crate::parallel::plan::{Bundle, Member, Plan, Tick};
 use crate::parallel::renaming::Renamings;
 use crate::parallel::unpacked::Unpacked;
 use crate::parallel::word::changed_slots;
-use crate::sequential::guarded;
+use crate::plain_search::guarded;
 
 /// A state in which a bundle has more transitions is expanded alone, so that a batch's transitions fit into memory.
 const MAX_MOVES: usize = 1 << 10;
@@ -100,9 +100,9 @@ impl Learner {
     }
 
     pub(super) fn is_due(&self, due: usize) -> bool {
-        match self.system.dues() {
+        match self.system.urgency_reads() {
             [] => !self.unpacked.can_tick(),
-            _ => self.system.is_due(due, &self.unpacked.state),
+            _ => self.system.is_urgent(due, &self.unpacked.state),
         }
     }
 

@@ -80,7 +80,7 @@ fn compare_on_random_walk(
             Some((facts, steps.collect::<BTreeSet<_>>()))
         });
         // After a failed speculation the search discards everything.
-        if one != other && system.doubts() == 0 {
+        if one != other && system.failed_assumptions() == 0 {
             let mut slots = Vec::new();
             job.packing.unpack(&state, &mut slots);
             let names = system.slots().iter().map(|it| &it.name);

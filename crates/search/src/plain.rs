@@ -1,4 +1,4 @@
-//! The reference engine: [`sequential`] search and [`lasso`] detection without reductions. The
+//! The plain engine: [`plain_search`] search and [`lasso`] detection without reductions. The
 //! other engines are tested against it.
 
 use std::collections::BTreeMap;
@@ -15,18 +15,18 @@ use web_time::Instant;
 use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};
 use super::memory::{self, MemoryGuard};
-use super::sequential::{self, Explored, Panicked};
+use super::plain_search::{self, Explored, Panicked};
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart, Until};
-use crate::failure::{Cause, Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 
 /// Sequential search over the interpreter's states.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Reference;
+pub struct Plain;
 
-impl Engine for Reference {
+impl Engine for Plain {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked.into()));
         let findings = search_space(&space, pass.asked, pass.until, limits);
@@ -71,7 +71,7 @@ pub fn search_space<S: StateSpace>(
     };
     let deadline = Deadline::new(limits, begin);
     let _scope = deadline.enter();
-    let found = sequential::explore_until(space, stop, is_answered).map_err(|it| failure(&it))?;
+    let found = plain_search::explore_until(space, stop, is_answered).map_err(|it| failure(&it))?;
     let mut findings = Findings {
         asked,
         ..Findings::default()
@@ -231,7 +231,7 @@ fn failure(panicked: &Panicked) -> Failure {
     let cause = if panicked.is_mistake {
         Cause::Model
     } else {
-        INTERNAL_ERROR
+        Cause::Internal
     };
     Failure {
         choices: path_of(&panicked.choices),
