@@ -189,7 +189,7 @@ impl SearchArgs {
     }
 
     /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
-    /// is plain_search, and stateright counts its states only at the end.
+    /// is sequential, and stateright counts its states only at the end.
     fn check_engine_options(&self) -> Result<(), CliError> {
         let option = match self.engine {
             EngineKind::Fast => return Ok(()),

@@ -104,7 +104,7 @@ fn varied_path(model: &Product, steps: usize) -> Counterexample {
         node = model
             .step(&node, &possible[choice])
             .expect("no runtime error");
-        choices.push(choice);
+        choices.push(choice as u64);
     }
     Counterexample {
         choices,

@@ -39,7 +39,7 @@ fn ends_in_violation(
     let checked = Product::new(&model.program, asked_of(model).into());
     let mut node = checked.initial();
     for choice in &counterexample.choices {
-        let event = checked.events(&node)[*choice].clone();
+        let event = checked.events(&node)[usize::try_from(*choice).unwrap()].clone();
         node = checked
             .step(&node, &event)
             .expect("it was found by a search");

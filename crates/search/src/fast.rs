@@ -136,7 +136,7 @@ impl Fast {
         } else {
             Compiled::new
         };
-        let compiled = compile(&pass.program, pass.asked.into(), options)
+        let compiled = compile(&pass.program, pass.asked, options)
             .map_err(|message| Failure::new(Cause::Model, message))?;
         let compiled = Arc::new(compiled);
         let findings = search(&Model::from(&compiled));
@@ -196,7 +196,7 @@ fn locate_error(pass: &Pass, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let product = Product::new(&pass.program, pass.asked.into());
+    let product = Product::new(&pass.program, pass.asked);
     let mut node = product.initial();
     for choice in &failure.choices {
         let event = product.event(&node, *choice);

@@ -28,7 +28,7 @@ pub struct Plain;
 
 impl Engine for Plain {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked.into()));
+        let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked));
         let findings = search_space(&space, pass.asked, pass.until, limits);
         if let Some(class) = space.lagged() {
             return Err(Restart::InexactRanks(class).into());

@@ -64,6 +64,6 @@ impl Size {
 }
 
 fn compile(program: &Arc<Program>, asked: CheckSet, limits: &Limits) -> Option<Compiled> {
-    let compile = || Compiled::new(program, asked.into(), Options::default()).ok();
+    let compile = || Compiled::new(program, asked, Options::default()).ok();
     Deadline::new(limits, Instant::now()).run(compile).ok()?
 }

@@ -2,8 +2,8 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Instruction, Program, ServiceId, Type, Variable};
+use fencepost_semantics::interpreter::Value;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
-use fencepost_semantics::interpreter::{Event, Value};
 
 use crate::phrase::plain;
 use crate::{Frame, Trace, variables};

@@ -144,7 +144,7 @@ fn a_first_lease_is_not_described_as_a_renewal() {
 
 /// Replays the cheapest `double-grant` violation of `redis-failover`. The path is given because the
 /// search is slow.
-fn failover(variant: &str, choices: &[usize]) -> Trace {
+fn failover(variant: &str, choices: &[u64]) -> Trace {
     let model = of_catalogue("redis-failover", variant, &[]);
     let trace = Trace::of_choices(&checked(&model), choices, None);
     assert!(trace.violation(DoubleGrant).is_some(), "{variant}");

@@ -11,6 +11,7 @@ use fencepost_loader::CLIENT_COUNT;
 use fencepost_oracle::Witness;
 use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
+use fencepost_semantics::interpreter::runs_action;
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -53,9 +54,7 @@ fn is_lone_refusal(row: &PropertyResult) -> bool {
         }));
         // An `action` stands for the world outside the model, such as another writer.
         let has_action = trace.steps.iter().any(|step| match step.event {
-            Event::Serve { service, act, .. } => {
-                program.services[usize::from(service)].acts[usize::from(act)].is_optional
-            }
+            Event::Serve { .. } => runs_action(program, &step.event),
             _ => false,
         });
         trace.faults().total() > 0 || clients.len() > 1 || has_action

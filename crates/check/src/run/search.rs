@@ -187,7 +187,7 @@ impl Query {
     pub fn keyed_task(&self) -> Task {
         Task {
             program: Arc::clone(&self.model.program),
-            asked: self.checks().into(),
+            asked: self.checks(),
         }
     }
 
@@ -285,7 +285,7 @@ impl Search {
 
     /// The model with the monitors of the properties.
     pub fn product(&self) -> Product {
-        Product::new(&self.query.model.program, self.query.checks().into())
+        Product::new(&self.query.model.program, self.query.checks())
     }
 
     /// What prevents a proof of the property, apart from a limit.

@@ -27,8 +27,7 @@ impl RuntimeError {
             return None;
         }
         let end_in = |model: &Model| {
-            let product =
-                Product::new(&model.program, CheckSet::selected_in(&model.program).into());
+            let product = Product::new(&model.program, CheckSet::selected_in(&model.program));
             (replay(&product, &failure.choices), product)
         };
         let (end, product) = end_in(model);

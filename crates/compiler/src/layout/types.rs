@@ -143,6 +143,7 @@ impl Shapes<'_> {
                     )
                 }
             },
+            Type::Duration { .. } => unreachable!("`lower` rejects timed programs"),
             Type::Timer(max) => (Sort::Timer, 0, self.stretched(max).into(), false, Plain),
             Type::Instant { past, ahead } => {
                 (Sort::Instant, -i32::from(past), ahead.into(), true, Plain)

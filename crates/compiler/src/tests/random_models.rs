@@ -41,14 +41,14 @@ variants! {
         StartThread StopThread Stop End;
     Expr: Value Load Caller MeClient MeServer Now Not And Or Is Less Plus Minus Choose IsRunning LeftOf VersionOf
         SnapshotOf IsStopped IsUp LengthOf In First Pick AnyOf FreshId Record;
-    Type: YesNo Number Choice Client Server Id Counter Timer Instant Queue Set Record Table Grant Data Copy Version;
+    Type: YesNo Number Duration Choice Client Server Id Counter Timer Instant Queue Set Record Table Grant Data Copy Version;
     Base: Server Shared Client Node Local;
     PathStep: Index Field;
     CallTarget: One AnyOne All Others Those;
     ReplyMode: YesNo Value Highest Lowest Count Same Each;
     Basis: LastRead Copy Blind;
     Snapshot: LastRead Copy;
-    Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick;
+    Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick Time;
     PauseTarget: Node Client Thread;
     LossKind: Request Answer Nothing;
 }
@@ -126,6 +126,8 @@ fn random_models_execute_every_construct() {
     let mut missing: BTreeSet<_> = VARIANTS
         .iter()
         .copied()
+        // Timed programs are not compiled.
+        .filter(|name| !["Type::Duration", "Event::Time"].contains(name))
         .chain([LABEL_WITHOUT_TIME])
         .collect();
     for seed in 0..300 {

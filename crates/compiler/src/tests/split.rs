@@ -32,7 +32,7 @@ fn fire_part(part: &Part, state: &[u16]) -> Fired {
 
 /// Splits each command `depth` times and checks the parts. Returns those of each command.
 fn checked_parts(program: &Arc<Program>, depth: usize) -> Result<Vec<Vec<Part>>, String> {
-    let asked = CheckId::selected_in(program).map_or(all(), |it| CheckSet::from_iter([it]).into());
+    let asked = CheckId::selected_in(program).map_or(all(), |it| CheckSet::from_iter([it]));
     let system = Arc::new(Compiled::new(program, asked, whole())?);
     let (states, mut rng) = (some_states(&*system, 100), Rng::new(1));
     let check = |index| {

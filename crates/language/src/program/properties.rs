@@ -9,8 +9,8 @@ use fencepost_document::collections::IntoTree;
 
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
-    Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
-    ServiceId, ThreadId, Ticks, Variable,
+    Base, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program, ServiceId,
+    ThreadId, Ticks, Variable,
 };
 use crate::syntax::ast::Span;
 

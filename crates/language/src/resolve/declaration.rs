@@ -8,7 +8,6 @@ use fencepost_document::fraction::Fraction;
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::Nanos;
-use crate::program::timing::Nanos;
 use crate::program::{Bound, Delay, LossKind, Ticks};
 use crate::settings::amount::Amount;
 use crate::syntax::ast;

@@ -11,15 +11,13 @@ use fencepost_document::fraction::Fraction;
 
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
-use super::types::can_be_none;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::{MAX_DURATIONS, Nanos, STEP_KEY, Timing};
-use crate::program::{Program, Ticks, Type};
+use crate::program::{Program, Ticks};
 use crate::resolve::declaration::{
     Constant, LocatedDiagnostic, ModelDecl, Offset, Parameter, PropertyDecl,
 };
 use crate::syntax::ast::Span;
-use crate::transform::rewrite::Part;
 
 /// The durations known to one attempt.
 pub(super) struct DurationTable {

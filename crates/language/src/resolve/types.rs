@@ -2,7 +2,6 @@
 
 use fencepost_document::wording::listed;
 
-use super::number::to_id;
 use crate::analysis::types::contains;
 use crate::program::{Domain, Literal, Type};
 

@@ -9,7 +9,6 @@ use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::timing::Nanos;
 use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 use fencepost_language::settings::range;
 
@@ -55,7 +54,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         crash(reader, of, stays_down, entry, path);
     }
     if let Some(field) = of_all {
-        for (mut rule, gap) in rules(reader, &field) {
+        for mut rule in rules(reader, &field) {
             if rule.of.is_empty() && !exceptions.pauses.is_empty() {
                 rule.of = all_but(reader, &exceptions.pauses);
                 if rule.of.is_empty() {
@@ -169,7 +168,7 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
 }
 
 fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
-    for (mut rule, gap) in rules(reader, field) {
+    for mut rule in rules(reader, field) {
         if rule.of.is_empty() {
             rule.of = vec![target.to_string()];
         }

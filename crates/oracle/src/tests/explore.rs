@@ -58,7 +58,7 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<F
     let (findings, program) = match check_program(
         &Fast::default(),
         program,
-        asked(program).union(further(program).into()),
+        asked(program).union(further(program)),
         &limits,
     ) {
         Ok(found) => found,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClassId, Program};
-use fencepost_search::{Findings, Limits, Until, reference};
+use fencepost_search::{Findings, Limits, Until, plain};
 use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use fencepost_semantics::property::{CheckSet, marks};
@@ -91,7 +91,7 @@ pub(super) fn agrees_with_grid(
     let program = &Arc::new(larger.last().unwrap());
     for parts in [1, 2, 4, 12] {
         let space = Grid {
-            product: Product::new(program, zones.asked.into()),
+            product: Product::new(program, zones.asked),
             grid: SECOND / parts,
         };
         let grid = plain::search_space(&space, zones.asked, Until::Complete, &limits)

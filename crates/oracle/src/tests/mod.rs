@@ -100,7 +100,7 @@ fn small_models_get_their_known_verdicts() {
                 let (findings, program) = check_program(
                     *engine,
                     &program,
-                    CheckSet::from_iter([property]).into(),
+                    CheckSet::from_iter([property]),
                     &Limits::default(),
                 )
                 .unwrap();

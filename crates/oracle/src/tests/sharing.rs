@@ -70,7 +70,7 @@ fn expect(model: &Model, verdict: &str, properties: &str) {
         let property = CheckId::of(&program, name.into());
         let found = id.not_asked(&program).map_or_else(
             || {
-                let asked = CheckSet::from_iter([property]).into();
+                let asked = CheckSet::from_iter([property]);
                 let (findings, program) =
                     check_program(&Fast::default(), &program, asked, &Limits::default()).unwrap();
                 assert_eq!(confirm_all(&program, &findings), Ok(()));

@@ -254,13 +254,8 @@ fn covers_smaller_distances(text: &str, zones: &Findings, limits: &Limits) -> Re
     if smaller == text || proved.is_empty() {
         return Ok(());
     }
-    let (findings, _) = check_program(
-        &Fast::default(),
-        &model(&smaller)?.program,
-        proved.into(),
-        limits,
-    )
-    .map_err(|it| it.message)?;
+    let (findings, _) = check_program(&Fast::default(), &model(&smaller)?.program, proved, limits)
+        .map_err(|it| it.message)?;
     match findings.violations.keys().next() {
         Some(property) => Err(format!(
             "{property:?} is proved, but violated at half the distance"

@@ -30,7 +30,7 @@ pub(super) fn check(text: &str, property: &str, settings: &[&str]) -> (Findings,
     let (findings, program) = check_program(
         &Fast::default(),
         &program,
-        CheckSet::from_iter([property]).into(),
+        CheckSet::from_iter([property]),
         &Limits::default(),
     )
     .unwrap();

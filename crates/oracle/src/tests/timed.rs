@@ -30,7 +30,7 @@ fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String
         ..Limits::default()
     };
     let (reduced, program) =
-        check_program(&Plain, program, safety.into(), &limits).map_err(|it| it.message)?;
+        check_program(&Plain, program, safety, &limits).map_err(|it| it.message)?;
     confirm_all(&program, &reduced)?;
     let differs = |it: &_| reduced.verdict(*it, &[]).word() != all.verdict(*it, &[]).word();
     match safety.iter().find(differs) {
@@ -104,7 +104,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
             _ => Ok(0),
         };
         let all = stated
-            .map(|it| (CheckSet::selected_in(&it).into(), it))
+            .map(|it| (CheckSet::selected_in(&it), it))
             .chain([(safety, model.program.clone())]);
         all.map(compare)
             .sum::<Result<usize, String>>()

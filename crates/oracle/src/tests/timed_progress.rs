@@ -29,7 +29,7 @@ fn check(model: &Model, asked: CheckSet, zones: Option<usize>) -> Option<Finding
         states: zones,
         ..Limits::default()
     };
-    let result = check_program(&Fast::default(), &model.program, asked.into(), &limits);
+    let result = check_program(&Fast::default(), &model.program, asked, &limits);
     let (findings, program) = result.ok()?;
     assert_eq!(confirm_all(&program, &findings), Ok(()));
     Some(findings)
@@ -40,7 +40,7 @@ fn assert_proved_by_one_search(model: &Model, asked: CheckSet) {
     let (program, hints) = (model.program.clone(), Hints::default());
     let task = Task {
         program,
-        asked: asked.into(),
+        asked: asked,
     };
     let limits = Limits {
         states: Some(150_000),

@@ -66,7 +66,7 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
     check_program(
         &Fast::default(),
         program,
-        CheckSet::selected_in(program).into(),
+        CheckSet::selected_in(program),
         &Limits::default(),
     )
     .unwrap()
@@ -77,13 +77,7 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
 fn assert_result(text: &str, expected: &str) {
     let (findings, program) = search(&selected(text));
     confirm_all(&program, &findings).unwrap();
-    lockstep(
-        &program,
-        CheckSet::selected_in(&program).into(),
-        whole(),
-        60,
-    )
-    .unwrap();
+    lockstep(&program, CheckSet::selected_in(&program), whole(), 60).unwrap();
     let result = match findings.verdict(CheckId::selected_in(&program).unwrap(), &[]) {
         Verdict::Violated(path) => {
             let values = Evidence::of(&program, &path.choices).unwrap().values;
@@ -345,7 +339,7 @@ fn an_undefined_condition_is_a_model_error() {
             let failure = check_program(
                 engine,
                 &program,
-                CheckSet::selected_in(&program).into(),
+                CheckSet::selected_in(&program),
                 &Limits::default(),
             )
             .unwrap_err();
@@ -417,7 +411,7 @@ fn the_oracle_agrees_on_random_properties() {
         let (findings, program) = match check_program(
             &Fast::default(),
             &program,
-            CheckSet::selected_in(&program).into(),
+            CheckSet::selected_in(&program),
             &limits,
         ) {
             Err(failure) if failure.cause == Cause::Model => return Ok(false),

@@ -89,7 +89,7 @@ fn assert_most_are_complete(results: &[Option<Summary>]) {
 #[ignore = "slow"]
 fn every_catalogue_variant_exports() {
     for (name, model) in sample(variants()) {
-        let text = promela(&model.program, safety(&model).into(), &Head::default());
+        let text = promela(&model.program, safety(&model), &Head::default());
         assert!(text.is_ok(), "{name}: {text:?}");
     }
 }
@@ -103,7 +103,7 @@ fn user_text_cannot_leave_a_comment() {
         counts: None,
     };
     let model = model(FAULTS);
-    let output = promela(&model.program, safety(&model).into(), &head).unwrap();
+    let output = promela(&model.program, safety(&model), &head).unwrap();
     let (header, code) = output.split_once("\n */\n").unwrap();
     assert!(!header.contains("*/") && !header.contains('\r'), "{header}");
     assert!(
@@ -116,7 +116,7 @@ fn user_text_cannot_leave_a_comment() {
 #[test]
 fn ambiguous_snapshots_are_rejected() {
     let model = soundness_case("snapshot-of-table");
-    let error = promela(&model.program, safety(&model).into(), &Head::default()).unwrap_err();
+    let error = promela(&model.program, safety(&model), &Head::default()).unwrap_err();
     assert!(
         error.to_string().contains("snapshots of a table"),
         "{error}"

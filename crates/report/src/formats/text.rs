@@ -7,7 +7,7 @@ use fencepost_check::{
 };
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{IgnoredOption, Model, PartialOption};
-use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_search::{Failure, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::printable;
@@ -249,7 +249,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
 #[must_use]
 pub fn failure(failure: &Failure, model: &Model) -> String {
     match failure.cause {
-        Cause => format!(
+        Cause::Internal => format!(
             "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in fencepost, not of the model; please report it with the model",
             failure.message,
             path(failure, model).join(", ")

@@ -8,7 +8,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
 fn monitors(program: &Arc<Program>, asked: impl IntoIterator<Item = CheckId>) -> Monitors {
-    Monitors::new(program, CheckSet::from_iter(asked).into())
+    Monitors::new(program, CheckSet::from_iter(asked))
 }
 
 /// The safety property with the largest monitor, and those that add nothing to it. Liveness

@@ -27,7 +27,7 @@ fn assertions(text: &str) -> Task {
         .select(&file.program(None, &[]).unwrap())
         .unwrap();
     Task {
-        asked: CheckSet::selected_in(&program).into(),
+        asked: CheckSet::selected_in(&program),
         program,
     }
 }

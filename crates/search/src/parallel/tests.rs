@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use fencepost_semantics::choice::path_of;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
 };
@@ -735,7 +736,9 @@ fn compare(
     for (bit, property) in (0..).zip([Property::TokenOrder, Property::StaleOverwrite]) {
         let violations = (0..space.len())
             .filter(|number| space.state(*number)[usize::from(VIOLATED)] >> bit & 1 == 1);
-        let best = space.best(violations).map(|number| space.choices(number));
+        let best = space
+            .best(violations)
+            .map(|number| path_of(&space.choices(number)));
         let actual = found
             .violations
             .get(&property.into())
@@ -751,8 +754,14 @@ fn compare(
     );
     if let Some(lasso) = lasso {
         let from = lasso.loop_from.unwrap();
+        let indices = Vec::from_iter(
+            lasso
+                .choices
+                .iter()
+                .map(|choice| usize::try_from(*choice).unwrap()),
+        );
         assert!(from < lasso.choices.len());
-        let (_, entry, end, marks, facts) = replay_lasso(naive, &lasso.choices, from);
+        let (_, entry, end, marks, facts) = replay_lasso(naive, &indices, from);
         assert_eq!(entry, end, "seed {seed}");
         assert!(marks & condition.never == 0, "seed {seed}");
         assert!(

@@ -20,5 +20,5 @@ fn a_choice_holds_a_delay_of_more_than_32_bits() {
     assert_eq!(product.event(&node, 5_001_000_000), Some(delay));
     // The low 32 bits of this choice would be the index of the first event.
     let long = TimeEvent::Delay((1 << 40) - 1_000_000);
-    assert_eq!(product.event(&node, 1 << 40), Some(long.into()));
+    assert_eq!(product.event(&node, 1 << 40), Some(Event::Time(long)));
 }

@@ -49,12 +49,7 @@ fn random_processes_have_the_same_errors_and_coverage() {
                 threads: 1,
                 reductions,
             };
-            findings(
-                &engine,
-                &program,
-                CheckSet::EMPTY.into(),
-                &Limits::default(),
-            )
+            findings(&engine, &program, CheckSet::EMPTY, &Limits::default())
         });
         match (reduced, plain) {
             (Ok(reduced), Ok(plain)) if reduced.coverage == plain.coverage => {

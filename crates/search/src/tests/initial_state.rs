@@ -93,10 +93,12 @@ fn a_restart_chooses_volatile_values_again() {
     assert!(!kept.violations.contains_key(&Property::StuckLock.into()));
     let (model, lost) = explored(&lock("volatile state"));
     let example = &lost.violations[&Property::StuckLock.into()];
-    let checked = Product::new(&model.program, lost.asked.into());
+    let checked = Product::new(&model.program, lost.asked);
     let (mut node, mut restarts) = (checked.initial(), 0);
     for choice in &example.choices {
-        let event = checked.events(&node).swap_remove(*choice);
+        let event = checked
+            .events(&node)
+            .swap_remove((*choice).try_into().unwrap());
         restarts += usize::from(matches!(event, Event::Restart { .. }));
         node = checked.step(&node, &event).unwrap();
     }

@@ -17,7 +17,7 @@ const SHARED_STEP: &str = include_str!("../../../../tests/soundness/write-after-
 
 /// The properties without a violation, and what else a verdict needs. `None` if it is large.
 fn explore(program: &Program, asked: CheckSet) -> Option<(CheckSet, String)> {
-    let (program, asked) = (Arc::new(program.clone()), asked.into());
+    let (program, asked) = (Arc::new(program.clone()), asked);
     let pass = Pass {
         builds_paths: false,
         builds_lassos: false,
@@ -84,7 +84,7 @@ fn random_programs_have_the_results_of_the_full_search() {
                 && let Some(expected) = explore(&full, asked)
             {
                 assert_eq!(explore(&reduced, asked), Some(expected), "{text}");
-                lockstep(&Arc::new(reduced), asked.into(), whole(), 50).expect(&text);
+                lockstep(&Arc::new(reduced), asked, whole(), 50).expect(&text);
                 compared += 1;
             }
         }

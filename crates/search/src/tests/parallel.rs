@@ -62,7 +62,9 @@ fn compare(compiled: Compiled) -> Result<usize, String> {
             }
             let mut state = system.initial();
             for choice in example.into_iter().flat_map(|example| &example.choices) {
-                state = transitions(&*system, &state)?.swap_remove(*choice).1;
+                state = transitions(&*system, &state)?
+                    .swap_remove((*choice).try_into().unwrap())
+                    .1;
             }
             if is_violated && state[usize::from(slot)] >> at & 1 == 0 {
                 return Err(format!("the counterexample does not violate {property:?}"));

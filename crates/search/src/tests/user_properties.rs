@@ -14,8 +14,8 @@ use super::engines::agree_on;
 /// Whether the program was small enough to compare.
 fn agree(program: &Arc<Program>) -> Result<bool, String> {
     let asked = CheckSet::selected_in(program);
-    lockstep(program, asked.into(), whole(), 100)?;
-    Ok(agree_on(program, asked.into(), 600)? > 1)
+    lockstep(program, asked, whole(), 100)?;
+    Ok(agree_on(program, asked, 600)? > 1)
 }
 
 #[test]

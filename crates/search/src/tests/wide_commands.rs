@@ -16,15 +16,14 @@ const BODIES: [&str; 3] = [
 ];
 
 /// The counts and counterexamples, or the path to the model error.
-fn result(engine: &dyn Engine, body: &str, invariant: &str) -> Result<(usize, String), Vec<usize>> {
+fn result(engine: &dyn Engine, body: &str, invariant: &str) -> Result<(usize, String), Vec<u64>> {
     let text = format!(
         "name = 'test'\nproperty.p.always = '{invariant}'
 service.s.code = '''\nstate\n  x: 0..3 per 1..5\naction step\n  {body}\n'''"
     );
     let program = Arc::new(load(&text).unwrap().select(Selection::Named(0)));
     let asked = CheckSet::from_iter(CheckId::selected_in(&program));
-    let found =
-        findings(engine, &program, asked.into(), &Limits::default()).map_err(|it| it.choices)?;
+    let found = findings(engine, &program, asked, &Limits::default()).map_err(|it| it.choices)?;
     Ok((
         found.statistics.states,
         format!("{:?} {:?}", found.unviolated, found.violations),

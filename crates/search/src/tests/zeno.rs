@@ -13,7 +13,7 @@ use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
 
 use super::each_random_program;
-use crate::{Fast, Limits, Pass, Plain, Task, Until, driver, reference};
+use crate::{Fast, Limits, Pass, Plain, Task, Until, driver, plain};
 
 /// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
 fn stops_time(system: &dyn NextState) -> Option<bool> {

@@ -52,7 +52,7 @@ impl Instance {
             derives_promises: false,
             ..Options::default()
         };
-        let model = Compiled::new(program, asked.into(), options)
+        let model = Compiled::new(program, asked, options)
             .map_err(|it| Unsupported::new(format!("a model that cannot be compiled ({it})")))?;
         let clients = ClientId::try_from(clients).expect("clients have 8-bit ids");
         let codec = Codec::new(&model, clients, scope.queue.as_ref())?;

@@ -55,7 +55,7 @@ impl Relaxation {
             return None;
         }
         // The monitors are those of the original program.
-        let mut product = Product::new(program, asked.into());
+        let mut product = Product::new(program, asked);
         product.world.program = Arc::new(self.apply(program)?);
         let mut automaton = Automaton::new(product, symmetric);
         automaton.options.is_relaxed = true;

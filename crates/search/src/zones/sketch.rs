@@ -62,8 +62,7 @@ impl Sketch {
     /// Whether a program has an execution with this outline that violates the property.
     #[must_use]
     pub fn replays(&self, program: &Arc<Program>) -> bool {
-        self.witness(&Product::new(program, self.asked.into()))
-            .is_some()
+        self.witness(&Product::new(program, self.asked)).is_some()
     }
 
     /// An execution of a product with this outline that violates the property.
@@ -83,7 +82,7 @@ impl Sketch {
     }
 
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {
-        let product = Product::new(program, self.asked.into());
+        let product = Product::new(program, self.asked);
         let mut automaton = Automaton::new(product, &Interchangeable::default());
         let path = self.origin.path(&mut automaton)?;
         let at = path.last().map_or(INITIAL, |it| automaton.edges[*it].to);

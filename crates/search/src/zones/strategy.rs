@@ -83,12 +83,12 @@ impl Strategy {
         open: CheckSet,
         incidental: CheckSet,
     ) -> Product {
-        let all = Product::new(program, open.union(incidental).into());
+        let all = Product::new(program, open.union(incidental));
         let keeps_symmetry = self.symmetric.clients.is_empty()
             || (incidental.iter()).all(|it| Condition::symmetric(&all, it).is_some());
         match incidental.is_empty() || keeps_symmetry && !all.monitors().lacks_loops() {
             true => all,
-            false => Product::new(program, open.into()),
+            false => Product::new(program, open),
         }
     }
 }

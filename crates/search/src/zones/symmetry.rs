@@ -147,7 +147,7 @@ mod tests {
         liveness: bool,
         renames_clients: bool,
     ) -> Result<bool, String> {
-        let product = Product::new(&model.program, asked(model, liveness).into());
+        let product = Product::new(&model.program, asked(model, liveness));
         let each =
             product
                 .asked
@@ -202,7 +202,7 @@ mod tests {
             let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
             let model = model.expect(&text);
             let task = Task {
-                asked: asked(&model, true).into(),
+                asked: asked(&model, true),
                 program: model.program,
             };
             let search = |renames_clients| {

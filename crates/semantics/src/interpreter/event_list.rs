@@ -8,8 +8,9 @@ use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId
 use super::Interpreter;
 use super::cutoff::Cutoffs;
 use super::enabled::{has_ready_handler, pause_rule};
-use super::event::{Choices, Event};
+use super::event::Event;
 use super::execute::Workspace;
+use super::instance::Choices;
 use super::instance::{Instance, actions, faults};
 use super::run::{Fallible, Run};
 use super::state::{Message, State};

@@ -36,7 +36,7 @@ impl Evidence {
     #[must_use]
     pub fn of(program: &Arc<Program>, choices: &[Choice]) -> Option<Evidence> {
         let check = CheckId::selected_in(program).filter(|it| it.is_user())?;
-        let product = Product::new(program, CheckSet::from_iter([check]).into());
+        let product = Product::new(program, CheckSet::from_iter([check]));
         let mut nodes = vec![product.initial()];
         for choice in choices {
             let node = nodes.last()?;

@@ -9,7 +9,8 @@ use fencepost_language::transform::notifications::NotificationQueue;
 
 use super::cutoff::Cutoffs;
 use super::enabled::pause_rule;
-use super::event::{Choices, Event};
+use super::event::Event;
+use super::instance::Choices;
 use super::run::{Fallible, ModelError, Run};
 use super::signal::Signal;
 use super::state::State;
@@ -182,11 +183,11 @@ impl Run<'_> {
             Event::Serve {
                 instance: ref action,
                 ..
-            } => self.run_internal_action(&action)?,
+            } => self.run_internal_action(action)?,
             Event::Fault {
                 instance: ref fault,
                 ..
-            } => self.fault(&fault)?,
+            } => self.fault(fault)?,
             Event::Recover { machine, .. } => self.recover(machine)?,
             Event::Restart { machine, .. } => self.restart(machine)?,
             Event::Crash(machine) => self.crash(machine),

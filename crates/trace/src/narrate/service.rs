@@ -172,8 +172,8 @@ impl Narrator<'_> {
 
     /// Shows the changes at each service, except where they are part of a delivery.
     pub(super) fn variables(&self, out: &mut Narration) {
-        let delivered = match self.step.event {
-            kind if kind.moves_clocks() => return,
+        let delivered = match &self.step.event {
+            event if event.moves_clocks() => return,
             Event::Begin { .. } => return,
             Event::Deliver { .. } | Event::Proceed { .. } => out.row.service,
             _ => None,

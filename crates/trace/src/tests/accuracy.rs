@@ -247,9 +247,9 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
                 continue;
             };
             let trace = trace.until(position);
-            let shown = Slice::of(&trace, property.into()).unwrap().shown(&trace);
+            let shown = Slice::of(&trace, property).unwrap().shown(&trace);
             let faults = (0..=position).filter(|it| trace.steps[*it].faults > 0);
-            let mut needed = faults.chain(witness(&trace, property.into()).unwrap().steps());
+            let mut needed = faults.chain(witness(&trace, property).unwrap().steps());
             assert!(
                 needed.all(|it| shown.contains(&it)),
                 "{}",
@@ -260,7 +260,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
                     verbose,
                     ..Default::default()
                 }
-                .draw(&trace, property.into(), Default::default())
+                .draw(&trace, property, Default::default())
             };
             folded += usize::from(draw(false).contains("\nFolded"));
             assert!(!draw(true).contains("\nFolded"));

@@ -67,7 +67,7 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
     let found = fencepost_search::check(&Plain, &task, &Limits::default());
     let found = found.expect("no error").findings;
     let checked = Product::new(program, asked);
-    let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();
+    let faults = |choices: &[u64]| Trace::of_choices(&checked, choices, None).faults().total();
     let violations = found.violations.iter();
     violations
         .map(|(property, example)| (property.built_in().unwrap(), faults(&example.choices)))

@@ -219,8 +219,8 @@ fn marks_lie_on_executed_lines_of_the_slice() {
         let violations = violations.filter_map(|it| Some((trace.violation(it)?, it)));
         if let Some((position, property)) = violations.min_by_key(|it| it.0) {
             let trace = trace.until(position);
-            let slice = Slice::of(&trace, property.into()).unwrap();
-            let listing = CodeListing::of(&trace, Some(property.into()), &sources);
+            let slice = Slice::of(&trace, property).unwrap();
+            let listing = CodeListing::of(&trace, Some(property), &sources);
             let mut steps = BTreeSet::new();
             for line in lines(&listing) {
                 for mark in &line.marks {

@@ -61,15 +61,15 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
         } => {
             let rule = &service(it.service).acts[usize::from(it.number)];
             match rule.given_name().filter(|_| rule.is_optional) {
-                Some(name) => format!("action {name} {}", place(&it)),
-                None => format!("rule {} {}", rule.name, place(&it)),
+                Some(name) => format!("action {name} {}", place(it)),
+                None => format!("rule {} {}", rule.name, place(it)),
             }
         }
         Event::Fault {
             instance: ref it, ..
         } => {
             let fault = &service(it.service).faults[usize::from(it.number)].name;
-            format!("fault {fault} {}", place(&it))
+            format!("fault {fault} {}", place(it))
         }
         Event::Pause(it) => format!("pause {}", program.pause_name(it)),
         Event::Resume(it) => format!("resume {}", program.pause_name(it)),

@@ -133,7 +133,7 @@ fn with_monitors_of(original: &Trace, replay: Trace, model: &Model) -> Trace {
         .filter(|id| id.built_in().is_some() && model.why_inapplicable(*id).is_none())
         .map(|id| CheckId::of(&model.program, id));
     let checks = CheckSet::from_iter(others.chain(replay.model.asked.iter()));
-    let product = Product::new(&model.program, checks.into());
+    let product = Product::new(&model.program, checks);
     let events = Vec::from_iter(replay.steps.iter().map(|it| it.event.clone()));
     Trace::replay(&product, &events, replay.loop_from).unwrap_or(replay)
 }

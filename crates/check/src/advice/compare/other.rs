@@ -64,7 +64,7 @@ impl<'a> Other<'a> {
         if let Some(kept) = model.program.with_kept_grants() {
             model.program = Arc::new(kept);
         }
-        let product = Product::new(&model.program, checks.into());
+        let product = Product::new(&model.program, checks);
         (model, product)
     }
 }

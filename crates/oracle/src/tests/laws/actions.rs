@@ -12,7 +12,7 @@ fn verdict(text: &str, name: &str) -> &'static str {
     let program = model(text).unwrap_or_else(|it| panic!("{it}")).program;
     let program = PropertyId::from_name(name).select(&program).unwrap();
     let property = CheckId::selected_in(&program).unwrap();
-    let asked = CheckSet::from_iter([property]).into();
+    let asked = CheckSet::from_iter([property]);
     let (findings, program) =
         check_program(&Fast::default(), &program, asked, &Limits::default()).expect(text);
     assert_eq!(confirm_all(&program, &findings), Ok(()), "{text}");

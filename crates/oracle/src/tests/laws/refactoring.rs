@@ -79,11 +79,9 @@ fn verdicts(program: &Arc<Program>, max_states: usize) -> Searched<Verdicts> {
     let mut verdicts = Verdicts::new();
     let starvation = PropertyId::Starvation.select(program);
     let searches = [(program, asked(program))].into_iter();
-    for (program, asked) in searches.chain(
-        starvation
-            .iter()
-            .map(|it| (it, CheckSet::selected_in(it).into())),
-    ) {
+    for (program, asked) in
+        searches.chain(starvation.iter().map(|it| (it, CheckSet::selected_in(it))))
+    {
         let Some(findings) = search_with(&Fast::default(), program, asked, max_states)? else {
             return Ok(None);
         };
@@ -279,8 +277,7 @@ fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
             let found: CheckSet = before
                 .into_iter()
                 .flat_map(|it| it.violations.into_keys())
-                .collect::<CheckSet>()
-                .into();
+                .collect::<CheckSet>();
             let Some(after) = (!found.is_empty())
                 .then(|| search(changed, found, 10 * max_states()))
                 .flatten()

@@ -16,7 +16,7 @@ fn is_proved(text: &str, id: PropertyId) -> Result<bool, String> {
     let program = model(text)?.program;
     let program = id.select(&program).unwrap_or(program);
     let check = CheckId::of(&program, id);
-    let asked = CheckSet::from_iter([check]).into();
+    let asked = CheckSet::from_iter([check]);
     let findings = search_with(&Fast::default(), &program, asked, usize::MAX)
         .map_err(|why| format!("{why}\n{text}"))?;
     Ok(findings.unwrap().verdict(check, &[]).is_proof())

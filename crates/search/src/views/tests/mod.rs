@@ -88,7 +88,6 @@ impl Subject {
             .violations
             .into_keys()
             .collect::<CheckSet>()
-            .into()
     }
 
     /// Completes the closure whatever it violates, and checks it against three and four clients.

@@ -131,7 +131,7 @@ impl Product {
         if !node.state.has_begun {
             return exact_rates::event(program, &events, number);
         }
-        let event = Event::from(match choice.checked_sub(FIRST_REPEAT) {
+        let event = Event::Time(match choice.checked_sub(FIRST_REPEAT) {
             Some(time) => TimeEvent::Repeat(time.try_into().ok()?),
             None => TimeEvent::Delay(number.try_into().ok()?),
         });
