@@ -14,7 +14,7 @@ use fencepost_document::{duration, read};
 use fencepost_explore::CheckRequest;
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
-use fencepost_search::{Engine, Limits, Reference, SharedUsage, StaterightBfs};
+use fencepost_search::{Engine, Limits, Plain, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
 use super::output::emit_stderr;
@@ -121,7 +121,7 @@ impl SearchArgs {
                 Backend::Cluster(fast, session.map_err(cluster_error)?)
             }
             (None, EngineKind::Fast) => Backend::Fast(fast),
-            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Reference)),
+            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Plain)),
             (None, EngineKind::Stateright) => {
                 Backend::Interpreted(Box::new(StaterightBfs { threads }))
             }
@@ -248,7 +248,7 @@ impl SearchArgs {
 
     fn engine(&self, threads: usize) -> Box<dyn Engine + Sync> {
         match self.engine {
-            EngineKind::Plain => Box::new(Reference),
+            EngineKind::Plain => Box::new(Plain),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
             EngineKind::Fast => Box::new(Fast {
                 threads,

@@ -14,7 +14,7 @@ use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};
-use crate::failure::{Cause, Failure, INTERNAL_ERROR};
+use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 use crate::parallel::cluster::{ClusterSession, on_process_0};
@@ -80,7 +80,7 @@ impl Engine for Distributed<'_> {
         let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
         let own = self.engine.compile_and(pass, search);
         if let Err(Abort::Failure(failure)) = &own
-            && ![Cause::Model, INTERNAL_ERROR].contains(&failure.cause)
+            && ![Cause::Model, Cause::Internal].contains(&failure.cause)
         {
             return own;
         }
@@ -136,7 +136,7 @@ impl Fast {
         } else {
             Compiled::new
         };
-        let compiled = compile(&pass.program, pass.asked.into(), options)
+        let compiled = compile(&pass.program, pass.asked, options)
             .map_err(|message| Failure::new(Cause::Model, message))?;
         let compiled = Arc::new(compiled);
         let findings = search(&Model::from(&compiled));
@@ -196,7 +196,7 @@ fn locate_error(pass: &Pass, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let product = Product::new(&pass.program, pass.asked.into());
+    let product = Product::new(&pass.program, pass.asked);
     let mut node = product.initial();
     for choice in &failure.choices {
         let event = product.event(&node, *choice);

@@ -2,8 +2,8 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Instruction, Program, ServiceId, Type, Variable};
+use fencepost_semantics::interpreter::Value;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
-use fencepost_semantics::interpreter::{EventKind, Value};
 
 use crate::phrase::plain;
 use crate::{Frame, Trace, variables};
@@ -44,7 +44,7 @@ pub(crate) fn of_service(
     service: ServiceId,
 ) -> Vec<ServiceChange<'_>> {
     let (program, step) = (trace.program(), &trace.steps[position]);
-    let is_time = EventKind::of(&step.event).moves_clocks();
+    let is_time = step.event.moves_clocks();
     let servers = 0..program.services[usize::from(service)].servers;
     let owners = servers.map(|it| VariableOwner::Server(service, it));
     let mut changes = Vec::new();
@@ -183,7 +183,7 @@ pub(crate) fn part<'a>(program: &'a Program, location: &Location) -> (String, &'
     let whole = (plain(&variable.name), &variable.ty);
     path.iter().fold(whole, |(name, ty), &at| match ty {
         Type::Table(_, of) => {
-            let index = variables::describe_index(program, Some(&name), ty, at);
+            let index = variables::describe_index(program, ty, at);
             (format!("{name}[{index}]"), &**of)
         }
         Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),

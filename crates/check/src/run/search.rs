@@ -9,8 +9,8 @@ use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Steps, Stop,
-    Task, Undecided, Until, Verdict, driver,
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Steps, Stop, Task,
+    Undecided, Until, Verdict, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -133,7 +133,7 @@ impl Query {
             let Counterexample { choices, loop_from } = found;
             let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
             confirmed.map_err(|why| Failure {
-                cause: INTERNAL_ERROR,
+                cause: Cause::Internal,
                 message: format!(
                     "concrete replay does not confirm the counterexample to `{}`: {why}",
                     property.id(&program)
@@ -187,7 +187,7 @@ impl Query {
     pub fn keyed_task(&self) -> Task {
         Task {
             program: Arc::clone(&self.model.program),
-            asked: self.checks().into(),
+            asked: self.checks(),
         }
     }
 
@@ -285,7 +285,7 @@ impl Search {
 
     /// The model with the monitors of the properties.
     pub fn product(&self) -> Product {
-        Product::new(&self.query.model.program, self.query.checks().into())
+        Product::new(&self.query.model.program, self.query.checks())
     }
 
     /// What prevents a proof of the property, apart from a limit.

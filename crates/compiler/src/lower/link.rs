@@ -87,7 +87,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn overflow(&mut self, link: usize) {
-        match self.delay_of(link).under_way.is_some() || self.program.has_fast_steps() {
+        match self.delay_of(link).under_way.is_some() || self.program.mode.has_fast_steps {
             true => self.emit(Stmt::Discard(Some(Cutoff::InFlightBound))),
             false => self.fail("too many messages are in flight"),
         }
@@ -242,7 +242,7 @@ impl<'a> Builder<'a> {
             });
             let (values, outcome) = (self.save_value(&values), self.variable(status::NONE));
             self.with_awaited(messages, |b, message| {
-                if call.failure().is_some() {
+                if call.failure.is_some() {
                     let is_refused = b.get(message.stage).is(stage::NO);
                     b.assign(outcome, is_refused.if_else(status::NO, status::SILENCE));
                 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::program::pauses::PauseScope;
+use fencepost_language::program::PauseTarget;
 use fencepost_language::program::{
     Base, Basis, CallTarget, Expr, Instruction, LossKind, PathStep, Program, ReplyMode, Snapshot,
     Type,
@@ -37,19 +37,19 @@ macro_rules! variants {
 
 variants! {
     Instruction: Step Jump Branch Either Set Grant Clear Revoke Raise StartTimer Push Remove Read Write Refuse
-        NoAnswer Return Call Send Notify Await Wait WaitUntil WaitAny NextTick Want Hold Drop Serve Effect
+        NoAnswer Return Call Send Notify Await Wait WaitUntil WaitAny NextTick Want Under Hold Drop Serve Effect
         StartThread StopThread Stop End;
     Expr: Value Load Caller MeClient MeServer Now Not And Or Is Less Plus Minus Choose IsRunning LeftOf VersionOf
         SnapshotOf IsStopped IsUp LengthOf In First Pick AnyOf FreshId Record;
-    Type: YesNo Number Choice Client Server Id Counter Timer Instant Queue Set Record Table Grant Data Copy Version;
+    Type: YesNo Number Duration Choice Client Server Id Counter Timer Instant Queue Set Record Table Grant Data Copy Version;
     Base: Server Shared Client Node Local;
     PathStep: Index Field;
     CallTarget: One AnyOne All Others Those;
     ReplyMode: YesNo Value Highest Lowest Count Same Each;
     Basis: LastRead Copy Blind;
     Snapshot: LastRead Copy;
-    Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick;
-    PauseScope: Node Client Thread;
+    Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick Time;
+    PauseTarget: Node Client Thread;
     LossKind: Request Answer Nothing;
 }
 
@@ -96,7 +96,7 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
         };
         names.push(event.name());
         if let Event::Pause(target) = &event {
-            names.push(target.scope().name());
+            names.push(target.name());
         }
         if product.continues(&state, &event) {
             names.push(LABEL_WITHOUT_TIME);
@@ -126,6 +126,8 @@ fn random_models_execute_every_construct() {
     let mut missing: BTreeSet<_> = VARIANTS
         .iter()
         .copied()
+        // Timed programs are not compiled.
+        .filter(|name| !["Type::Duration", "Event::Time"].contains(name))
         .chain([LABEL_WITHOUT_TIME])
         .collect();
     for seed in 0..300 {

@@ -8,11 +8,11 @@ pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
-pub(crate) mod index_words;
 pub mod initial_state;
+pub mod mode;
 pub mod network;
 pub mod operands;
-pub(crate) mod parameter_uses;
+pub mod parameter_uses;
 pub mod partition;
 pub mod pauses;
 pub mod precision;
@@ -24,6 +24,7 @@ pub mod timing;
 pub mod work;
 
 use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
 
 use fencepost_document::collections::IntoTree;
 
@@ -90,6 +91,12 @@ pub struct Program {
     pub network: Network,
     /// The properties that the model states.
     pub properties: Properties,
+    /// What the text says about marks, contenders and work.
+    pub annotations: annotations::Annotations,
+    /// How a search has varied the program.
+    pub mode: mode::SearchMode,
+    /// For remarks on code that never runs.
+    pub parameter_uses: parameter_uses::ParameterUses,
     /// The storage, if the library has appended the clients' work on it. The user has not seen that code, so reports
     /// describe it in other words.
     pub storage: Option<ServiceId>,
@@ -115,6 +122,9 @@ impl Clone for Program {
             timing: self.timing.clone(),
             network: self.network.clone(),
             properties: self.properties.clone(),
+            annotations: self.annotations.clone(),
+            mode: self.mode.clone(),
+            parameter_uses: self.parameter_uses.clone(),
             storage: self.storage,
         }
     }
@@ -277,6 +287,11 @@ pub enum Type {
         /// Whether it can be absent: a local that takes the answer of a call.
         optional: bool,
     },
+    /// In a timed program, a duration. Its values are numbers that index [`Timing::durations`](timing::Timing::durations).
+    Duration {
+        /// Whether it can be absent.
+        optional: bool,
+    },
     /// One of these words.
     Choice {
         /// The words.
@@ -328,8 +343,8 @@ pub enum Domain {
     Server(ServiceId),
     /// The numbers from the first to the second.
     Number(i32, i32),
-    /// A choice with this many words.
-    Choice(u8),
+    /// The words of a choice.
+    Choice(Arc<[String]>),
     /// `yes`, `no`.
     YesNo,
 }
@@ -343,7 +358,7 @@ impl Domain {
             Domain::Client => program.clients.len(),
             Domain::Server(service) => program.services[usize::from(service)].servers.into(),
             Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(0),
-            Domain::Choice(words) => words.into(),
+            Domain::Choice(ref words) => words.len(),
             Domain::YesNo => 2,
         }
     }
@@ -726,6 +741,8 @@ pub enum Instruction {
     NextTick,
     /// Opens an attempt to get a lock, if none is open.
     Want(LockId),
+    /// The thread takes its client's newest grant, and works under it.
+    Under(LockId),
     /// The client acts as holder from now on.
     Hold {
         /// The lock.
@@ -821,8 +838,10 @@ pub struct Call {
     pub enough: u8,
     /// How the replies are combined into a result.
     pub answer: ReplyMode,
-    /// The destinations of its [results](Call::results), and then that of its [failure](Call::failure).
-    pub into: Vec<Place>,
+    /// The destinations of the returned values; empty if they are ignored.
+    pub results: Vec<Place>,
+    /// The local that receives the [`Failure`](call_failure::Failure), if the caller tests it.
+    pub failure: Option<Place>,
     /// The timeout, in ticks of the local clock.
     pub within: Option<Expr>,
 }
@@ -831,7 +850,7 @@ impl Call {
     /// Whether the result goes to a `state` variable. Others can see it there, so a label after a late reply starts a step.
     #[must_use]
     pub fn stores_in_state(&self) -> bool {
-        self.into
+        self.results
             .iter()
             .any(|it| !matches!(it.base, Base::Local(_)))
     }
@@ -1148,6 +1167,8 @@ pub struct PauseRule {
     pub count: Bound,
     /// The maximum duration in ticks; may last for ever if unbounded.
     pub length: Bound,
+    /// In a timed program, the shortest time from the end of a pause to the next one of the same thread, or 0.
+    pub gap: timing::Nanos,
 }
 
 /// The target of a pause.
@@ -1155,8 +1176,10 @@ pub struct PauseRule {
 pub enum PauseTarget {
     /// A node with all threads of all its clients.
     Node(u8),
-    /// One thread alone, or one client of a shared node: see [`PauseTarget::scope`].
+    /// One thread.
     Thread(ThreadId),
+    /// All threads and handlers of one client on a shared node.
+    Client(ClientId),
 }
 
 /// Allows message loss or duplication. On the instant network each affected call counts as one

@@ -9,8 +9,8 @@ use fencepost_document::collections::IntoTree;
 
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
-    Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
-    ServiceId, ThreadId, Ticks, Variable,
+    Base, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program, ServiceId,
+    ThreadId, Ticks, Variable,
 };
 use crate::syntax::ast::Span;
 
@@ -22,16 +22,8 @@ pub struct Properties {
     pub named: Vec<NamedProperty>,
     /// The source index and span of each `assert`.
     pub assertions: Vec<(u16, Span)>,
-    /// The annotations that are not instructions.
-    pub annotations: super::annotations::Annotations,
     /// Set by [`Program::select`].
     pub selected: Option<Selection>,
-    /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
-    pub(crate) counter_keys: BTreeMap<ClassId, u16>,
-    /// For the names of table entries in counterexamples.
-    pub(crate) index_words: Vec<super::index_words::IndexWords>,
-    /// For remarks on code that never runs.
-    pub(crate) parameter_uses: super::parameter_uses::ParameterUses,
 }
 
 /// A property that has a search of its own.

@@ -25,8 +25,6 @@ pub struct Timing {
     /// The capacity of a link without `under-way`. A thread can take any number of steps at one instant, so none
     /// follows from the delay.
     pub in_flight: u8,
-    /// For each pause rule, the shortest time from the end of a pause to the next one of the same thread, or 0.
-    pub pause_gaps: Vec<Nanos>,
     /// What its instants are compared with.
     pub stamps: Stamps,
     /// How the texts about a trace round its times. Without it they are exact. No search reads it.
@@ -44,7 +42,6 @@ impl Timing {
             longest_stated: durations.iter().copied().max().unwrap_or(0),
             durations,
             in_flight: IN_FLIGHT[0],
-            pause_gaps: Vec::new(),
             stamps: Stamps::default(),
             precision: None,
         }
@@ -60,19 +57,10 @@ impl Timing {
 /// The key of the step bound. The resolver receives it as a parameter of this name.
 pub const STEP_KEY: &str = "time.step";
 
-/// The upper bound of a [`Type::Number`] that holds the index of a duration. No ordinary number can have it.
-pub(crate) const DURATION_BOUND: i32 = 30_001;
-
 impl Type {
     /// Whether its values are indexes into [`Timing::durations`].
     pub fn is_duration(&self) -> bool {
-        matches!(
-            self,
-            Type::Number {
-                high: DURATION_BOUND,
-                ..
-            }
-        )
+        matches!(self, Type::Duration { .. })
     }
 }
 

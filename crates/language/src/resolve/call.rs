@@ -7,9 +7,7 @@ use super::declaration::Dependency;
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
-use super::types::{
-    Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
-};
+use super::types::{Ty, can_be_none, is_assignable, number, only_none, optional, type_name};
 use super::{constant, type_exprs};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
@@ -33,7 +31,7 @@ impl Prepared {
         matches!(self.to, CallTarget::One(_) | CallTarget::AnyOne)
     }
 
-    fn line(self, answer: ReplyMode, into: Vec<Place>) -> program::Call {
+    fn line(self, answer: ReplyMode, results: Vec<Place>) -> program::Call {
         program::Call {
             service: self.service,
             operation: to_id(self.operation),
@@ -41,7 +39,8 @@ impl Prepared {
             to: self.to,
             enough: self.enough,
             answer,
-            into,
+            results,
+            failure: None,
             within: self.within,
         }
     }
@@ -571,7 +570,7 @@ impl Lower<'_, '_> {
         } else if let Aggregate::Highest | Aggregate::Lowest = gather.node {
             self.check_without_instants(&value, &gather.span);
         }
-        let ordered = is_duration(&value)
+        let ordered = value.is_duration()
             || matches!(
                 value,
                 Type::Number { .. } | Type::Counter(_) | Type::Instant { .. }

@@ -20,7 +20,6 @@ use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing,
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, StateKind};
 use crate::syntax::limits;
-use crate::syntax::parse::parse_actions;
 
 pub(super) fn declare<'p>(
     decl: &'p ModelDecl,
@@ -36,7 +35,6 @@ pub(super) fn declare<'p>(
         clients: Vec::new(),
         locks: Vec::new(),
         sharing: Sharing::default(),
-        index_words: Vec::new(),
         data: Vec::new(),
         shapes: BTreeMap::new(),
         notices: Vec::new(),
@@ -101,7 +99,6 @@ pub(super) fn declare<'p>(
             state: Vec::new(),
             shared: Vec::new(),
             operations: Vec::new(),
-            actions: actions(decl, service.source).into(),
         });
     }
     clients(&mut env, decl, report);
@@ -246,6 +243,7 @@ fn kind<'p>(
             Item::Thread {
                 name,
                 stopped,
+                background,
                 body,
             } => {
                 if let Some(name) = name {
@@ -258,6 +256,7 @@ fn kind<'p>(
                 threads.push(ThreadEnv {
                     name: named.clone(),
                     stopped: *stopped,
+                    background: *background,
                     body,
                 });
             }
@@ -284,20 +283,14 @@ fn kind<'p>(
     }
 }
 
-fn actions(decl: &ModelDecl, source: u16) -> Vec<ast::Action> {
-    let source = decl.sources.get(usize::from(source));
-    source.map_or_else(Vec::new, |it| parse_actions(&it.text))
-}
-
 /// Reports the actions in the code of a client or node. Returns whether there are any.
 fn reject_actions(decl: &ModelDecl, source: u16, report: &mut Diagnostics) -> bool {
-    let actions = actions(decl, source);
-    for action in &actions {
+    for (_, header) in decl.actions(source) {
         report
-            .error(&action.header, "an action belongs to a service")
+            .error(header, "an action belongs to a service")
             .help("in a client, write a thread with `wait any` in a `loop`");
     }
-    !actions.is_empty()
+    decl.actions(source).next().is_some()
 }
 
 fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
@@ -420,7 +413,7 @@ fn names_of(
             Domain::Number(low, high) => (*low..=*high).map(|n| n.to_string()).collect(),
             Domain::YesNo => vec!["no".to_string(), "yes".to_string()],
             Domain::Server(_) => (1..=members(env, domain)).map(|n| n.to_string()).collect(),
-            Domain::Choice(words) => (0..*words).map(|n| n.to_string()).collect(),
+            Domain::Choice(words) => (0..words.len()).map(|n| n.to_string()).collect(),
         };
         names = names
             .iter()
@@ -526,16 +519,8 @@ fn variable(
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
-        let (domain, member) = type_exprs::domain(env, owner, per, report)?;
+        let (domain, _) = type_exprs::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
-        if let Type::Choice { words, .. } = member {
-            env.index_words
-                .push(crate::program::index_words::IndexWords {
-                    variable: field.name.node.clone(),
-                    dimensions: ty.dimensions(),
-                    words,
-                });
-        }
     }
     let values = size::values(env, &ty);
     env.state_size = env.state_size.saturating_add(values);
@@ -795,7 +780,7 @@ fn node_state(
     let decl = env.decl;
     reject_actions(decl, node.source, report);
     for item in decl.items(node.source) {
-        if !matches!(item.node, Item::State { .. }) {
+        if !matches!(item.node, Item::State { .. } | Item::Action(_)) {
             misplaced(
                 item,
                 "does not belong to a node, which has `state` only",

@@ -1,13 +1,12 @@
 //! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::rc::Rc;
 
 use super::annotation_sites::Sites;
 use super::constant::Parameters;
 use super::duration_table::DurationTable;
 use super::number::to_id;
-use super::types::{can_be_none, duration, is_duration, is_zero, optional};
+use super::types::{can_be_none, duration, is_zero, optional};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
     ServiceId, Sharing, Ticks, Type,
@@ -25,7 +24,6 @@ pub(super) struct Env<'p> {
     pub clients: Vec<ClientEnv>,
     pub locks: Vec<Lock>,
     pub sharing: Sharing,
-    pub index_words: Vec<crate::program::index_words::IndexWords>,
     pub data: Vec<DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,
@@ -109,7 +107,6 @@ pub(super) struct ServiceEnv<'p> {
     pub state: Vec<VariableEnv>,
     pub shared: Vec<VariableEnv>,
     pub operations: Vec<OperationEnv<'p>>,
-    pub actions: Rc<[ast::Action]>,
 }
 
 pub(super) struct OperationEnv<'p> {
@@ -144,6 +141,7 @@ pub(super) struct KindEnv<'p> {
 pub(super) struct ThreadEnv<'p> {
     pub name: String,
     pub stopped: bool,
+    pub background: bool,
     pub body: &'p ast::Block,
 }
 
@@ -215,7 +213,7 @@ pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
         Domain::Number(low, high) => {
             usize::try_from(i64::from(*high) - i64::from(*low) + 1).unwrap_or(0)
         }
-        Domain::Choice(words) => usize::from(*words),
+        Domain::Choice(words) => words.len(),
         Domain::YesNo => 2,
     }
 }
@@ -248,7 +246,7 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
         Type::Number { low, high, .. } => {
             usize::try_from(i64::from(*high) - i64::from(*low) + 1).ok()
         }
-        Type::Choice { words, .. } if !is_duration(ty) => Some(words.len()),
+        Type::Choice { words, .. } => Some(words.len()),
         Type::Client => Some(env.clients.len()),
         Type::Server(service) => Some(env.services[usize::from(*service)].servers.into()),
         _ => None,
@@ -258,7 +256,9 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
 impl Env<'_> {
     /// Whether the model has actions in place of clients.
     pub(super) fn has_only_actions(&self) -> bool {
-        self.clients.is_empty() && self.services.iter().any(|it| !it.actions.is_empty())
+        let mut services = self.decl.services.iter();
+        self.clients.is_empty()
+            && services.any(|service| self.decl.actions(service.source).next().is_some())
     }
 
     pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {
@@ -514,15 +514,18 @@ impl Counters {
                 optional: *optional || *optional_too,
             },
             _ if !declared
-                && (is_zero(target) && is_duration(source)
-                    || is_duration(target) && is_zero(source)) =>
+                && (is_zero(target) && source.is_duration()
+                    || target.is_duration() && is_zero(source)) =>
             {
                 match can_be_none(target) || can_be_none(source) {
                     true => optional(&duration()),
                     false => duration(),
                 }
             }
-            (Type::Choice { .. }, Type::Choice { optional: true, .. }) if !declared => {
+            (Type::Choice { .. }, Type::Choice { optional: true, .. })
+            | (Type::Duration { .. }, Type::Duration { optional: true })
+                if !declared =>
+            {
                 optional(target)
             }
             (Type::Counter(one), Type::Counter(other)) => {

@@ -8,7 +8,7 @@ use super::env::{Part, Variable, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::returned_words::choice_with;
-use super::types::{Ty, is_duration, number, type_name};
+use super::types::{Ty, number, type_name};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
 use crate::syntax::ast::{self, Expr, SpannedExpr, at};
 use crate::syntax::hints;
@@ -195,7 +195,7 @@ impl Lower<'_, '_> {
     ) -> DiagnosticBuilder<'_> {
         let mut names = self.visible();
         let words = match expected {
-            Some(ty @ Type::Choice { words, .. }) if !is_duration(ty) => words.clone(),
+            Some(Type::Choice { words, .. }) => words.clone(),
             _ => Vec::new(),
         };
         let title = if self.env.service(name).is_some() {
@@ -277,13 +277,13 @@ impl Lower<'_, '_> {
             Domain::Server(service) => Type::Server(*service),
             Domain::Number(low, high) => number(*low, *high),
             Domain::YesNo => Type::YesNo,
-            Domain::Choice(count) => {
-                // The domain only has a count; the words come from the declaration.
+            Domain::Choice(all) => {
+                // Only the words of the declaration can be written as an index.
                 let words = variable
                     .map(|variable| self.env.index_words(variable).to_vec())
-                    .filter(|words| words.len() == usize::from(*count));
+                    .filter(|words| words.len() == all.len());
                 Type::Choice {
-                    words: words.unwrap_or_else(|| vec![String::new(); usize::from(*count)]),
+                    words: words.unwrap_or_else(|| vec![String::new(); all.len()]),
                     optional: false,
                 }
             }

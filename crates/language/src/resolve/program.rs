@@ -23,7 +23,6 @@ use crate::program::{
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
-use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 
 /// The domains, the guard and the maximum delay of a rule, action or fault.
@@ -98,11 +97,10 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         adversary,
         timing: env.durations.map(|it| it.timing.clone()),
         network,
-        properties: crate::program::properties::Properties {
-            index_words: env.index_words.clone(),
-            parameter_uses,
-            ..Default::default()
-        },
+        properties: Default::default(),
+        annotations: Default::default(),
+        mode: Default::default(),
+        parameter_uses,
         storage: None,
     };
     if !report.quiet {
@@ -238,11 +236,11 @@ impl ProgramBuilder<'_, '_, '_> {
                 break;
             }
         }
-        for action in &*self.env.services[service].actions.clone() {
-            self.optional_action(service, &mut built, action);
+        for (action, header) in decl.actions(source) {
+            self.optional_action(service, &mut built, action, header);
             if !self
                 .report
-                .within(limits::DECLARATIONS, built.acts.len(), &action.header)
+                .within(limits::DECLARATIONS, built.acts.len(), header)
             {
                 break;
             }
@@ -346,11 +344,17 @@ impl ProgramBuilder<'_, '_, '_> {
         );
     }
 
-    fn optional_action(&mut self, service: usize, built: &mut Service, action: &ast::Action) {
+    fn optional_action(
+        &mut self,
+        service: usize,
+        built: &mut Service,
+        action: &ast::Action,
+        header: &ast::Span,
+    ) {
         let code = self.add_action(
             service,
             built,
-            action.header.clone(),
+            header.clone(),
             &action.body,
             true,
             &|lower| lower.action_header(&action.binders, action.condition.as_ref(), None),
@@ -517,7 +521,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
-            if body.first().map(|it| StmtKind::of(&it.node)) == Some(StmtKind::Background) {
+            if self.env.kinds[kind].threads[thread].background {
                 self.env.annotations.background.push(code);
             }
             threads.push(ThreadKind {

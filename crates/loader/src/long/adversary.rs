@@ -9,7 +9,6 @@ use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::timing::Nanos;
 use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 use fencepost_language::settings::range;
 
@@ -55,7 +54,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         crash(reader, of, stays_down, entry, path);
     }
     if let Some(field) = of_all {
-        for (mut rule, gap) in rules(reader, &field) {
+        for mut rule in rules(reader, &field) {
             if rule.of.is_empty() && !exceptions.pauses.is_empty() {
                 rule.of = all_but(reader, &exceptions.pauses);
                 if rule.of.is_empty() {
@@ -63,18 +62,15 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
                 }
                 rule.of.extend(shared_nodes_within(reader, &rule.of));
             }
-            push(reader, rule, gap);
+            push(reader, rule);
         }
     }
 }
 
 /// Adds a rule, unless it allows nothing.
-fn push(reader: &mut Reader<'_>, rule: PauseDecl, gap: Nanos) {
+fn push(reader: &mut Reader<'_>, rule: PauseDecl) {
     if rule.count != Some(0) {
         reader.decl.adversary.pauses.push(rule);
-        if let Some(timing) = &mut reader.times.timing {
-            timing.pause_gaps.push(gap);
-        }
     }
 }
 
@@ -172,11 +168,11 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
 }
 
 fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
-    for (mut rule, gap) in rules(reader, field) {
+    for mut rule in rules(reader, field) {
         if rule.of.is_empty() {
             rule.of = vec![target.to_string()];
         }
-        push(reader, rule, gap);
+        push(reader, rule);
     }
 }
 
@@ -213,17 +209,17 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     }
 }
 
-/// Each rule with its gap.
-fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> {
+fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<PauseDecl> {
     match &field.node.value {
         Value::Text(word) if word == "any" || word == "none" => {
             let rule = PauseDecl {
                 of: Vec::new(),
                 count: (word == "none").then_some(0),
                 length: None,
+                gap: 0,
                 place: reader.place(&field.node.place),
             };
-            vec![(rule, 0)]
+            vec![rule]
         }
         Value::Table(_) => table(reader, field).map_or_else(Vec::new, |rule| vec![rule]),
         Value::List(list) => {
@@ -242,7 +238,7 @@ fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> 
     }
 }
 
-fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Nanos)> {
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<PauseDecl> {
     let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
     let count = fields
         .required("count")
@@ -257,13 +253,13 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Nanos
         .map_or_else(Vec::new, |field| targets(reader, &field));
     let gap = reader.times.pause_gap(&fields, &mut reader.decl.parameters);
     let gap = reader.errors.take(gap);
-    let rule = PauseDecl {
+    Some(PauseDecl {
         of,
         count: count?,
         length: length?,
+        gap: gap?,
         place: reader.place(&field.node.place),
-    };
-    Some((rule, gap?))
+    })
 }
 
 /// `of = "heart"`, `of = ["A", "worker.heart"]`.

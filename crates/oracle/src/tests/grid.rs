@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClassId, Program};
-use fencepost_search::{Findings, Limits, Until, reference};
-use fencepost_semantics::interpreter::{Product, ProductState, TimeEvent};
+use fencepost_search::{Findings, Limits, Until, plain};
+use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use fencepost_semantics::property::{CheckSet, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
@@ -39,7 +39,7 @@ impl StateSpace for Grid {
                 .into_iter()
                 .chain(short)
                 .find_map(|(time, excess)| {
-                    let delay = TimeEvent::Delay(time).into();
+                    let delay = Event::Time(TimeEvent::Delay(time));
                     let is_allowed =
                         node.state
                             .allows(&self.product.world.program, &listed, &delay);
@@ -91,10 +91,10 @@ pub(super) fn agrees_with_grid(
     let program = &Arc::new(larger.last().unwrap());
     for parts in [1, 2, 4, 12] {
         let space = Grid {
-            product: Product::new(program, zones.asked.into()),
+            product: Product::new(program, zones.asked),
             grid: SECOND / parts,
         };
-        let grid = reference::search_space(&space, zones.asked, Until::Complete, &limits)
+        let grid = plain::search_space(&space, zones.asked, Until::Complete, &limits)
             .map_err(|it| it.message)?;
         if let Some(property) = grid
             .violations

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
-use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Plain, Verdict};
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::random_property;
@@ -66,7 +66,7 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
     check_program(
         &Fast::default(),
         program,
-        CheckSet::selected_in(program).into(),
+        CheckSet::selected_in(program),
         &Limits::default(),
     )
     .unwrap()
@@ -77,13 +77,7 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
 fn assert_result(text: &str, expected: &str) {
     let (findings, program) = search(&selected(text));
     confirm_all(&program, &findings).unwrap();
-    lockstep(
-        &program,
-        CheckSet::selected_in(&program).into(),
-        whole(),
-        60,
-    )
-    .unwrap();
+    lockstep(&program, CheckSet::selected_in(&program), whole(), 60).unwrap();
     let result = match findings.verdict(CheckId::selected_in(&program).unwrap(), &[]) {
         Verdict::Violated(path) => {
             let values = Evidence::of(&program, &path.choices).unwrap().values;
@@ -341,11 +335,11 @@ fn an_undefined_condition_is_a_model_error() {
             LEASE,
             &format!("always = '{premise} implies B.token <= lock.last'"),
         ));
-        for engine in [&Fast::default() as &dyn Engine, &Reference] {
+        for engine in [&Fast::default() as &dyn Engine, &Plain] {
             let failure = check_program(
                 engine,
                 &program,
-                CheckSet::selected_in(&program).into(),
+                CheckSet::selected_in(&program),
                 &Limits::default(),
             )
             .unwrap_err();
@@ -417,7 +411,7 @@ fn the_oracle_agrees_on_random_properties() {
         let (findings, program) = match check_program(
             &Fast::default(),
             &program,
-            CheckSet::selected_in(&program).into(),
+            CheckSet::selected_in(&program),
             &limits,
         ) {
             Err(failure) if failure.cause == Cause::Model => return Ok(false),

@@ -6,7 +6,7 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::Property;
 
 use super::engines::agree;
-use crate::{Findings, Limits, Reference};
+use crate::{Findings, Limits, Plain};
 
 fn model(text: &str) -> Model {
     let file = ModelFile::parse("beginning.toml", text);
@@ -22,7 +22,7 @@ fn explored(text: &str) -> (Model, Findings) {
         agree(&model.program).expect("engines agree") > 0,
         "too large"
     );
-    let found = super::findings(&Reference, &model.program, all(), &Limits::default());
+    let found = super::findings(&Plain, &model.program, all(), &Limits::default());
     (model, found.expect("no error"))
 }
 
@@ -93,10 +93,12 @@ fn a_restart_chooses_volatile_values_again() {
     assert!(!kept.violations.contains_key(&Property::StuckLock.into()));
     let (model, lost) = explored(&lock("volatile state"));
     let example = &lost.violations[&Property::StuckLock.into()];
-    let checked = Product::new(&model.program, lost.asked.into());
+    let checked = Product::new(&model.program, lost.asked);
     let (mut node, mut restarts) = (checked.initial(), 0);
     for choice in &example.choices {
-        let event = checked.events(&node).swap_remove(*choice);
+        let event = checked
+            .events(&node)
+            .swap_remove((*choice).try_into().unwrap());
         restarts += usize::from(matches!(event, Event::Restart { .. }));
         node = checked.step(&node, &event).unwrap();
     }

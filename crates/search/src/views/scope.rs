@@ -180,6 +180,7 @@ fn check_line(program: &Program, line: &Instruction) -> Verdict {
         | Instruction::Jump(_)
         | Instruction::Branch(..)
         | Instruction::Either(_)
+        | Instruction::Under(_)
         | Instruction::Grant { .. }
         | Instruction::Clear(_)
         | Instruction::Revoke(_)
@@ -344,6 +345,7 @@ fn check_type(ty: &Type) -> Verdict {
         Type::Record(fields) => fields.iter().try_for_each(|it| check_type(&it.1)),
         Type::YesNo
         | Type::Number { .. }
+        | Type::Duration { .. }
         | Type::Choice { .. }
         | Type::Client
         | Type::Server(_)

@@ -55,7 +55,7 @@ impl Relaxation {
             return None;
         }
         // The monitors are those of the original program.
-        let mut product = Product::new(program, asked.into());
+        let mut product = Product::new(program, asked);
         product.world.program = Arc::new(self.apply(program)?);
         let mut automaton = Automaton::new(product, symmetric);
         automaton.options.is_relaxed = true;
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
     use crate::cancel::Deadline;
     use crate::zones::symmetry::interchangeable;
-    use crate::{Checked, Limits, Reference, Task, check};
+    use crate::{Checked, Limits, Plain, Task, check};
 
     fn proves(relaxation: Relaxation, program: &Arc<Program>, property: Property) -> bool {
         let search = relaxation.start(
@@ -158,7 +158,7 @@ mod tests {
             };
             let Ok(Checked {
                 program, findings, ..
-            }) = check(&Reference, &task, &limits)
+            }) = check(&Plain, &task, &limits)
             else {
                 return Ok(0);
             };

@@ -85,7 +85,7 @@ mod tests {
 
     use super::*;
     use crate::zones::conditions::Condition;
-    use crate::{Limits, Pass, Reference, Task};
+    use crate::{Limits, Pass, Plain, Task};
 
     /// The age of the awaited timer, the label and the target. `None` stands for a model error.
     type Step = (Option<i64>, Option<(Label, ProductState)>);
@@ -147,7 +147,7 @@ mod tests {
         liveness: bool,
         renames_clients: bool,
     ) -> Result<bool, String> {
-        let product = Product::new(&model.program, asked(model, liveness).into());
+        let product = Product::new(&model.program, asked(model, liveness));
         let each =
             product
                 .asked
@@ -202,7 +202,7 @@ mod tests {
             let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
             let model = model.expect(&text);
             let task = Task {
-                asked: asked(&model, true).into(),
+                asked: asked(&model, true),
                 program: model.program,
             };
             let search = |renames_clients| {
@@ -210,7 +210,7 @@ mod tests {
                     renames_clients,
                     ..Pass::new(&task)
                 };
-                let found = crate::driver::run_pass(&Reference, &pass, &limits).ok()?;
+                let found = crate::driver::run_pass(&Plain, &pass, &limits).ok()?;
                 (found.limit().is_none() && found.undecided.is_empty()).then_some(found.unviolated)
             };
             let is_symmetric = !interchangeable(&task.program).clients.is_empty();

@@ -8,8 +8,9 @@ use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId
 use super::Interpreter;
 use super::cutoff::Cutoffs;
 use super::enabled::{has_ready_handler, pause_rule};
-use super::event::{Choices, Event};
+use super::event::Event;
 use super::execute::Workspace;
+use super::instance::Choices;
 use super::instance::{Instance, actions, faults};
 use super::run::{Fallible, Run};
 use super::state::{Message, State};
@@ -324,10 +325,7 @@ impl<'a> EventList<'a> {
 
     fn serve(&mut self, instance: &Instance) {
         let event = Event::Serve {
-            service: instance.service,
-            server: instance.server,
-            act: instance.number,
-            bound: instance.bound.clone(),
+            instance: instance.clone(),
             choices: Choices::new(),
         };
         self.with_choices(&event);
@@ -358,10 +356,7 @@ impl<'a> EventList<'a> {
         for instance in self.instances(faults, is_allowed) {
             if self.is_true(|run| run.can_fault(&instance)) {
                 let event = Event::Fault {
-                    service: instance.service,
-                    server: instance.server,
-                    fault: instance.number,
-                    bound: instance.bound.clone(),
+                    instance,
                     choices: Choices::new(),
                 };
                 self.with_choices(&event);
@@ -412,7 +407,11 @@ impl<'a> EventList<'a> {
                 continue;
             }
             for clock in &it.of {
-                self.with_choices(&Event::jump(rule, *clock, Choices::new()));
+                self.with_choices(&Event::Jump {
+                    rule,
+                    clock: *clock,
+                    choices: Choices::new(),
+                });
             }
         }
     }
@@ -441,7 +440,7 @@ impl<'a> EventList<'a> {
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
         let no_handler_is_due =
-            || program.annotations().has_slow_handlers || !has_ready_handler(program, self.state);
+            || program.mode.has_slow_handlers || !has_ready_handler(program, self.state);
         // In continuous time, threads and handlers have deadlines instead.
         (program.timing.is_some() || nobody_is_due() && no_handler_is_due())
             && nothing_proceeds

@@ -90,21 +90,19 @@ impl Run<'_> {
                     name = format!("(first of {name})");
                     ty = member;
                 }
-                (PathStep::Index(index, domain), Type::Table(_, entry)) => {
+                (PathStep::Index(index, domain), Type::Table(declared, entry)) => {
                     let index_type = match (index, domain) {
                         (_, Domain::Server(service)) => &Type::Server(*service),
                         (Expr::Load(place), _) => &place.ty,
                         _ => ty,
                     };
                     let index = self.eval(frame, index).ok()?;
-                    let word = match index {
-                        Value::Choice(at) => {
-                            program.index_word(Some(&declared.name), ty, at.into())
+                    let index = match (&index, declared) {
+                        (Value::Choice(at), Domain::Choice(words)) => {
+                            words[usize::from(*at)].clone()
                         }
-                        _ => None,
+                        _ => text(program, index_type, &index),
                     };
-                    let index =
-                        word.map_or_else(|| text(program, index_type, &index), String::from);
                     name += &format!("[{index}]");
                     ty = entry;
                 }
@@ -144,7 +142,10 @@ pub fn describe_instant(ty: &Type, offset: i32) -> String {
 /// As [`describe_instant`], in a timed program: "now + 30 s". `None` for other values.
 #[must_use]
 pub fn describe_stamp(value: &Value) -> Option<String> {
-    Some(match value.distance_from_now()? {
+    let Value::Stamp(stamp) = value else {
+        return None;
+    };
+    Some(match stamp.distance_from_now() {
         0 => "now".to_owned(),
         distance @ 1.. => format!("now + {}", format(distance)),
         distance => format!("now - {}", format(-distance)),

@@ -10,6 +10,7 @@ use fencepost_language::program::{
 };
 
 use super::clock_state::ClocksState;
+use super::timed::stamp::Stamp;
 
 /// The global state of a model.
 #[derive(Debug, PartialEq, Eq, Hash)]
@@ -227,6 +228,8 @@ pub enum Value {
     Timer(Ticks),
     /// A reading of a clock: how many ticks ahead of now.
     Instant(i32),
+    /// A reading of a clock in a timed program.
+    Stamp(Box<Stamp>),
     /// A snapshot, or a version, of a protected value: whether it is the current one.
     Snapshot {
         /// Of which value.
@@ -249,6 +252,26 @@ pub enum Value {
     },
     /// A protected value. Its content is abstracted away, and reconstructed for traces.
     Data,
+}
+
+impl Value {
+    /// The members of a queue, set, record or table.
+    #[inline]
+    pub(super) fn parts(&self) -> Option<&[Value]> {
+        match self {
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Some(all),
+            _ => None,
+        }
+    }
+
+    /// As [`Value::parts`], to change them.
+    #[inline]
+    pub(super) fn parts_mut(&mut self) -> Option<&mut [Value]> {
+        match self {
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Some(all),
+            _ => None,
+        }
+    }
 }
 
 impl State {
@@ -354,8 +377,8 @@ impl ClientState {
             holds: vec![
                 None;
                 program.locks.len()
-                    + program.annotations().contenders.len()
-                    + program.annotations().work.beliefs.len()
+                    + program.annotations.contenders.len()
+                    + program.annotations.work.beliefs.len()
             ],
         }
     }
@@ -458,6 +481,7 @@ pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value
         (_, Literal::Client(client)) => Value::Client(*client),
         (_, Literal::Server(server)) => Value::Server(*server),
         (Type::Number { low, .. }, Literal::Empty | Literal::Lowest) => Value::Number(*low),
+        (Type::Duration { .. }, Literal::Empty | Literal::Lowest) => Value::Number(0),
         (Type::YesNo, _) => Value::YesNo(false),
         (
             Type::Choice {
@@ -480,6 +504,7 @@ pub(super) fn absent(program: &Program, ty: &Type) -> Value {
             optional: false,
             ..
         } => Value::Number(*low),
+        Type::Duration { optional: false } => Value::Number(0),
         Type::Choice {
             optional: false, ..
         } => Value::Choice(0),

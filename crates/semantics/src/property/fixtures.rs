@@ -58,7 +58,8 @@ pub(crate) fn call(service: ServiceId, operation: u8, into: Option<Place>) -> In
         } else {
             ReplyMode::YesNo
         },
-        into: into.into_iter().collect(),
+        results: into.into_iter().collect(),
+        failure: None,
         within: None,
     })
 }
@@ -256,6 +257,9 @@ impl Small {
             timing: None,
             network: Network::default(),
             storage: None,
+            annotations: Default::default(),
+            mode: Default::default(),
+            parameter_uses: Default::default(),
             properties: fencepost_language::program::properties::Properties::default(),
         }
     }

@@ -98,7 +98,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
             .zip(all)
             .map(|((name, ty), it)| (name, plain(program, ty, it)))
             .collect(),
-        _ if value.distance_from_now().is_some() => json!(value.distance_from_now()),
+        (_, Value::Stamp(stamp)) => json!(stamp.distance_from_now()),
         _ => match value.shown() {
             ObservedValue::YesNo(flag) | ObservedValue::Snapshot(flag) => json!(flag),
             ObservedValue::Number(index) if ty.is_duration() => json!(time::signed(program, index)),
@@ -118,7 +118,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
 fn type_name(ty: &Type) -> &'static str {
     match ty {
         Type::YesNo => "yes/no",
-        Type::Number { .. } if ty.is_duration() => "duration",
+        Type::Duration { .. } => "duration",
         Type::Number { .. } => "number",
         Type::Choice { .. } => "choice",
         Type::Client | Type::Grant(_) => "client",
