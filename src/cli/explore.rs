@@ -122,7 +122,7 @@ impl Explore {
         let model = Reloadable::with_checker(stateright, self.checker(path.clone(), file));
         let served = match path {
             Some(path) => self.serve_file(&path, server, &model, watch),
-            None => server.serve_reloadable(&model, &watch.quit),
+            None => server.serve(&model, &watch.quit),
         };
         served.map(|()| 0).map_err(CliError::internal)
     }
@@ -138,7 +138,7 @@ impl Explore {
         let addr = server.addr();
         let (served, quit) = (model.clone(), Arc::clone(&watch.quit));
         let serving = thread::Builder::new().spawn(move || {
-            let result = catch_unwind(AssertUnwindSafe(|| server.serve_reloadable(&served, &quit)));
+            let result = catch_unwind(AssertUnwindSafe(|| server.serve(&served, &quit)));
             quit.store(true, Ordering::Relaxed);
             result.unwrap_or_else(|panic| resume_unwind(panic))
         })?;

@@ -11,8 +11,6 @@ pub enum Change {
     Append,
     /// Add this `key = value` to the underlined table.
     AddKey,
-    /// Write this `key = value` at the top of the file, or change the key's value there.
-    SetTopLevelKey,
     /// Add this table at the end of the file.
     AddTable,
     /// End the underlined string with these quotes.

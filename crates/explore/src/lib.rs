@@ -3,7 +3,7 @@
 //! Both pages identify a path by the index of each action among those enabled, so every counterexample
 //! is a link, which [`fencepost_report::counterexample::address`] writes.
 //!
-//! [`Server::serve_with`] serves the timeline, and forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
+//! [`Server::serve`] serves the timeline, and forwards to a running [`Stateright`], which a [`Reloadable`] can replace.
 //! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
 //! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
 //! `menu` links to the fix and the variants, `mount` gives each its URLs, and `configurations` checks them on request.

@@ -29,17 +29,12 @@ const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
 /// Route prefix of path queries; action indices follow.
 pub(super) const PATH_ROUTE: &str = "/way";
 
-pub(super) fn index(
-    content: &Content,
-    menu: &str,
-    has_stateright: bool,
-) -> serde_json::Result<String> {
+pub(super) fn index(content: &Content, menu: &str) -> serde_json::Result<String> {
     let time = match content.product.world.program.timing {
         Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
         None => "A tick is the time a running client needs for one step of its program.",
     };
     let parts = [
-        ("hidden", if has_stateright { "" } else { "hidden" }),
         ("menu", menu),
         ("header", &content.header),
         ("legend", legend(content.has_bounded_proof())),
@@ -111,7 +106,7 @@ mod tests {
     #[test]
     fn the_listing_is_part_of_the_index() {
         let listing = crate::content::tests::content("one server");
-        let index = index(&listing, "", true).unwrap();
+        let index = index(&listing, "").unwrap();
         assert!(index.contains("\"world\":\"one server\""));
         assert!(!index.contains("{{"));
     }

@@ -9,7 +9,7 @@ use crate::Stateright;
 use crate::configurations::{Checker, Configurations};
 use crate::content::Content;
 
-/// The model that [`Server::serve_reloadable`](super::Server::serve_reloadable) shows. Clones share it.
+/// The model that [`Server::serve`](super::Server::serve) shows. Clones share it.
 #[derive(Clone, Debug)]
 pub struct Reloadable(Arc<Mutex<Version>>);
 

@@ -1,13 +1,10 @@
 //! Checks each request's `Host` and `Origin`, finds its configuration, and routes it to the timeline or to stateright.
 
-use std::sync::Arc;
-
 use fencepost_report::counterexample::address::{PATH_OF, STATERIGHT_UI};
 use fencepost_semantics::choice::Choice;
 use hyper::{Method, StatusCode, header};
 use serde::Serialize;
 
-use crate::content::Content;
 use crate::host::AllowedHosts;
 use crate::http::{self, Request, Response};
 use crate::mount::Mount;
@@ -23,32 +20,17 @@ const PANEL: &str = "/.panel";
 const PAGES: [&str; 2] = ["/", STATERIGHT_UI];
 
 /// Everything the front server serves for one version of a model.
-#[derive(Clone)]
 pub(super) struct Routes {
-    pub content: Arc<Content>,
-    pub stateright: Option<Stateright>,
-    /// `None` if the model cannot be replaced.
-    pub version: Option<Version>,
+    pub stateright: Stateright,
+    version: Version,
 }
 
 impl Routes {
-    pub(super) fn with_stateright(stateright: Stateright) -> Routes {
-        Routes {
-            content: Arc::clone(&stateright.content),
-            stateright: Some(stateright),
-            version: None,
-        }
-    }
-
-    pub(super) fn reloadable(model: &Reloadable) -> Routes {
+    pub(super) fn current(model: &Reloadable) -> Routes {
         let version = model.current();
-        Routes::in_version(version.configurations.first.clone(), version)
-    }
-
-    fn in_version(stateright: Stateright, version: Version) -> Routes {
         Routes {
-            version: Some(version),
-            ..Routes::with_stateright(stateright)
+            stateright: version.configurations.first.clone(),
+            version,
         }
     }
 
@@ -73,16 +55,18 @@ impl Routes {
         if let Some((content_type, body)) = page::file(path) {
             return http::ok(content_type, body);
         }
-        let routes = match (&self.version, path) {
-            (None, _) if mount == Mount::default() => self.clone(),
-            (None, _) => return found(None),
-            (Some(version), CHECK) => return found(json(&version.configurations.check(&mount))),
-            (Some(version), CANCEL) => {
-                version.configurations.cancel(&mount);
+        let configurations = &self.version.configurations;
+        let routes = match path {
+            CHECK => return found(json(&configurations.check(&mount))),
+            CANCEL => {
+                configurations.cancel(&mount);
                 return http::ok(http::TEXT, String::new());
             }
-            (Some(version), _) => match version.configurations.get(&mount) {
-                Some(stateright) => Routes::in_version(stateright, version.clone()),
+            _ => match configurations.get(&mount) {
+                Some(stateright) => Routes {
+                    stateright,
+                    version: self.version.clone(),
+                },
                 None => return unchecked(&mount, path),
             },
         };
@@ -101,25 +85,22 @@ impl Routes {
         if let Some(target) = self.counterexample(path) {
             return http::redirect(&format!("{mount}{target}"));
         }
-        let response = match (&self.stateright, stateright_route(path)) {
-            (Some(stateright), Some((path, content_type))) => {
-                stateright
+        let response = match stateright_route(path) {
+            Some((path, content_type)) => {
+                self.stateright
                     .forward(method, path, is_brief, content_type)
                     .await
             }
-            // The timeline reads the same fragments, so printed links work without stateright too.
-            (None, Some(("/", _))) => http::redirect("/"),
-            _ => found(self.own(mount, path)),
+            None => found(self.own(mount, path)),
         };
         let response = match path {
             STATERIGHT_UI => response.map(|html| page::with_panel(&html, &self.menu(mount, path))),
             _ => response,
         };
-        match &self.version {
-            Some(version) if PAGES.contains(&path) => {
-                response.map(|html| page::with_reload_script(&html, mount, &version.id))
-            }
-            _ => response,
+        if PAGES.contains(&path) {
+            response.map(|html| page::with_reload_script(&html, mount, &self.version.id))
+        } else {
+            response
         }
     }
 
@@ -128,36 +109,31 @@ impl Routes {
         let (page, name) = path
             .split_once(PATH_OF)
             .filter(|it| PAGES.contains(&it.0))?;
-        let finding = self.content.entry(name)?;
+        let finding = self.stateright.content.entry(name)?;
         Some(format!("{page}{}", finding.address.as_ref()?))
     }
 
     /// The content type and body of a route that stateright has no part in.
     fn own(&self, mount: &Mount, path: &str) -> Option<(&'static str, String)> {
+        let content = &self.stateright.content;
         match (path, path.strip_prefix(PANEL)) {
-            ("/", _) => {
-                let index = page::index(
-                    &self.content,
-                    &self.menu(mount, path),
-                    self.stateright.is_some(),
-                );
-                Some((http::HTML, index.ok()?))
-            }
-            (RELOAD_STATUS, _) => json(&self.version.as_ref()?.status(&self.content)),
-            (_, Some(path)) => json(&stateright::panel(&self.content, path)?),
-            _ => json(
-                &self
-                    .content
-                    .view(&choices(path.strip_prefix(page::PATH_ROUTE)?)?)?,
-            ),
+            ("/", _) => Some((
+                http::HTML,
+                page::index(content, &self.menu(mount, path)).ok()?,
+            )),
+            (RELOAD_STATUS, _) => json(&self.version.status(content)),
+            (_, Some(path)) => json(&stateright::panel(content, path)?),
+            _ => json(&content.view(&choices(path.strip_prefix(page::PATH_ROUTE)?)?)?),
         }
     }
 
     fn menu(&self, mount: &Mount, page: &str) -> String {
-        let all = self.version.as_ref().map(|it| &it.configurations);
-        let all = all.filter(|it| it.checker.is_some());
-        let others = all.map(|it| self.content.menu.html(mount, page, &it.first.content.menu));
-        page::own_links(&self.content) + &others.unwrap_or_default()
+        let (content, all) = (&self.stateright.content, &self.version.configurations);
+        let others = all
+            .checker
+            .as_ref()
+            .map(|_| content.menu.html(mount, page, &all.first.content.menu));
+        page::own_links(content) + &others.unwrap_or_default()
     }
 }
 

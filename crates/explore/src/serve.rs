@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::host::{Address, AllowedHosts};
 use crate::routes::Routes;
-use crate::{Reloadable, ServeError, Stateright, http};
+use crate::{Reloadable, ServeError, http};
 
 /// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]
@@ -47,32 +47,14 @@ impl Server {
     ///
     /// # Errors
     /// If the operating system refuses the resources to run the server, or if stateright panics or runs out of memory.
-    pub fn serve_with(&self, stateright: &Stateright, stop: &AtomicBool) -> io::Result<()> {
-        let routes = Routes::with_stateright(stateright.clone());
-        self.run(move || routes.clone(), stop)
-    }
-
-    /// As [`Server::serve_with`], for a model that another thread can replace.
-    ///
-    /// # Errors
-    /// As [`Server::serve_with`].
-    pub fn serve_reloadable(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
-        let model = model.clone();
-        self.run(move || Routes::reloadable(&model), stop)
-    }
-
-    /// Answers each request with the routes that are `current` when it arrives.
-    pub(super) fn run(
-        &self,
-        current: impl Fn() -> Routes + Clone + Send + Sync + 'static,
-        stop: &AtomicBool,
-    ) -> io::Result<()> {
-        let (hosts, routes) = (Arc::new(self.hosts.clone()), current.clone());
+    pub fn serve(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
+        let (hosts, served) = (Arc::new(self.hosts.clone()), model.clone());
+        // A request is answered by the version of the model that is current when it arrives.
         let handler = move |request| {
-            let (hosts, routes) = (Arc::clone(&hosts), routes());
+            let (hosts, routes) = (Arc::clone(&hosts), Routes::current(&served));
             async move { routes.respond(&hosts, request).await }
         };
-        let health = || current().stateright.map_or(Ok(()), |it| it.health());
+        let health = || Routes::current(model).stateright.health();
         let should_stop = || stop.load(Ordering::Relaxed) || health().is_err();
         http::serve(&self.listener, handler, should_stop)?;
         health()

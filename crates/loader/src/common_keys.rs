@@ -27,13 +27,11 @@ pub(super) const SOURCE: Key = key("source", r#""where this comes from""#)
     .takes(words);
 
 pub(super) const REQUIRE: Key = key("require", r#"["stale-overwrite", "lost-update"]"#)
-    .about(
-        "The properties whose violation fails a check. All others are notes. Needs `format = 4`.",
-    )
+    .about("The properties whose violation fails a check. All others are notes.")
     .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 }));
 
 pub(super) const ACCEPT: Key = key("accept", r#"["stale-overwrite", "false-rejection"]"#)
-    .about("The properties whose violation does not fail a check. Needs `format = 9`.")
+    .about("The properties whose violation does not fail a check.")
     .takes(|| {
         let conditional = table(ACCEPT_WHEN, &["properties", "when"]);
         json!({ "type": "array", "items": { "anyOf": [words(), conditional] } })
@@ -71,7 +69,7 @@ pub(super) const VARIANT_SUMMARY: Key = key("summary", r#""what is different, in
     .takes(words);
 
 pub(super) const KIND: Key = key("kind", r#""configurable""#)
-    .about("How the variant relates to the real system. Needs `format = 4`.")
+    .about("How the variant relates to the real system.")
     .takes(|| one_of(VariantKind::ALL.map(VariantKind::word)));
 
 pub(super) const SET: Key<()> = key("set", r#"{ "resource.fencing" = "on" }"#);

@@ -96,7 +96,16 @@ impl GuideSection {
     /// # Errors
     /// If there is none.
     pub fn find(number: &str) -> Result<&'static GuideSection, UnknownSection> {
-        Ok(&Self::ALL[position(Self::ALL, number)?])
+        let found = Self::ALL
+            .iter()
+            .find(|section| section.number == number.trim());
+        found.ok_or_else(|| UnknownSection {
+            asked: number.to_owned(),
+            known: Self::ALL
+                .iter()
+                .map(|section| (section.number, section.title))
+                .collect(),
+        })
     }
 
     /// Its heading, with an empty line below it.
@@ -121,14 +130,6 @@ impl GuideSection {
         }
         Ok(body)
     }
-}
-
-pub(super) fn position(known: &[GuideSection], number: &str) -> Result<usize, UnknownSection> {
-    let found = known.iter().position(|it| it.number == number.trim());
-    found.ok_or_else(|| UnknownSection {
-        asked: number.to_owned(),
-        known: known.iter().map(|it| (it.number, it.title)).collect(),
-    })
 }
 
 /// There is no such section.

@@ -18,7 +18,7 @@ use super::responses;
 use crate::content::Content;
 use crate::http::{self, Response};
 
-/// A running instance of stateright's Explorer, for [`Server::serve_with`](crate::Server::serve_with).
+/// A running instance of stateright's Explorer, for [`Server::serve`](crate::Server::serve).
 #[derive(Clone, Debug)]
 pub struct Stateright {
     pub(crate) content: Arc<Content>,
@@ -136,15 +136,15 @@ mod tests {
     use std::sync::atomic::AtomicBool;
 
     use super::*;
-    use crate::Server;
     use crate::content::tests::content;
+    use crate::{Reloadable, Server};
 
     #[test]
     fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
         let front = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
         // The port is taken, so stateright panics.
         let stateright = Stateright::spawn(Arc::new(content("")), front.addr()).unwrap();
-        let served = front.serve_with(&stateright, &AtomicBool::new(false));
+        let served = front.serve(&Reloadable::new(stateright), &AtomicBool::new(false));
         let error = served.unwrap_err().to_string();
         assert!(
             error.starts_with("stateright's Explorer stopped"),

@@ -53,7 +53,6 @@ impl Site<'_> {
             Change::Remove => ("Remove", self.removals(code)),
             Change::Append => ("Add", vec![Edit::new(end..end, format!(" {code}"))]),
             Change::AddKey => ("Add", vec![self.key(code)]),
-            Change::SetTopLevelKey => ("Write", vec![self.top_level_key(code)]),
             Change::AddTable => ("Add", vec![self.at_end(code)]),
             Change::CloseString => ("Add", vec![self.closing(code)]),
             Change::Declare => ("Declare", self.declaration(code)),
@@ -149,17 +148,13 @@ impl Site<'_> {
             .is_some_and(|it| it.place.span() == self.span)
     }
 
-    /// Replaces the key, or adds it below the leading comments.
+    /// Adds the key below the leading comments.
     fn top_level_key(&self, line: &str) -> Edit {
-        let (root, key) = (
-            self.analysis.root.as_ref(),
-            line.split(' ').next().unwrap_or_default(),
-        );
-        if let Some(old) = root.and_then(|it| it.entry(key)) {
-            return Edit::new(old.key_place.span().start..old.node.place.span().end, line);
-        }
-        let first = root.and_then(|it| it.table()?.entries.first());
-        let start = first.map_or(0, |it| line_at(self.text, it.key_place.span().start).start);
+        let root = self.analysis.root.as_ref();
+        let first = root.and_then(|node| node.table()?.entries.first());
+        let start = first.map_or(0, |entry| {
+            line_at(self.text, entry.key_place.span().start).start
+        });
         Edit::new(start..start, format!("{line}{}", line_break(self.text)))
     }
 

@@ -67,18 +67,7 @@ fn a_fix_restores_the_model() {
 
 #[test]
 fn a_fix_adds_the_line_that_the_help_quotes() {
-    let require = "require = [\"lost-update\"]";
     let cases = [
-        (
-            changed("format  = 4", &format!("# Head\n{require}")),
-            "Write `format = 4`",
-            "# Head\nformat = 4\nrequire",
-        ),
-        (
-            changed("format  = 4", &format!("format = 3\n{require}")),
-            "Write `format = 4`",
-            "format = 4\nrequire",
-        ),
         (
             changed("name    = \"sample\"\n", ""),
             "Add `name = \"my-lock\"`",

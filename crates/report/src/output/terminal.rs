@@ -15,7 +15,7 @@ pub const WIDTH: usize = 100;
 const NARROWEST: usize = 60;
 
 thread_local! {
-    /// The released `ReportOptions` cannot gain a field.
+    /// The width is per thread, because every function that wraps text would otherwise have to pass it on.
     static CURRENT: Cell<usize> = const { Cell::new(WIDTH) };
 }
 

@@ -78,7 +78,12 @@ fn markup_in_a_model_stays_text() {
         server.addr(),
         &run.searches[0].found.violations[&Property::LostUpdate.into()],
     );
-    std::thread::spawn(move || server.serve_with(&stateright, &AtomicBool::new(false)));
+    std::thread::spawn(move || {
+        server.serve(
+            &fencepost_explore::Reloadable::new(stateright),
+            &AtomicBool::new(false),
+        )
+    });
 
     let chrome = Chrome::start();
     chrome.visit(&link, DRAWING);
