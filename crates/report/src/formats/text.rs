@@ -7,7 +7,7 @@ use fencepost_check::{
 };
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{IgnoredOption, Model, PartialOption};
-use fencepost_search::{Failure, Verdict};
+use fencepost_search::{Cause, Failure, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::printable;
