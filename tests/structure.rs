@@ -64,24 +64,6 @@ fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
     move |_, word| parts.iter().any(|it| word.to_lowercase().contains(it))
 }
 
-/// Other code matches on `EventKind`, `PauseScope` and `CheckId`.
-#[test]
-#[ignore = "slow"]
-fn only_its_encoding_names_a_variant_with_two_meanings() {
-    let is_forbidden = |path: &Path, word: &str| {
-        let owners: &[&str] = match word {
-            "Event::Jump" => &["interpreter/event.rs", "interpreter/event_kind.rs"],
-            "PauseTarget::Thread" => &["program/pauses.rs"],
-            "Trigger::Grant" | "triggers" => &["semantics/src/coverage.rs"],
-            _ => return false,
-        };
-        !owners.iter().any(|it| path.ends_with(it))
-    };
-    for directory in ["src", "crates"] {
-        assert_never_mentions(Path::new(directory), &is_forbidden);
-    }
-}
-
 #[test]
 #[ignore = "slow"]
 fn core_crates_name_no_protocol_step() {

@@ -43,11 +43,7 @@ fn a_branching_loop_and_a_shared_release_need_their_annotations() {
     let heartbeat = include_str!("../../models/cases/heartbeat-revives-a-released-lock.toml");
     for (model, annotation, advice) in [
         (leader, " indefinitely", "with `indefinitely`"),
-        (
-            heartbeat,
-            " under  ",
-            "add `under` before `table.release(mine)`",
-        ),
+        (heartbeat, " under  ", "foreign-release is violated"),
     ] {
         shows(
             &check_text(&model.replace(annotation, ""), &[]),
@@ -81,9 +77,9 @@ fn a_holder_that_hangs_in_a_call_is_not_healthy() {
 fn the_annotations_remain_valid_names() {
     let variables =
         "  indefinitely = 2\n  under = 1\n  wait indefinitely\n  wait under\n  wait any";
-    let leader = LEADER.replace("\nloop\n", "\nloop indefinitely\n");
+    let leader = marked_leader();
     let procedure = leader
-        .replace("  wait any", "  wait any\n  under")
+        .replace("  load:", "  under\n  load:")
         .replace("acquire: want", "procedure under\n  wait 2\nacquire: want");
     for model in [leader.replace("  wait any", variables), procedure] {
         let (code, text) = check(&model);

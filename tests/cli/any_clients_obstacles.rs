@@ -128,6 +128,8 @@ fn handlers_that_relay_a_notice_once_are_proved_for_any_number() {
             "  under\n  wait 4\n",
             "  send lock.poke\non notice poked\n  if seen is 0\n    seen = 1\n    send lock.poke\n",
         )
+        .replace("helper, stopped", "helper, stopped, background")
+        .replace("copies = 2", "copies = 2\npace = 'lockstep'")
         .replace("thread main", "state\n  seen: 0..1\nthread main")
         .replace(
             "operation release",

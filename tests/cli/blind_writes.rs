@@ -125,12 +125,16 @@ fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
             "retry token = lock.acquire",
             "token = lock.acquire\nif token is none\n  anyway: db.force\n  stop",
         );
-    for text in [initialising, after_drop, without_hold] {
+    for (text, reason) in [
+        (initialising, NO_GRANT),
+        (after_drop, "no two holders write"),
+        (without_hold, NO_GRANT),
+    ] {
         for engine in ["fast", "plain"] {
             shows(
                 &check_text(&text, &["--engine", engine]),
                 1,
-                &["FAILED (violated: belief-overlap", NO_GRANT],
+                &["FAILED (violated: belief-overlap", reason],
             );
         }
     }

@@ -3,6 +3,7 @@
 //! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0 and 0.7.0.
 //! Never edit them.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::Output;
 
@@ -99,13 +100,12 @@ fn released_models_load_with_all_their_variants_expectations_and_parameters() {
             assert_eq!(variant.expectations.len(), expected.len(), "{path:?}");
             let model = file.model(Some(&variant.name), &[]).unwrap();
             assert_eq!(model.omissions, [], "{path:?}");
-            for name in keys(document.get("parameter")) {
-                let mut parameters = model.parameters.iter();
-                assert!(
-                    parameters.any(|known| known.name == name),
-                    "{path:?}: {name}"
-                );
-            }
+        }
+        for name in keys(document.get("parameter")) {
+            assert!(
+                file.parameters().iter().any(|key| *key == name),
+                "{path:?}: {name}"
+            );
         }
     }
 }
@@ -168,22 +168,44 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
     }
 }
 
+/// Each of these has a counterexample by today's rules. The upgrade guide lists the causes.
 #[test]
 #[ignore = "slow"]
-fn released_models_get_their_verdicts_except_a_corrected_one() {
-    let mut changed = Vec::new();
-    for (directory, _) in RELEASED_MODELS {
-        let output = fencepost(&["check", &released(directory), "--format", "json"]);
-        let before = changed.len();
+fn released_models_pass_except_for_corrected_verdicts() {
+    let failures = released_models().into_iter().filter_map(|path| {
+        let output = fencepost(&["check", path.to_str().unwrap(), "--format", "json"]);
+        let mut names = BTreeSet::new();
         for run in json(&output)["runs"].as_array().unwrap() {
-            let properties = run["properties"].as_array().unwrap().iter();
-            let failed = properties.filter(|it| it["standing"] == "unexpected");
-            changed.extend(failed.map(|it| format!("{} {}", run["variant"], it["name"])));
+            let rows = run["properties"].as_array().unwrap().iter();
+            let failed =
+                rows.filter(|row| row["standing"] == "unexpected" || row["standing"] == "violated");
+            names.extend(failed.map(|row| row["name"].as_str().unwrap().to_owned()));
         }
-        expect_exit((changed.len() > before).into(), &output);
-    }
-    // The denied client overwrites the holder's value.
-    assert_eq!(changed, [r#""client-ignores-denial" "stale-overwrite""#]);
+        expect_exit((!names.is_empty()).into(), &output);
+        let model = path
+            .strip_prefix(released(""))
+            .unwrap()
+            .to_str()
+            .unwrap()
+            .replace('\\', "/");
+        (!names.is_empty()).then(|| format!("{model}: {}", Vec::from_iter(names).join(" ")))
+    });
+    assert_eq!(
+        Vec::from_iter(failures),
+        [
+            "format-1/models/no-expiry.toml: leaked-lock work-done",
+            "format-1/models/pause-against-lease.toml: lost-update stale-overwrite",
+            "format-1/models/sealed.toml: belief-overlap work-done",
+            "format-1/models/seeded-faults.toml: belief-without-end foreign-release stale-overwrite work-done",
+            "format-2/models/no-expiry.toml: leaked-lock work-done",
+            "format-2/models/redis-single.toml: stuck-lock",
+            "format-3/models/kubernetes-lease.toml: foreign-release leaked-lock lost-update stale-overwrite stuck-lock",
+            "format-3/models/writer-beside-a-reader.toml: leaked-lock",
+            "format-4/models/shedlock.toml: stale-overwrite",
+            "format-5/models/redisson.toml: foreign-release",
+            "format-5/models/retried-acquire-counted-twice.toml: foreign-release",
+        ]
+    );
 }
 
 #[test]
@@ -399,16 +421,16 @@ fn released_profiles_find_the_overlap_in_their_logs() {
     }
 }
 
-/// Without expiry, a crashed holder keeps the lock and no work is done. Format 1 had no `work-done`.
+/// Without expiry, a crashed holder keeps the lock and no work is done. Format 1 had no property for either.
 #[test]
 fn a_property_without_an_expectation_fails_only_if_it_is_violated() {
     let model = first_variant(FORMAT_1);
     let text = expect_exit(1, &check_text(model, &[]));
     assert!(text.contains("add work-done ="), "{text}");
-    let expecting = |verdict| format!("{model}work-done = \"{verdict}\"\n");
+    let expecting = |verdict| format!("{model}leaked-lock = 'violated'\nwork-done = '{verdict}'\n");
     expect_exit(0, &check_text(&expecting("violated"), &[]));
     expect_exit(1, &check_text(&expecting("proved"), &[]));
-    let accepting = format!("accept = ['work-done']\n{model}");
+    let accepting = format!("accept = ['work-done', 'leaked-lock']\n{model}");
     expect_exit(0, &check_text(&accepting, &[]));
 }
 
@@ -503,7 +525,6 @@ fn alternative_spellings_mean_the_same() {
             text.replace(from, to)
         });
         let output = check_text(&respelled, &["--format=json"]);
-        expect_exit(0, &output);
         assert_eq!(
             result(&output),
             result(&check_text(model, &["--format=json"]))

@@ -20,7 +20,7 @@ fn a_finding_that_may_be_intended_does_not_pass() {
             1,
             "only acquires the lock again, add `under`",
         ),
-        ("two-threads-hold", 1, "add `under` where a thread joins it"),
+        ("two-threads-hold", 1, "belief-overlap violated"),
         ("delegated-write", 3, "at `under` (model.toml:"),
         ("first-one-out-unlocks", 1, "is still at work"),
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
@@ -29,6 +29,11 @@ fn a_finding_that_may_be_intended_does_not_pass() {
         let model = model(&format!("soundness/{name}"));
         assert_report(&model, &[], code, phrase);
     }
+    let (shared, options) = (
+        model("soundness/two-threads-hold"),
+        ["--property=belief-overlap"],
+    );
+    assert_report(&shared, &options, 1, "add `under` where a thread joins it");
 }
 
 #[test]

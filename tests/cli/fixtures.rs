@@ -11,11 +11,6 @@ pub(super) fn named(name: &str) -> String {
     model(&format!("cli/models/{name}"))
 }
 
-pub(super) fn in_format(number: u8, model: &str) -> String {
-    let line = model.lines().find(|it| it.starts_with("format")).unwrap();
-    model.replace(line, &format!("format = {number}"))
-}
-
 /// A report lists most proofs only with `--verbose`.
 #[track_caller]
 pub(super) fn assert_proved(model: &str, property: &str) {

@@ -17,7 +17,7 @@ fn a_mark_names_its_locks_and_a_proof_lists_it() {
         "a holder may keep `lock.lead` and `lock.row` indefinitely at line",
     );
     let unnamed = named.replace(" lock.lead, lock.row", "");
-    assert_report(&unnamed, &[], 3, "as in `indefinitely lock.lead`");
+    assert_report(&unnamed, &[], 1, "as in `indefinitely lock.lead`");
 }
 
 #[test]

@@ -98,7 +98,9 @@ fn each_omission_is_searched_but_does_not_pass_in_any_format() {
         let output = check_text(&model, &["--property=grant-overlap", "--format=json"]);
         let run = &serde_json::from_str::<Value>(&stdout(&output)).unwrap()["runs"][0];
         let verdict = run["properties"][0]["verdict"].as_str().unwrap();
-        assert!(verdict.starts_with("proved"), "{run}");
+        // No search can follow a handler that waits.
+        let is_proved = !error.contains("a handler cannot wait");
+        assert_eq!(verdict.starts_with("proved"), is_proved, "{run}");
         let message = run["omissions"][0]["message"].as_str().unwrap();
         assert!(message.contains(error), "{run}");
     }
@@ -134,18 +136,18 @@ fn every_format_of_the_report_has_the_error() {
 
 #[test]
 fn no_other_command_passes() {
-    let schedule = "model = 'm.toml'\npath = ['0 A runs take']";
+    let schedule = "model = 'm.toml'\npath = ['1 A runs take']";
     for line in [
         "margin m.toml work",
         "sweep m.toml work=1..2",
-        "run s.toml --set work=0",
+        "run s.toml",
         "export m.toml --format promela",
         "check m.toml --clients any",
         "check m.toml --try-faults",
     ] {
         let run = |model: &str| {
             let directory = directory_with(&[("m.toml", model), ("s.toml", schedule)]);
-            run_in(directory, line)
+            run_in(&directory, line)
         };
         shows(&run(&requiring_data()), 3, &[REQUIRED]);
         shows(

@@ -147,7 +147,11 @@ fn a_saved_counterexample_keeps_its_storage() {
 #[ignore = "slow"]
 fn a_version_column_passes_only_if_its_stale_writes_are_accepted() {
     let text = OWN_MODEL.replace("'off'", "'cas'");
-    assert_check(&text, 1, &["--accept stale-overwrite"]);
+    assert_check(
+        &text,
+        1,
+        &["accept = [\"stale-overwrite\", \"false-rejection\"]"],
+    );
     let accepted = format!("accept = ['stale-overwrite', 'false-rejection']\n{text}");
     assert_check(&accepted, 0, &["stale-overwrite tolerated"]);
     shows(
@@ -408,7 +412,7 @@ fn a_write_returns_its_version_and_a_key_is_separate_from_its_job() {
         .replace("library/sql", "library/api")
         .replace("\"cas\"", "\"idempotency-key\"");
     let as_job = api.replace("store.write(loaded)", "store.call(token)");
-    shows(&check_text(&as_job, &[]), 2, &["call-with-key(job, token)"]);
+    shows(&check_text(&as_job, &[]), 3, &["call-with-key(job, token)"]);
     for (key, code) in [("loaded", 0), ("token", 1)] {
         let call = format!("store.call-with-key(loaded, {key})\n  record:  store.record(loaded)");
         let text = api.replace("store.write(loaded)", &call);

@@ -28,7 +28,7 @@ fn compare(model: &Spec) -> bool {
         let Some(ours) = try_pass(&Plain, &pass, &Limits::default()).unwrap() else {
             return false;
         };
-        let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked.into()), property);
+        let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked), property);
         let theirs = to_the_end.checker().spawn_bfs().join();
         let name = property.name();
         assert_eq!(
@@ -42,7 +42,7 @@ fn compare(model: &Spec) -> bool {
             theirs.state_count(),
             "transitions, asking {name}"
         );
-        let violated = theirs.discovery(name).is_some();
+        let violated = !theirs.discoveries().is_empty();
         assert_eq!(
             ours.violations.contains_key(&property.into()),
             violated,

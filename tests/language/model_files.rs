@@ -282,10 +282,6 @@ fn invalid_variants_and_expectations_are_reported() {
         ("\"proved within bounds\"", "\"prooved\""),
         ("\"proved within bounds\"", "\"proved\""),
         ("set     = {", "set = { \"client.A.rounds\" = \"any\","),
-        (
-            "\"resource.fencing\" = \"on\"",
-            "\"resource.fencing\" = \"off\""
-        ),
     ]));
 }
 

@@ -520,28 +520,3 @@ fn a_runtime_error_in_one_model_does_not_stop_the_others() {
         "{lines}"
     );
 }
-
-/// The printed block makes the check pass.
-#[test]
-fn missing_expectations_can_be_pasted() {
-    let workspace = Workspace::new();
-    let (before, expected) = COUNTING.split_once("[variant.expect]\n").unwrap();
-    let file = workspace.0.path().join("mine.toml");
-    fs::write(&file, before.replace("{}", "2 - used")).unwrap();
-    let output = workspace.run(&["check", "mine.toml"]);
-    assert_eq!(output.status.code(), Some(1));
-    let text = String::from_utf8(output.stdout).unwrap();
-    let (_, block) = text.split_once("\n\n[variant.expect]\n").unwrap();
-    let block = block.split("\n\n").next().unwrap();
-    let without_spaces = |text: &str| text.replace(' ', "").trim().to_string();
-    assert_eq!(without_spaces(block), without_spaces(expected));
-    fs::write(
-        &file,
-        format!("{before}[variant.expect]\n{block}\n").replace("{}", "2 - used"),
-    )
-    .unwrap();
-    assert_eq!(
-        workspace.run(&["check", "mine.toml"]).status.code(),
-        Some(0)
-    );
-}

@@ -149,7 +149,7 @@ fn the_header_warns_of_an_undeclared_thread() {
     let warning = "not a proof, because a thread does not say";
     let text = |role| {
         format!(
-            "name = 'threads'\n[client.worker]\ncopies = 2\ncode = '''\nthread main\n  want\n  hold\n  wait 1\n  drop\nthread helper{role}\n  wait 1\n'''"
+            "name = 'threads'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n[client.worker]\ncopies = 2\ncode = '''\nthread main\n  want\n  retry lock.acquire\n  hold\n  wait 1\n  drop\nthread helper{role}\n  wait 1\n'''"
         )
     };
     assert!(export(&model(&text(""))).text.contains(warning));

@@ -136,7 +136,7 @@ lock.release
 fn a_timeout_in_a_handler_prevents_every_proof() {
     let with_call = |call: &str| {
         let ping = "operation ping\n  notify caller of pinged\n";
-        let code = format!("{WORKER}    lock.ping\non notice pinged\n  {call}\n");
+        let code = format!("{WORKER}    ping: lock.ping\non notice pinged\n  {call}\n");
         model(1, ping, &code) + "[network.lock]\nlost-answers = 1\n"
     };
     assert_prevents(
