@@ -65,7 +65,7 @@ impl Margin {
     pub(super) fn run(&self) -> CliResult {
         let file = one_model("margin", &self.model)?;
         let variant = self.model_args.variant.as_deref();
-        let overrides = self.model_args.fixed_overrides(&file)?;
+        let overrides = self.model_args.obeyed_overrides(&file)?;
         let plan =
             Plan::new(&file, variant, &overrides, &self.key, &self.property).map_err(plan_error)?;
         super::model_args::print_omissions(&plan.omissions);

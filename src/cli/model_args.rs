@@ -67,16 +67,13 @@ fn client_count(text: &str) -> Result<String, String> {
 }
 
 impl ModelArgs {
-    /// The overrides of a command that varies a key, after a warning about each that loses to
-    /// another key. One that nothing reads may still matter at another value.
-    pub(super) fn fixed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
+    /// The overrides of a command that does not use the pipeline, unless one loses to another key.
+    pub(super) fn obeyed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
         let overrides = self.overrides()?;
-        for option in IgnoredOption::all(file, self.variant.as_deref(), &overrides) {
-            if !option.winners.is_empty() {
-                super::output::emit_stderr(&format!("warning: {}", option.summary()));
-            }
+        match IgnoredOption::overruled(file, self.variant.as_deref(), &overrides).first() {
+            Some(option) => Err(spec_error(option.error())),
+            None => Ok(overrides),
         }
-        Ok(overrides)
     }
 
     pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {

@@ -128,10 +128,13 @@ fn described(origin: &str, update: &Update) -> String {
 
 fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     let rows = || checks.iter().flat_map(CheckResult::rows);
-    let is_left = |row: &&PropertyResult| row.status == Status::Unknown;
+    let is_left = |row: &&PropertyResult| {
+        row.status.conclusion() != Conclusion::Holds
+            && (row.word_to_expect().is_none() || row.plan.is_beside_variants())
+    };
     let empty = checks
         .iter()
-        .filter_map(|it| Some((&*it.plan, Conclusion::Fails, it.empty_check()?.to_owned())));
+        .filter_map(|it| Some((&*it.plan, Conclusion::Unknown, it.empty_check()?.to_owned())));
     let unknown = rows().filter(is_left);
     let unknown = unknown.map(|it| (&*it.plan, it.status.conclusion(), verdict::sentence(it)));
     let left = Vec::from_iter(empty.chain(unknown));
@@ -155,7 +158,7 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
         ));
     }
     let is_new_violation =
-        |it: &&PropertyResult| it.status.is_failure() && matches!(it.verdict, Verdict::Violated(_));
+        |it: &&PropertyResult| it.status.is_failure() && !is_left(it) && matches!(it.verdict, Verdict::Violated(_));
     let violation = checks
         .iter()
         .flat_map(CheckResult::rows_by_weight)

@@ -165,7 +165,7 @@ impl Sweep {
         };
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
-        let overrides = self.model_args.fixed_overrides(&file)?;
+        let overrides = self.model_args.obeyed_overrides(&file)?;
         let outputs = self.output.outputs();
         let files = || targets.iter().filter_map(|(file, _)| *file);
         let inputs = Inputs::of_models(&[&file.origin], &overrides);

@@ -1,7 +1,8 @@
 //! Names a place in the code of a model.
 
+use fencepost_language::program::{CodeId, Pc};
 use fencepost_language::syntax::ast::Span;
-use fencepost_loader::Source;
+use fencepost_loader::{Model, Source};
 use fencepost_loader::origin::line_number;
 use fencepost_trace::escape::printable;
 
@@ -13,3 +14,23 @@ pub fn place(source: &Source, span: &Span) -> String {
     let (line, _) = source.line_and_column(span);
     format!("{}:{line}", printable(source.origin()))
 }
+
+/// The location and the text of the source line of an instruction.
+pub fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
+    let code = &model.program.codes[usize::from(code)];
+    let Some(source) = model.sources.get(usize::from(code.source)) else {
+        return (code.name.clone(), String::new());
+    };
+    let span = code.spans.get(usize::from(pc)).cloned().unwrap_or_default();
+
+    let before = source.code().get(..span.start).unwrap_or_default();
+    let begin = before.rfind('\n').map_or(0, |at| at + 1);
+    let text = source
+        .code()
+        .get(begin..)
+        .and_then(|rest| rest.lines().next())
+        .unwrap_or_default();
+    let text = text.split('#').next().unwrap_or_default().trim();
+    (place(source, &span), text.to_string())
+}
+

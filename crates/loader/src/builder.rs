@@ -205,16 +205,15 @@ impl ModelBuilder {
                 });
             }
             program.sharing.fair_polling = read.fair_polling;
-            let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
-            warnings.extend(remarks::about_annotations(&program, &read.sources));
-            warnings.extend(read.broken_limits.iter().map(|it| it.warning.clone()));
-            (program, rounded, warnings)
+            let (rounded, mut omissions) = remarks::worded(&program, &remarks, &read.sources);
+            omissions.extend(remarks::about_annotations(&program, &read.sources));
+            (program, rounded, omissions)
         });
         match program {
-            Ok((program, rounded, warnings)) => errors.unless(|| Model {
+            Ok((program, rounded, omissions)) => errors.unless(|| Model {
                 environment: read.environment(),
                 rounded: [read.times.rounded, rounded].concat(),
-                warnings,
+                warnings: read.broken_limits.iter().map(|limit| limit.warning.clone()).collect(),
                 broken_limits: read.broken_limits,
                 bounds: [read.bounds, program.assumptions()].concat(),
                 program: Arc::new(program),
@@ -230,7 +229,7 @@ impl ModelBuilder {
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),
-                omissions: Vec::new(),
+                omissions,
             }),
             Err(()) => Err(errors.sorted()),
         }

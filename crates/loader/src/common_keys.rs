@@ -83,10 +83,9 @@ pub(super) fn expectations(is_long: bool) -> Value {
     let vacuous = all.filter_map(crate::vacuous_word);
     let others = Vec::from_iter(vacuous.chain([UNKNOWN]));
     let predefined = |id: PropertyId| {
-        let is_note = id.built_in().is_some_and(Property::is_note);
         let verdicts = ExpectedVerdict::ALL
             .into_iter()
-            .filter(|verdict| fits(*verdict, is_note));
+            .filter(|verdict| fits(*verdict, id, false));
         let schema = one_of(verdicts.map(ExpectedVerdict::word).chain(others.clone()));
         let schema = match id.built_in() {
             Some(property) => described(schema, &format!("Proved: {}.", property.promise())),

@@ -33,8 +33,20 @@ pub struct Expectation {
     pub expected: Expected,
     /// Whether the property is a reachability goal.
     pub is_goal: bool,
-    /// Whether the proof may be vacuous without a warning.
+    /// Whether the proof may be vacuous.
     pub is_vacuous: bool,
+}
+
+impl Expectation {
+    /// Whether it is a proof, or a goal that is reached.
+    #[must_use]
+    pub fn holds(&self) -> bool {
+        match self.expected.verdict {
+            ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => !self.is_goal,
+            ExpectedVerdict::Violated | ExpectedVerdict::Reached => self.is_goal,
+            ExpectedVerdict::Unknown => false,
+        }
+    }
 }
 
 pub(super) struct Bounds<'a> {
@@ -92,13 +104,8 @@ fn expectation(
 ) -> Result<Expectation, SpecError> {
     let info = model.map(|model| PropertyInfo::new(&model.program, id));
     let is_goal = info.is_some_and(PropertyInfo::is_goal);
-    let word = |verdict: ExpectedVerdict| match (info, verdict) {
-        (Some(info), _) => info.word(verdict.word()),
-        (None, ExpectedVerdict::Violated) if id.built_in().is_some_and(Property::is_note) => {
-            "reached"
-        }
-        (None, _) => verdict.word(),
-    };
+    let goal = info.filter(|_| is_goal);
+    let word = |verdict: ExpectedVerdict| goal.map_or(verdict.word(), |goal| goal.word(verdict.word()));
     let is_written = |word: &str| {
         let text = entry.node.text();
         text.is_some_and(|it| it.eq_ignore_ascii_case(word))
@@ -134,20 +141,15 @@ fn verdict(
         path: id.name().to_string(),
         node: &entry.node,
     };
-    let is_note = id.built_in().is_some_and(Property::is_note);
     let words: Vec<_> = ExpectedVerdict::ALL
         .into_iter()
-        .filter(|verdict| fits(*verdict, is_note || is_goal))
+        .filter(|verdict| fits(*verdict, id, is_goal))
         .map(|verdict| (word(verdict), verdict))
         .collect();
     field.choice(&words).map_err(|error| {
         error.help(match entry.node.text() {
-            Some("violated") if is_note => Some(Help::replace(
-                "this property is always tolerated, so write `{}`",
-                &["reached"],
-            )),
             Some("reached") => Some(Help::replace(
-                "this property is not a note, so write `{}`",
+                "this property is no goal, so write `{}`",
                 &["violated"],
             )),
             _ => None,

@@ -1,5 +1,7 @@
 //! The verdicts that `expect` can name.
 
+use fencepost_semantics::property::{Property, PropertyId};
+
 /// A verdict that a model file can expect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum ExpectedVerdict {
@@ -50,13 +52,13 @@ pub fn vacuous_word(verdict: ExpectedVerdict) -> Option<&'static str> {
 /// The expectation that a bound or a guard leaves a property undecided.
 pub(super) const UNKNOWN: &str = "unknown";
 
-/// Notes and goals have examples and can be reached; other properties can be violated.
-pub(super) fn fits(verdict: ExpectedVerdict, has_examples: bool) -> bool {
+/// A goal can be reached, and another property violated. `unlocked-write` takes both words.
+pub(super) fn fits(verdict: ExpectedVerdict, id: PropertyId, is_goal: bool) -> bool {
     match verdict {
         ExpectedVerdict::Proved
         | ExpectedVerdict::ProvedWithinBounds
         | ExpectedVerdict::Unknown => true,
-        ExpectedVerdict::Violated => !has_examples,
-        ExpectedVerdict::Reached => has_examples,
+        ExpectedVerdict::Violated => !is_goal,
+        ExpectedVerdict::Reached => is_goal || id == Property::UnlockedWrite.into(),
     }
 }

@@ -20,8 +20,28 @@ impl IgnoredOption {
     /// Those among the options of a valid configuration.
     #[must_use]
     pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
-        let ignored = |index| IgnoredOption::at(file, variant, options, index, None);
+        let ignored = |index| IgnoredOption::at(file, variant, options, index, None, false);
         (0..options.len()).filter_map(ignored).collect()
+    }
+
+    /// Those among them that [cannot be obeyed](IgnoredOption::is_overruled).
+    #[must_use]
+    pub fn overruled(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
+        let ignored = |index| IgnoredOption::at(file, variant, options, index, None, true);
+        let all = (0..options.len()).filter_map(ignored);
+        all.filter(IgnoredOption::is_overruled).collect()
+    }
+
+    /// Whether it cannot be obeyed, because another key wins. It may be repeated, or be one that nothing reads.
+    #[must_use]
+    pub fn is_overruled(&self) -> bool {
+        self.winners.iter().any(|winner| *winner != self.key)
+    }
+
+    /// The error for one that is overruled.
+    #[must_use]
+    pub fn error(&self) -> SpecError {
+        SpecError::new(self.summary()).help([self.way_out()])
     }
 
     /// Checks that the values of an option make a difference. Each pair of configurations has two
@@ -38,7 +58,7 @@ impl IgnoredOption {
             let [one, other] = pair;
             let mut both = [(one, other), (other, one)].into_iter();
             both.find_map(|(own, other)| {
-                IgnoredOption::at(file, variant, own, own.len() - 1, Some(other))
+                IgnoredOption::at(file, variant, own, own.len() - 1, Some(other), false)
             })
         };
         match pairs
@@ -48,20 +68,20 @@ impl IgnoredOption {
             .as_deref()
         {
             // Without a winner, a value between the two may still matter.
-            Some([first, ..]) if !first.winners.is_empty() => {
-                Err(SpecError::new(first.summary()).help([first.way_out()]))
-            }
+            Some([first, ..]) if !first.winners.is_empty() => Err(first.error()),
             _ => Ok(()),
         }
     }
 
-    /// The model is compared with that of `baseline`, or else with the one without the option.
+    /// The model is compared with that of `baseline`, or else with the one without the option. That takes time, which a
+    /// caller saves if it `needs_winner`.
     fn at(
         file: &ModelFile,
         variant: Option<&str>,
         options: &[Override],
         index: usize,
         baseline: Option<&[Override]>,
+        needs_winner: bool,
     ) -> Option<Self> {
         let option = &options[index];
         // That key is meant to replace the others.
@@ -112,6 +132,9 @@ impl IgnoredOption {
             parameter.filter(|_| !changes.is_empty())?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
         };
+        if needs_winner && winners.is_empty() {
+            return None;
+        }
         let agree = |one: &[Override], other: &[Override]| {
             let models = file
                 .model(variant, one)

@@ -95,7 +95,7 @@ impl Model {
         &self.rounded
     }
 
-    /// The warnings about its code, and about parameters beyond their limits.
+    /// The warnings about parameters beyond their limits, and about options that nothing reads.
     #[must_use]
     pub fn warnings(&self) -> &[Warning] {
         &self.warnings

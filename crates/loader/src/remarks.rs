@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_document::duration;
+use fencepost_document::{SpecError, duration};
 use fencepost_document::wording::quoted;
 use fencepost_language::program::site::Site;
 use fencepost_language::program::work::Unclear;
@@ -12,20 +12,20 @@ use fencepost_language::syntax::ast::Span;
 
 use crate::code::Source;
 use crate::threads::Declaration;
-use crate::warning::Warning;
 
-/// The roundings, one phrase each, and the warnings.
+/// The roundings, one phrase each, and an omission for each time without a unit. One step needs no unit.
 pub(crate) fn worded(
+    program: &Program,
     remarks: &BTreeSet<Remark>,
     sources: &[Source],
-) -> (Vec<String>, Vec<Warning>) {
-    let (mut rounded, mut warnings) = (Vec::new(), Vec::new());
+) -> (Vec<String>, Vec<SpecError>) {
+    let step = program.timing.as_ref().map(|timing| timing.step);
+    let (mut rounded, mut omissions) = (Vec::new(), Vec::new());
     for remark in remarks {
         let (source, span) = (
             &sources[usize::from(remark.source)],
             remark.span.0..remark.span.1,
         );
-        let (line, column) = source.line_and_column(&span);
         let text = quoted(source.code().get(span.clone()).unwrap_or_default());
         match remark.kind {
             RemarkKind::Rounded(to) => {
@@ -36,77 +36,73 @@ pub(crate) fn worded(
                     rounded.push(phrase);
                 }
             }
-            RemarkKind::Steps(nanos) => warnings.push(Warning {
-                origin: source.origin().to_string(),
-                line,
-                column,
-                message: format!(
-                    "{text} has no unit, so it counts steps and means {}; write a duration such as `{}`, \
-                     or a parameter that each timed variant sets",
-                    duration::format(nanos),
+            RemarkKind::Steps(nanos) if Some(nanos) == step => {}
+            RemarkKind::Steps(nanos) => {
+                let meaning = format!("it counts steps, and means {}", duration::format(nanos));
+                let error = SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
+                omissions.push(error.help([format!(
+                    "write a duration such as `{}`, or a parameter that each timed variant sets",
                     duration::literal(nanos)
-                ),
-            }),
+                )]));
+            }
         }
     }
-    (rounded, warnings)
+    (rounded, omissions)
 }
 
-/// The annotations that may hide a defect.
-pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Warning> {
+/// An omission for each annotation that may hide a defect.
+pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<SpecError> {
     let name = |code: CodeId| quoted(&program.codes[usize::from(code)].name);
-    let warn = |(code, pc, _): Site, span: Option<Span>, message| {
+    let place = |(code, pc, _): Site, span: Option<Span>| {
         let code = &program.codes[usize::from(code)];
-        let source = &sources[usize::from(code.source)];
-        let (line, column) =
-            source.line_and_column(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]));
-        Warning {
-            origin: source.origin().to_string(),
-            line,
-            column,
-            message,
-        }
+        sources[usize::from(code.source)].place(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]))
     };
     let mark = program.marked_watchdog().map(|(site, worker)| {
-        let message = format!(
-            "this mark also excuses a lock that is renewed after {} has hung or ended, so \
-             a leak may go unseen; mark the work instead of the renewals",
-            name(worker)
-        );
-        warn(site, None, message)
+        let label = format!("it excuses renewals after {} has hung or ended", name(worker));
+        SpecError::at(&place(site, None), "this mark can hide a leaked lock", label)
+            .help(["remove it, and mark the work if that may last for ever"])
     });
-    let mut warnings = Vec::from_iter(mark);
+    let mut omissions = Vec::from_iter(mark);
     for (&site @ (code, _, lock), why) in &program.annotations.work.unclear {
         let declaration = Declaration::in_sources(program, sources, code);
         let thread = declaration
             .as_ref()
             .map_or_else(|| name(code), |it| quoted(&it.name));
         let lock = &program.locks[usize::from(lock)].name;
-        let message = match why {
-            Unclear::Background => format!(
-                "this `under` begins no work, because the thread {thread} is `background`; if it works under the lock, \
-                 remove `background`, and otherwise remove this `under`"
+        let no_work = || "this `under` begins no work".to_owned();
+        let (title, label, help) = match why {
+            Unclear::Background => (
+                no_work(),
+                format!("the thread {thread} is `background`"),
+                "if it works under the lock, remove `background`, and otherwise remove this `under`".to_owned(),
             ),
-            Unclear::NoHolder => "this `under` begins no work, because no client on its node has a `hold`; make this \
-                 code a thread of the holder, or remove the `under` and state the exclusion as an invariant"
-                .to_owned(),
-            Unclear::SeveralHolders => "this `under` begins no work, because several clients on its node have a \
-                 `hold`; make this code a thread of the holder that it works for"
-                .to_owned(),
-            Unclear::Unstated => format!(
-                "the thread {thread} does not say whether it works under `{lock}`; if it does, add `under {lock}` where \
-                 that work begins and `drop {lock}` where it ends, and otherwise move it to a client of its own, or \
-                 declare it `background`"
+            Unclear::NoHolder => (
+                no_work(),
+                "no client on its node has a `hold`".to_owned(),
+                "make this code a thread of the holder, or remove the `under` and state the exclusion as an invariant".to_owned(),
+            ),
+            Unclear::SeveralHolders => (
+                no_work(),
+                "several clients on its node have a `hold`".to_owned(),
+                "make this code a thread of the holder that it works for".to_owned(),
+            ),
+            Unclear::Unstated => (
+                format!("the thread {thread} does not say whether it works under `{lock}`"),
+                "its client can hold that lock while it runs".to_owned(),
+                format!(
+                    "if it does, add `under {lock}` where that work begins and `drop {lock}` where it ends, and \
+                     otherwise move it to a client of its own, or declare it `background`"
+                ),
             ),
         };
         let span = declaration
             .filter(|_| *why == Unclear::Unstated)
-            .map(|it| it.span);
-        let warning = warn(site, span, message);
+            .map(|declaration| declaration.span);
+        let omission = SpecError::at(&place(site, span), title, label).help([help]);
         // Copies with their own parameters have the same text.
-        if !warnings.contains(&warning) {
-            warnings.push(warning);
+        if !omissions.contains(&omission) {
+            omissions.push(omission);
         }
     }
-    warnings
+    omissions
 }

@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 
+use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::program::{ClientId, DataId, LockId};
+use fencepost_semantics::interpreter::observation::Provenance;
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{Observation, Value};
 
@@ -18,6 +20,7 @@ struct Write {
     client: ClientId,
     /// The grant that its thread was under when it issued the write.
     grant: Option<Position>,
+    is_blind: bool,
 }
 
 impl Write {
@@ -43,6 +46,7 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
             lock,
             client,
             grant: grants.under(lock, at),
+            is_blind: matches!(seen, Observation::Wrote { from: Provenance::Nothing, .. }),
         })
     };
     history.seen().filter_map(write).collect()
@@ -65,9 +69,18 @@ pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Opt
 
 /// A write is accepted from a client that holds no live quorum.
 pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
+    let (program, leases) = (history.program, &grants.leases);
+    let node = |client: ClientId| program.clients[usize::from(client)].node;
+    let intrudes = |write: &Write| {
+        let mut neighbours = history.clients().filter(|other| node(*other) == node(write.client));
+        write.is_blind
+            && neighbours.all(|client| leases.latest(write.lock, client, write.at).is_none())
+            && history.clients().any(|other| leases.holds(write.lock, other, write.at))
+    };
+    let counts_all = program.mode.unlocked_writes != UnlockedWrites::ForbiddenWithoutGrant;
     writes(history, grants, true)
         .iter()
-        .find(|it| !grants.leases.holds(it.lock, it.client, it.at))
+        .find(|write| !leases.holds(write.lock, write.client, write.at) && (counts_all || intrudes(write)))
         .map(|it| Witness::UnlockedWrite(it.data, it.action(grants)))
 }
 

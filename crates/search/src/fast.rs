@@ -182,7 +182,6 @@ fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -
     if findings.limit().is_none() {
         let taken = compiled.coverage();
         findings.without_subject = compiled.without_subject();
-        findings.unfenced = compiled.system().monitors.subjects().unfenced();
         findings.coverage = Some(Coverage::new(&pass.program, |code, pc| {
             let (when_true, when_false) = taken.sides(code, pc);
             (taken.was_executed(code, pc), when_true, when_false)

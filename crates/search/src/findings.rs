@@ -8,7 +8,6 @@ use std::time::Duration;
 use fencepost_language::program::Program;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, CheckSet, Subjects};
 use fencepost_semantics::vacuity;
 use serde::{Deserialize, Serialize};
@@ -67,8 +66,6 @@ pub struct Findings {
     pub coverage: Option<Coverage>,
     /// The properties whose [subject](Subjects) never occurred there.
     pub without_subject: CheckSet,
-    /// Present if a complete search of `stale-overwrite` has shown no fence for blind writes.
-    pub unfenced: Option<Unfenced>,
     /// The size of the search.
     pub statistics: Statistics,
 }
@@ -266,7 +263,6 @@ impl Findings {
             stop,
             coverage,
             without_subject,
-            unfenced,
             statistics,
         } = other;
         self.asked = self.asked.union(asked);
@@ -292,7 +288,6 @@ impl Findings {
         };
         self.coverage = self.coverage.take().or(coverage);
         self.without_subject = self.without_subject.union(without_subject);
-        self.unfenced = self.unfenced.max(unfenced);
         self.statistics = self.statistics.plus(statistics);
     }
 

@@ -39,7 +39,6 @@ impl Engine for Plain {
             findings.coverage = Some(Coverage::of(&pass.program, space.taken()));
             let subjects = space.checked.monitors().subjects();
             findings.without_subject = subjects.absent(&[]);
-            findings.unfenced = subjects.unfenced();
         }
         if !pass.builds_lassos {
             findings.violations.retain(|it, _| !it.is_liveness());

@@ -89,9 +89,6 @@ impl Engine for StaterightBfs {
             Plain.search(pass, limits)?;
         }
         all.cutoffs.extend(product.cutoffs.met());
-        if all.stop == Stop::Complete {
-            all.unfenced = product.monitors().subjects().unfenced();
-        }
         Ok(all)
     }
 }

@@ -114,7 +114,7 @@ impl<E> Checker for Checks<'_, E> {
             return Ok(Probe::Passed);
         };
         let has_passed = Probe::of(&check) == Probe::Passed;
-        if is_extended && has_passed && Verdict::of(&check) != Verdict::Unknown {
+        if is_extended && Verdict::of(&check) == Verdict::Safe {
             self.extended.insert(value);
         }
         // A proof without pauses cannot be extended, but that of the shortest one can.

@@ -1,6 +1,6 @@
 //! The extension of a proof to longer pauses, which saves checking them.
 
-use fencepost_check::{CheckPlan, CheckResult};
+use fencepost_check::{CheckPlan, CheckResult, Conclusion};
 use fencepost_search::{LongestPause, pause_length};
 
 use super::verdict::Probe;
@@ -8,7 +8,7 @@ use super::verdict::Probe;
 /// What a safe check has found out about longer pauses.
 pub(super) struct Extension {
     longest: LongestPause,
-    /// Whether the check's proofs are not vacuous, and rest on no bound of the search and no guessed annotation.
+    /// Whether the check passes, and its proofs rest on no bound of the search.
     is_conclusive: bool,
 }
 
@@ -27,7 +27,7 @@ impl Extension {
             .any(|row| row.verdict.counterexample().is_some());
         (Probe::of(check) == Probe::Passed && !has_violation).then(|| Extension {
             longest,
-            is_conclusive: check.rows().any(|it| it.vacuity().is_none())
+            is_conclusive: check.conclusion() == Conclusion::Holds
                 && searches.all(|it| it.found.bounds.is_empty()),
         })
     }

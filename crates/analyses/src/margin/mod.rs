@@ -137,25 +137,21 @@ fn limit_warning(limit: &BrokenLimit) -> String {
 }
 
 impl Margin<'_> {
-    /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
+    /// The overall result. A margin is a measurement, so violations do not fail it, but it needs evidence for every value.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        let target = self.tolerance.as_ref().map(|it| &it.unchanged);
+        let target = self.tolerance.as_ref().map(|tolerance| &tolerance.unchanged);
+        let others = self.as_configured.iter().chain(target).map(Verdict::of);
+        let verdicts = Vec::from_iter(self.points.keys().map(|value| self.verdict(*value)).chain(others));
+        let is_gap = |verdict: &Verdict| matches!(verdict, Verdict::Vacuous | Verdict::Unknown);
         if self.has_model_error() {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
             || !self.plan.omissions.is_empty()
-            || self.values(Probe::Unknown).next().is_some()
-            || self.as_configured.as_ref().map(Probe::of) == Some(Probe::Unknown)
-            || target.map(Probe::of) == Some(Probe::Unknown)
+            || verdicts.iter().any(is_gap)
+            || verdicts.iter().all(|verdict| *verdict == Verdict::Invalid)
         {
             Conclusion::Unknown
-        } else if self
-            .points
-            .keys()
-            .all(|it| matches!(self.verdict(*it), Verdict::Vacuous | Verdict::Invalid))
-        {
-            Conclusion::Fails
         } else {
             Conclusion::Holds
         }
@@ -168,15 +164,11 @@ impl Margin<'_> {
         } else {
             value
         };
-        let has = |verdict| {
-            let mut checks = self.checks.range(covering.clone());
-            checks.any(|it| Probe::of(it.1) == Probe::Passed && Verdict::of(it.1) == verdict)
-        };
-        let is_proved =
-            self.extended.range(covering.clone()).next().is_some() || has(Verdict::Safe);
+        let mut checks = self.checks.range(covering.clone());
+        let is_proved = self.extended.range(covering).next().is_some()
+            || checks.any(|(_, check)| Verdict::of(check) == Verdict::Safe);
         match self.points[&value] {
             Probe::Passed if is_proved => Verdict::Safe,
-            Probe::Passed if has(Verdict::Unknown) => Verdict::Unknown,
             Probe::Passed => Verdict::Vacuous,
             Probe::Violated => Verdict::Violated,
             Probe::Unknown => Verdict::Unknown,

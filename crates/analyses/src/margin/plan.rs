@@ -6,7 +6,7 @@ use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
 use fencepost_loader::{IgnoredOption, ModelFile, Override, Tunable};
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::PropertyId;
 
 use super::bisect::Range;
 
@@ -46,13 +46,6 @@ impl<'a> Plan<'a> {
         let model = file.model(variant, overrides)?;
         for id in by_name {
             model.check_name(*id, SpecError::new)?;
-            if id.built_in().is_some_and(Property::is_note) {
-                let error =
-                    SpecError::new(format!("`{id}` is always tolerated, so it has no margin"));
-                return Err(error
-                    .help(["`fencepost sweep` shows where it is reached"])
-                    .into());
-            }
         }
         let tunable = Tunable::new(file, variant, overrides, key)?;
         let mut plan = Plan {
@@ -250,8 +243,7 @@ impl<'a> Plan<'a> {
 
     /// The check of the properties that the model requires, and of the named ones too.
     pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
-        let mut whole = self.plan(overrides, &[])?;
-        whole.narrow_to(whole.deciding_properties());
+        let whole = self.plan(overrides, &[])?.narrowed();
         let mut named = self.by_name.to_vec();
         named.retain(|id| whole.model.why_inapplicable(*id).is_none());
         Ok(whole.also_requiring(&named))
@@ -275,9 +267,8 @@ impl<'a> Plan<'a> {
         by_name: &[PropertyId],
     ) -> Result<Option<CheckPlan>, RequestError> {
         let plan = |ids: &[PropertyId]| self.plan(overrides, ids);
-        let mut whole = plan(&[])?;
+        let whole = plan(&[])?.narrowed();
         if by_name.is_empty() {
-            whole.narrow_to(whole.deciding_properties());
             return Ok((!whole.properties.is_empty()).then_some(whole));
         }
         let mut ids = by_name.to_vec();

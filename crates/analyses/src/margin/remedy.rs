@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use fencepost_check::advice::fix::promising_variants;
-use fencepost_check::{CheckPlan, CheckResult};
+use fencepost_check::{CheckPlan, CheckResult, is_harm};
 use fencepost_document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable};
 
@@ -286,6 +286,9 @@ impl<E> Search<'_, '_, E> {
         let Some(property) = first_failure(violated).map(|it| it.id) else {
             return Ok(());
         };
+        // A change that takes a property out of the check proves nothing about it.
+        let mut kept = violated.plan.properties.clone();
+        kept.retain(|id| *id == property || is_harm(*id) || plan.by_name.contains(id));
         let variants = promising_variants(violated, plan.file, &[property]);
         let switches = plan.switches(&violated.plan.model, &variants);
         let switches = switches.into_iter().map(|it| (None, it));
@@ -303,7 +306,7 @@ impl<E> Search<'_, '_, E> {
                     .broken_limits
                     .iter()
                     .all(|new| known.iter().any(|it| it.rule == new.rule))
-                    && it.properties.contains(&property)
+                    && kept.iter().all(|id| it.properties.contains(id))
                     && !sketch.is_some_and(|sketch| sketch.replays(&it.model.program))
             }) else {
                 continue;

@@ -1,6 +1,6 @@
 //! The result at one value: a [`Probe`] steers the search, and a [`Verdict`] is what reports may claim.
 
-use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 
 /// Whether a check finds a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,9 +15,9 @@ pub(super) enum Probe {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// A proof that checks something covers the value.
+    /// A check that passes covers the value.
     Safe,
-    /// Nothing was checked.
+    /// A required property has only a vacuous proof, or none applies.
     Vacuous,
     Violated,
     Unknown,
@@ -31,28 +31,25 @@ pub(super) fn is_optional_violation(row: &PropertyResult) -> bool {
 
 impl Probe {
     pub(super) fn of(check: &CheckResult) -> Probe {
-        let mut statuses = check.rows().map(|row| row.status);
-        if statuses.clone().any(|it| it.is_failure()) {
-            Probe::Violated
-        } else if statuses.all(|it| it != Status::Unknown)
-            && check.model_error().is_none()
-            && check.plan.model.omissions.is_empty()
-        {
-            Probe::Passed
-        } else {
-            Probe::Unknown
+        match Verdict::of(check) {
+            Verdict::Safe | Verdict::Vacuous => Probe::Passed,
+            Verdict::Violated => Probe::Violated,
+            Verdict::Unknown | Verdict::Invalid => Probe::Unknown,
         }
     }
 }
 
 impl Verdict {
     pub(super) fn of(check: &CheckResult) -> Verdict {
-        match Probe::of(check) {
-            Probe::Passed if check.empty_check().is_some() => Verdict::Vacuous,
-            Probe::Passed => Verdict::Safe,
-            Probe::Violated => Verdict::Violated,
-            Probe::Unknown => Verdict::Unknown,
-            Probe::Invalid => Verdict::Invalid,
+        let has_only_vacuous_gaps = || {
+            let mut gaps = check.rows().filter(|row| row.status == Status::Unknown);
+            check.plan.model.omissions.is_empty() && gaps.all(PropertyResult::is_vacuous_gap)
+        };
+        match check.conclusion() {
+            Conclusion::Holds => Verdict::Safe,
+            Conclusion::Fails => Verdict::Violated,
+            Conclusion::Unknown if has_only_vacuous_gaps() => Verdict::Vacuous,
+            Conclusion::Unknown | Conclusion::Mistaken => Verdict::Unknown,
         }
     }
 

@@ -9,11 +9,10 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, RuntimeError, Status};
+use fencepost_check::{Budget, CheckPlan, Conclusion, PropertyResult, Query, RuntimeError, Status};
 use fencepost_loader::Model;
 use fencepost_search::meter::Meter;
 use fencepost_search::{Engine, Failure, Limit, Limits, Verdict};
-use fencepost_semantics::property::Property;
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
 use super::plan::Plan;
@@ -74,18 +73,6 @@ impl Plan {
         let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok((never_begun, Vec::new()))));
         let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
         count_in_order(&mut cells, &options.limits);
-        // A cell has needed a property that the sweep omits, and all cells must have the same ones.
-        let overlap = Property::BeliefOverlap;
-        let has_overlap = |(cell, _rows): &CellResult| cell.violated.contains(overlap);
-        if !self.asked.contains(overlap) && cells.iter().any(has_overlap) {
-            let mut whole = self.clone();
-            whole.asked.insert(overlap);
-            return whole.compute(&SweepOptions {
-                limits: pool.limits,
-                on_cell: &|| (),
-                ..*options
-            });
-        }
         let mut grid = Grid::new(self, cells);
         grid.work = pool.meter.total();
         Ok(grid)
@@ -188,6 +175,7 @@ impl Pool<'_> {
             is_bounded: !check.plan.model.bounds().is_empty(),
             states: check.statistics().states,
             cut_off: check.cut_off(),
+            has_gap: check.conclusion() == Conclusion::Unknown,
             ..Cell::default()
         };
         for row in check.rows() {
@@ -201,12 +189,7 @@ impl Pool<'_> {
             }
             cell.is_bounded |= !row.search.bounds().is_empty();
         }
-        let mut rows = Vec::from_iter(check.rows().map(cell_row));
-        if let Some(first) = rows.first_mut().filter(|_| check.empty_check().is_some()) {
-            let warning = "nothing was checked: every proof is vacuous";
-            first.warning = Some(warning.to_owned());
-        }
-        Ok((cell, rows))
+        Ok((cell, check.rows().map(cell_row).collect()))
     }
 }
 
@@ -218,7 +201,7 @@ fn cell_row(row: &PropertyResult) -> CellRow {
         id: row.id,
         word: row.verdict.word(),
         is_excused: is_note || is_inapplicable,
-        warning: None,
+        vacuity: row.vacuity().filter(|_| row.is_vacuous_gap()),
         is_rounded: !row.plan.model.rounded().is_empty(),
         broken_limits: row.plan.model.broken_limits.to_vec(),
     }

@@ -19,9 +19,10 @@ pub(super) struct CellRow {
     pub id: PropertyId,
     /// The verdict of the search.
     pub word: &'static str,
-    /// Whether the verdict is only a note or a warning.
+    /// Whether the verdict is only a note.
     pub is_excused: bool,
-    pub warning: Option<String>,
+    /// Why its proof is vacuous, if that keeps the cell from passing.
+    pub vacuity: Option<String>,
     /// Whether a value of the cell's model is rounded.
     pub is_rounded: bool,
     pub broken_limits: Vec<BrokenLimit>,
@@ -40,6 +41,8 @@ pub struct Cell {
     pub states: usize,
     /// The limit that stopped its search, or the sweep before it came to this cell.
     pub cut_off: Option<Limit>,
+    /// Whether its check is unknown, even if every property has a verdict.
+    pub has_gap: bool,
 }
 
 /// The category under which a cell is displayed.
@@ -53,7 +56,7 @@ pub enum Kind {
     StaleOverwrite,
     /// Another property is violated, and neither of those two.
     Other,
-    /// The search reached no verdict.
+    /// The check lacks a verdict, or evidence for one.
     Unknown,
 }
 
@@ -105,7 +108,7 @@ impl Cell {
         let failures: Vec<_> = failures.collect();
         if self.violated.contains(Property::StaleOverwrite) {
             Kind::StaleOverwrite
-        } else if failures.contains(&None) {
+        } else if self.has_gap || failures.contains(&None) {
             // There may be violations besides the known ones.
             Kind::Unknown
         } else if self.violated.contains(Property::LostUpdate) {
@@ -131,7 +134,9 @@ pub struct Grid {
     cells: Vec<Cell>,
     /// One for each checked property.
     pub(super) series: Vec<Series>,
-    /// The warnings about vacuous proofs and broken limits, each with its number of cells.
+    /// The reasons for vacuous proofs, each with its number of cells.
+    pub(super) vacuous: IndexMap<String, usize>,
+    /// Likewise, the warnings about broken limits.
     pub(super) warnings: IndexMap<String, usize>,
     /// The number of cells in which a value is rounded.
     pub(super) rounded: usize,
@@ -186,8 +191,9 @@ impl Grid {
                 .iter()
                 .all(|limit| limit.warning != *it)
         });
-        for warning in rows.into_iter().flatten().filter_map(|it| it.warning) {
-            *warnings.entry(warning).or_default() += 1;
+        let mut vacuous = IndexMap::new();
+        for reason in rows.into_iter().filter_map(|cell| cell.into_iter().find_map(|row| row.vacuity)) {
+            *vacuous.entry(reason).or_default() += 1;
         }
         let tolerated = series.iter().filter(|it| {
             !plan.asked_by_name
@@ -206,6 +212,7 @@ impl Grid {
             has_omissions: !plan.omissions.is_empty(),
             series,
             work: Work::default(),
+            vacuous,
             warnings,
             rounded,
             assumes_lockstep: !plan.is_timed()
@@ -367,7 +374,7 @@ impl Grid {
             Kind::LostUpdate => "lost update".to_string(),
             Kind::Other if self.asked.is_empty() => format!("fails: {}", self.other_names()),
             Kind::Other => format!("another violation: {}", self.other_names()),
-            Kind::Unknown => "unknown: stopped before the verdict".to_string(),
+            Kind::Unknown => "unknown: no verdict, or no evidence for it".to_string(),
         }
     }
 

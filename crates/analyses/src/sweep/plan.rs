@@ -173,7 +173,7 @@ impl Plan {
     pub(super) fn check(&self, cell: usize) -> Option<CheckPlan> {
         let mut check = self.recipe.check(&self.axes, self.cells.get(cell)?).ok()?;
         let built_in = self.asked.built_in().map(PropertyId::from);
-        check.narrow_to(built_in.chain(self.selected.iter().copied()).collect());
+        check.properties = built_in.chain(self.selected.iter().copied()).collect();
         Some(check)
     }
 

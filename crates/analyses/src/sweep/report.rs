@@ -24,7 +24,7 @@ impl SweepReport {
         let differs = |comparison: &Comparison| !comparison.differences.is_empty();
         if self.comparison.as_ref().is_some_and(differs) {
             Conclusion::Fails
-        } else if self.grid.is_complete() && !self.grid.has_omissions {
+        } else if self.grid.is_complete() && self.grid.cells().iter().all(|cell| !cell.has_gap) {
             Conclusion::Holds
         } else {
             Conclusion::Unknown

@@ -13,7 +13,7 @@ use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::interpreter::runs_action;
 use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::blind_writes::has_blind_write;
+use fencepost_semantics::property::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::advice::derived::limits;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
+use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, IgnoredOption, Model, ModelFile, PartialOption, Settings, SingleFault,
@@ -12,8 +13,7 @@ use fencepost_loader::{
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::{Demand, Hints, Steps};
-use fencepost_semantics::property::blind_writes::has_blind_write;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
 use crate::plan::clients::ClientFamily;
 use crate::run::search::{Method, Query};
@@ -56,7 +56,7 @@ pub struct CheckPlan {
     pub(crate) deciding: BTreeSet<PropertyId>,
     /// The properties for which the variant expects a verdict other than *unknown*; empty if anything is overridden.
     pub expected: BTreeSet<PropertyId>,
-    /// Likewise, those whose proof it expects to be vacuous.
+    /// Those whose proof the variant expects to be vacuous, whatever is overridden.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
     pub accepted: Vec<PropertyId>,
@@ -75,8 +75,6 @@ pub struct CheckPlan {
     pub(crate) steps: Steps,
     /// Present if one violation can be answer enough.
     pub(crate) early_end: Option<EarlyEnd>,
-    /// Whether `belief-overlap` is checked only if a search shows that the data does not excuse it.
-    pub(crate) omits_overlap: bool,
     /// Lists its searches, and those of the plans that are derived from it.
     pub meter: Meter,
 }
@@ -99,6 +97,11 @@ impl CheckPlan {
             let is_built_in = query.model.program.properties.selected.is_none();
             if is_built_in {
                 query.method = self.method.clone();
+            }
+            if self.deciding.contains(&Property::UnlockedWrite.into())
+                && query.model.program.mode.unlocked_writes == UnlockedWrites::Tolerated
+            {
+                Arc::make_mut(&mut query.model.program).mode.unlocked_writes = UnlockedWrites::Forbidden;
             }
         }
         queries
@@ -152,19 +155,22 @@ impl CheckPlan {
             + usize::from(self.any_clients.is_some())
     }
 
-    /// Tolerates violations of these properties, unless expectations are checked.
+    /// Tolerates violations of these properties, unless they were selected by name or expectations are checked.
     pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
-        if self.expectations.is_none() {
-            self.deciding.retain(|id| !accepted.contains(id));
-            self.accepted.extend(accepted);
-        }
+        let mut accepted = accepted.to_vec();
+        accepted.retain(|id| self.expectations.is_none() && !self.named_properties().contains(id));
+        self.deciding.retain(|id| !accepted.contains(id));
+        self.accepted.extend(accepted);
     }
 
-    /// Whether the property is `belief-overlap`, and only the checks of the data can excuse it.
-    pub(crate) fn excuses_by_data(&self, id: PropertyId) -> bool {
-        id == Property::BeliefOverlap.into()
+    /// Whether `unlocked-write` is tolerated only by default, which does not extend to a blind write without any grant.
+    pub(crate) fn forbids_writes_without_grant(&self) -> bool {
+        let id = Property::UnlockedWrite.into();
+        !self.deciding.contains(&id)
             && !self.accepts(id)
+            && self.expectation(id).is_none()
             && self.model.listed_requirements().is_empty()
+            && has_blind_write(&self.model.program)
     }
 
     /// The same check with this many clients.
@@ -236,20 +242,11 @@ impl CheckPlan {
             && program.kinds.iter().any(|kind| !kind.any_pace)
     }
 
-    /// Whether a violation can fail the check. With blind writes, only the search tells whether two
-    /// holders do.
+    /// Whether a violation can fail the check.
     pub fn can_fail_on(&self, id: PropertyId) -> bool {
-        self.requires(id) || self.excuses_by_data(id) && has_blind_write(&self.model.program)
+        self.requires(id) || id == Property::UnlockedWrite.into() && self.forbids_writes_without_grant()
     }
 
-    /// Checks only these properties, unless a pass turns out to need `belief-overlap`.
-    pub fn narrow_to(&mut self, properties: Vec<PropertyId>) {
-        let overlap = Property::BeliefOverlap.into();
-        self.omits_overlap = self.excuses_by_data(overlap)
-            && self.properties.contains(&overlap)
-            && !properties.contains(&overlap);
-        self.properties = properties;
-    }
 
     /// The same check, which also fails on these properties.
     pub fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
@@ -260,18 +257,12 @@ impl CheckPlan {
         self
     }
 
-    /// The properties that are enough to tell whether the check fails.
-    pub fn deciding_properties(&self) -> Vec<PropertyId> {
-        let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
-
-        // Even if `stale-overwrite` is accepted, its search tells whether blind writes excuse two holders.
-        let overlap = Property::BeliefOverlap.into();
-        let judges_overlap = |id| {
-            id == Property::StaleOverwrite.into() && decides(overlap) && !self.requires(overlap)
-        };
+    /// The same check, with only the properties that can fail it.
+    #[must_use]
+    pub fn narrowed(mut self) -> CheckPlan {
         let all = self.properties.iter().copied();
-        all.filter(|id| decides(*id) || judges_overlap(*id))
-            .collect()
+        self.properties = all.filter(|id| self.can_fail_on(*id)).collect();
+        self
     }
 
     /// The same check, for a caller to whom one violation is answer enough.
@@ -284,6 +275,11 @@ impl CheckPlan {
 
     pub fn checks_expectations(&self) -> bool {
         self.expectations.is_some()
+    }
+
+    /// Whether it has the file's own settings, and is checked beside the variants. No line can record its verdicts.
+    pub fn is_beside_variants(&self) -> bool {
+        self.checks_expectations() && self.variant.is_none()
     }
 
     /// Whether the check is of one configuration, and fails if the property is violated.

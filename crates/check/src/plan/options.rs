@@ -96,7 +96,7 @@ impl Options {
                 )))),
             });
         let compared = compared.transpose().map_err(|it| in_file(files[0], it))?;
-        self.warn_of_ignored(&mut all, compared.as_ref().map(|plan| (files[0], plan)));
+        self.check_effects(&mut all, compared.as_ref().map(|plan| (files[0], plan)))?;
         Ok(Plans {
             all,
             compared,
@@ -104,12 +104,13 @@ impl Options {
         })
     }
 
-    /// Warns of each option that affects no configuration.
-    fn warn_of_ignored(
+    /// Refuses an option that loses to another key, and warns of one that nothing reads in any configuration. It is enough
+    /// that an option affects the variant of `--compare`.
+    fn check_effects(
         &self,
         plans: &mut [Arc<CheckPlan>],
         compared: Option<(&ModelFile, &CheckPlan)>,
-    ) {
+    ) -> Result<(), (String, RequestError)> {
         let own = plans
             .iter()
             .filter_map(|plan| Some((plan.file.as_deref()?, &**plan)));
@@ -119,16 +120,20 @@ impl Options {
         let each = Vec::from_iter(own.chain(compared).map(ignored));
         for (plan, options) in plans.iter_mut().zip(&each) {
             for option in options {
-                if each
+                let affects_none = each
                     .iter()
-                    .all(|others| others.iter().any(|other| other.key == option.key))
-                {
+                    .all(|others| others.iter().any(|other| other.key == option.key));
+                if option.is_overruled() && (affects_none || compared.is_none()) {
+                    return Err((plan.origin.clone(), option.error().in_file(&plan.origin).into()));
+                }
+                if affects_none {
                     let plan = Arc::make_mut(plan);
                     option.warn(&plan.origin, &mut plan.model);
                     plan.ignored_options.push(option.clone());
                 }
             }
         }
+        Ok(())
     }
 
     fn plans(

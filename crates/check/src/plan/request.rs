@@ -69,6 +69,7 @@ impl<'a> Request<'a> {
                 ..self.plan_for(Some(variant), model.clone())
             }));
         }
+        plans.extend(self.own_settings(&plans)?);
         plans.retain(|it| !(it.asked_by_name && it.properties.is_empty()));
         if plans.is_empty() {
             models
@@ -77,6 +78,26 @@ impl<'a> Request<'a> {
                 .try_for_each(|model| self.check_applicable(model))?;
         }
         Ok(plans)
+    }
+
+    /// Plans the file's own settings, if no variant has them and none is safe. A pass would otherwise only say that old bugs
+    /// still show.
+    fn own_settings(&self, variants: &[CheckPlan]) -> Result<Option<CheckPlan>, RequestError> {
+        let is_safe = |(variant, plan): (&Variant, &CheckPlan)| {
+            let mut expectations = variant.expectations.iter();
+            expectations.all(|(id, expectation)| expectation.holds() || !plan.model.requires(*id))
+        };
+        let settings = self.file.settings(None, &[])?;
+        if self.file.variants.iter().zip(variants).any(is_safe)
+            || variants.iter().any(|plan| plan.settings == settings)
+        {
+            return Ok(None);
+        }
+        Ok(Some(self.with_any_clients(CheckPlan {
+            settings,
+            expectations: Some(Default::default()),
+            ..self.plan_for(None, self.file.model(None, &[])?)
+        })))
     }
 
     /// Plans the check of one variant against its expectations.
@@ -166,14 +187,10 @@ impl<'a> Request<'a> {
     pub(crate) fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
         let (properties, asked_by_name) =
             (self.properties(variant, &model), !self.by_name.is_empty());
-        let decides = |id: &PropertyId| match asked_by_name {
-            true => !id.built_in().is_some_and(Property::is_note),
-            false => model.requires(*id),
-        };
-        let expecting = |is_wanted: fn(&Expectation) -> bool| -> BTreeSet<PropertyId> {
-            let unchanged = variant.filter(|_| self.overrides.is_empty());
-            let all = unchanged.into_iter().flat_map(|it| &it.expectations);
-            let those = all.filter(|(_, it)| is_wanted(it));
+        let decides = |id: &PropertyId| asked_by_name || model.requires(*id);
+        let expecting = |is_wanted: &dyn Fn(&Expectation) -> bool| -> BTreeSet<PropertyId> {
+            let all = variant.into_iter().flat_map(|variant| &variant.expectations);
+            let those = all.filter(|(_, expectation)| is_wanted(expectation));
             those.map(|(id, _)| *id).into_set()
         };
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
@@ -190,11 +207,10 @@ impl<'a> Request<'a> {
             settings: Settings::default(),
             expectations: None,
             deciding: properties.iter().copied().filter(decides).collect(),
-            expected: expecting(|expectation| {
-                expectation.expected.verdict != ExpectedVerdict::Unknown
+            expected: expecting(&|expectation| {
+                self.overrides.is_empty() && expectation.expected.verdict != ExpectedVerdict::Unknown
             }),
-
-            expected_vacuous: expecting(|it| it.is_vacuous),
+            expected_vacuous: expecting(&|expectation| expectation.is_vacuous),
             accepted: Vec::new(),
             denies_warnings: false,
             any_clients: None,
@@ -202,7 +218,6 @@ impl<'a> Request<'a> {
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,
-            omits_overlap: false,
             ignored_options: Vec::new(),
             method: Method::Ordinary,
             meter: Default::default(),

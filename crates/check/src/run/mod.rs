@@ -3,7 +3,7 @@
 pub(crate) mod any_clients;
 pub(crate) mod budget;
 pub(crate) mod notice;
-pub mod omitted;
+pub mod second_checks;
 pub(crate) mod order;
 pub(crate) mod search;
 pub(crate) mod session;

@@ -3,7 +3,7 @@
 //! 1. The rule of a storage may be proved without the lock.
 //! 2. The driver answers the plan's other queries.
 //! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
-//! 4. A pass that lacks a deciding property is checked again with it.
+//! 4. A result that cannot pass without a second check gets it.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use fencepost_search::Limits;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::budget::Budget;
 use crate::run::search::Query;
-use crate::run::{any_clients, omitted, storage_alone};
+use crate::run::{any_clients, second_checks, storage_alone};
 use crate::verdict::result::{Answer, CheckResult};
 
 type Plans = [Arc<CheckPlan>];
@@ -37,11 +37,17 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     if let Some(proof) = without_lock {
         storage_alone::merge(&plans[0], &mut results[0], &proof);
     }
-    for (plan, result) in plans.iter().zip(&mut results) {
-        if let Some(whole) = omitted::plan_after(plan, result) {
-            let plans = [Arc::new(whole)];
-            let again = |budget: &mut Budget| check(budget, &plans, round);
-            *result = budget.with_further(&plans, spent_before, again)?.remove(0);
+    for result in &mut results {
+        let mut second = |plan| {
+            let plans = [Arc::new(plan)];
+            let checks = budget.with_further(&plans, spent_before, |budget| round(budget, &plans));
+            checks.map(|mut checks| checks.remove(0))
+        };
+        if let Some(whole) = second_checks::after_early_end(result) {
+            *result = second(whole)?;
+        }
+        if let Some(plan) = second_checks::for_writes_without_grant(result) {
+            second_checks::merge(result, second(plan)?);
         }
     }
     Ok(results)

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
+use fencepost_language::analysis::constants::Access;
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
 use fencepost_search::meter::{Meter, Purpose};
@@ -210,8 +211,8 @@ pub struct Search {
     /// The answer to [`Method::Views`].
     pub(crate) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
-    /// See [`Search::executed_model`].
-    pub(crate) executed: OnceLock<Option<Box<Model>>>,
+    /// See [`Search::unrun_write`].
+    pub(crate) unrun_writes: OnceLock<Vec<Access>>,
 }
 
 impl Search {
@@ -223,7 +224,7 @@ impl Search {
             earlier: Vec::new(),
             views: None,
             witnesses: OnceLock::new(),
-            executed: OnceLock::new(),
+            unrun_writes: OnceLock::new(),
         }
     }
 
@@ -248,7 +249,8 @@ impl Search {
     pub fn verdict(&self, id: PropertyId) -> Verdict {
         let findings = self.earlier_with(id).map_or(&self.found, |it| &it.found);
         match findings.verdict(self.query.check(id), &self.query.model.bounds()) {
-            Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
+            Verdict::Violated(path) | Verdict::Reached(path) if self.info(id).has_examples() => Verdict::Reached(path),
+            Verdict::Reached(path) => Verdict::Violated(path),
             verdict => verdict,
         }
     }

@@ -1,12 +1,10 @@
-//! Decides whether a check passes.
+//! Decides whether a check passes. Every command and the Rust API ask [`CheckResult::conclusion`].
 //!
-//! 1. Each verdict gets a [`Status`], from what its variant expects, or else from what the model requires.
-//! 2. The worst status is the [`Conclusion`], unless the model has an omission, nothing was checked or a warning is denied.
+//! A violation fails unless the model or the user tolerates it. A gap in the evidence gives *unknown*: a required property
+//! without a verdict or with a vacuous proof, an omission in the model, or no property at all.
 
-use fencepost_loader::{Expected, ExpectedVerdict, Model};
+use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
-use fencepost_semantics::property::Property;
-use fencepost_semantics::property::blind_writes::Unfenced;
 
 use crate::verdict::result::{CheckResult, PropertyResult};
 use crate::verdict::status::{Conclusion, Status};
@@ -14,28 +12,30 @@ use crate::verdict::status::{Conclusion, Status};
 impl PropertyResult {
     /// The status of its verdict.
     pub(crate) fn decide(&self) -> Status {
-        match self.unfenced() {
-            Some(_) => Status::Violated,
-            None => self.status_of_verdict(),
+        let Some(expected) = self.plan.expectation(self.id) else {
+            return self.status_without_expectation();
+        };
+        match &self.verdict {
+            Verdict::Unknown(why) if why.is_limit() || !meets(&self.verdict, expected) => {
+                Status::Unknown
+            }
+            verdict if !meets(verdict, expected) => Status::Unexpected(expected),
+            _ if self.lacks_evidence() => Status::Unknown,
+            _ => Status::Good,
         }
     }
 
-    /// The status if the checks of the data excuse what they seem to.
-    fn status_of_verdict(&self) -> Status {
-        let (plan, id) = (&self.plan, self.id);
-        match (plan.expectation(id), &self.verdict) {
-            (_, Verdict::Unknown(why)) if why.is_limit() => Status::Unknown,
-            (Some(expected), verdict) if meets(verdict, expected) => Status::Good,
-            (None, Verdict::Unknown(_)) if plan.model.is_note(id) && !plan.asked_by_name => {
-                Status::Note
-            }
-            (_, Verdict::Unknown(_)) => Status::Unknown,
-            (Some(expected), _) => Status::Unexpected(expected),
-            (None, Verdict::Reached(_)) if !self.info().is_goal() => Status::Note,
-            (None, _) if !self.is_refuted() => Status::Good,
-            (None, _) if plan.deciding.contains(&id) => Status::Violated,
-            (None, _) if plan.model.is_note(id) => Status::Note,
-            (None, _) => Status::Finding,
+    /// The status in a check of this configuration alone.
+    pub(crate) fn status_without_expectation(&self) -> Status {
+        let is_required = self.plan.deciding.contains(&self.id);
+        match &self.verdict {
+            Verdict::Unknown(why) if is_required || why.is_limit() => Status::Unknown,
+            Verdict::Unknown(_) => Status::Note,
+            _ if is_required && self.lacks_evidence() => Status::Unknown,
+            _ if !self.is_refuted() => Status::Good,
+            _ if is_required => Status::Violated,
+            _ if self.plan.model.is_note(self.id) => Status::Note,
+            _ => Status::Finding,
         }
     }
 
@@ -44,111 +44,70 @@ impl PropertyResult {
         if self.info().is_goal() {
             self.verdict.is_proof()
         } else {
-            matches!(self.verdict, Verdict::Violated(_))
+            self.verdict.counterexample().is_some()
         }
     }
 
-    /// Whether it is a violation or an unreachable goal, and more than a note. A variant may still expect it.
+    /// Whether it is a vacuous proof, and the variant does not expect that.
+    fn lacks_evidence(&self) -> bool {
+        !self.plan.expected_vacuous.contains(&self.id) && self.vacuity().is_some()
+    }
+
+    /// Whether it fails a check of this configuration alone. A variant may still expect it.
     pub fn is_defect(&self) -> bool {
-        self.is_refuted()
-            && (self.status == Status::Violated
-                || !self.plan.model.is_note(self.id) && !self.plan.accepts(self.id)
-                || self.unexcused_overlap().is_some())
+        self.status_without_expectation() == Status::Violated
     }
 
-    /// For two holders that the model tolerates because its data is checked, why that check is no evidence.
-    pub fn unfenced(&self) -> Option<Unfenced> {
-        let is_tolerated = self.is_refuted() && self.status_of_verdict() == Status::Note;
-        is_tolerated.then(|| self.unexcused_overlap())?
-    }
-
-    /// Likewise, even if a variant expects the two holders.
-    fn unexcused_overlap(&self) -> Option<Unfenced> {
-        if !self.plan.excuses_by_data(self.id) {
-            return None;
-        }
-        let model = self.search.executed_model();
-        if model.lacks_shared_data() {
-            return Some(Unfenced::Unshared);
-        }
-        let overwrite = self.search.verdict(Property::StaleOverwrite.into());
-        let why = self
-            .search
-            .found
-            .unfenced
-            .filter(|_| overwrite.is_proof())?;
-        let mut others = Model::HARM
-            .into_iter()
-            .filter(|it| *it != Property::StaleOverwrite);
-        (why == Unfenced::WithoutGrant || !others.any(|harm| model.shows_harm_of_overlap(harm)))
-            .then_some(why)
+    /// Whether it is a vacuous proof that keeps the check from passing.
+    pub fn is_vacuous_gap(&self) -> bool {
+        self.status == Status::Unknown && self.verdict.is_proof()
     }
 }
 
 fn meets(verdict: &Verdict, expected: Expected) -> bool {
-    matches!(
-        (verdict, expected.verdict),
-        (Verdict::Proved, ExpectedVerdict::Proved)
-            | (
-                Verdict::ProvedWithin(_),
-                ExpectedVerdict::ProvedWithinBounds
-            )
-            | (Verdict::Violated(_), ExpectedVerdict::Violated)
-            | (Verdict::Reached(_), ExpectedVerdict::Reached)
-            | (Verdict::Unknown(_), ExpectedVerdict::Unknown)
-    )
+    match expected.verdict {
+        ExpectedVerdict::Proved => *verdict == Verdict::Proved,
+        ExpectedVerdict::ProvedWithinBounds => matches!(verdict, Verdict::ProvedWithin(_)),
+        ExpectedVerdict::Violated | ExpectedVerdict::Reached => verdict.counterexample().is_some(),
+        ExpectedVerdict::Unknown => matches!(verdict, Verdict::Unknown(_)),
+    }
 }
 
 impl CheckResult {
     /// The overall result.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        match self.has_denied_warnings() {
-            true => self.conclusion_of_verdicts().max(Conclusion::Fails),
-            false => self.conclusion_of_verdicts(),
+        let of_verdicts = self.conclusion_by(|row| row.status);
+        if self.has_denied_warnings() {
+            of_verdicts.max(Conclusion::Fails)
+        } else {
+            of_verdicts
         }
     }
 
-    pub(crate) fn conclusion_of_verdicts(&self) -> Conclusion {
-        if self.error.is_some() {
-            return Conclusion::Mistaken;
-        }
-        if self.empty_check().is_some() {
-            return Conclusion::Fails;
-        }
-        let best = match self.plan.model.omissions[..] {
-            [] => Conclusion::Holds,
-            _ => Conclusion::Unknown,
+    /// The result if the rows have these statuses.
+    pub(crate) fn conclusion_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
+        let best = if self.error.is_some() {
+            Conclusion::Mistaken
+        } else if self.properties.is_empty() || !self.plan.model.omissions.is_empty() {
+            Conclusion::Unknown
+        } else {
+            Conclusion::Holds
         };
         self.rows()
-            .map(|row| row.status.conclusion())
+            .map(|row| status(row).conclusion())
             .fold(best, Ord::max)
     }
 
-    /// The error message if nothing was checked, which is a failure: no property applies to the model, or
-    /// all verdicts are vacuous proofs that the variant does not expect.
+    /// The error message if no property applies to the model.
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
-        let is_empty =
-            |row: &PropertyResult| row.vacuity().is_some() && !self.plan.expected.contains(&row.id);
-        if self.error.is_some() {
-            None
-        } else if self.properties.is_empty() && self.plan.model.program.clients.is_empty() {
-            Some(
-                "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`",
-            )
-        } else if self.properties.is_empty() {
-            Some(
-                "nothing was checked: no property applies to this model; declare the lock as a `grant` \
-                 or the protected value as `data`, and use it in an operation that a client calls",
-            )
-        } else if self.rows().all(is_empty) {
-            Some(
-                "nothing was checked: every proof is vacuous; fix the code that is never reached, or \
-                 expect these verdicts in a `[[variant]]` if they are intended",
-            )
+        let message = if self.plan.model.program.clients.is_empty() {
+            "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`"
         } else {
-            None
-        }
+            "nothing was checked: no property applies to this model; declare the lock as a `grant` \
+             or the protected value as `data`, and use it in an operation that a client calls"
+        };
+        (self.error.is_none() && self.properties.is_empty()).then_some(message)
     }
 }

@@ -268,7 +268,7 @@ impl PropertyResult {
         verdict_words::predicate(self.id, &self.model().program, self.word())
     }
 
-    /// The value of `expect` that it meets without a warning; `None` if it is unknown.
+    /// The value of `expect` that it meets; `None` if it is unknown.
     pub fn word_to_expect(&self) -> Option<&'static str> {
         // A search without coverage cannot tell that a proof has ceased to be vacuous.
         let stays_vacuous =
@@ -319,9 +319,13 @@ impl PropertyResult {
 
     /// Why it is a vacuous proof, if it is one.
     pub fn vacuity(&self) -> Option<String> {
-        let never = self.search.vacuity(self.id);
-        let never = never.filter(|_| self.verdict.is_proof() && !self.info().is_goal())?;
-        Some(format!("{never} in this model"))
+        if !self.verdict.is_proof() || self.info().is_goal() {
+            return None;
+        }
+        match self.search.vacuity(self.id) {
+            Some(never) => Some(format!("{never} in this model")),
+            None => self.search.unrun_write(self.id),
+        }
     }
 
     /// What prevents a proof, apart from a limit.

@@ -13,7 +13,7 @@ pub enum Status {
     Finding,
     /// A property that is not required: reported, but not a failure.
     Note,
-    /// The search reached no verdict.
+    /// The search reached no verdict, or only a vacuous proof.
     Unknown,
     /// The model file expects a different verdict.
     Unexpected(Expected),
@@ -24,9 +24,9 @@ pub enum Status {
 pub enum Conclusion {
     /// Every required property holds, or every expectation is met.
     Holds,
-    /// A property that needs a verdict has none, or the model has an omission.
+    /// The evidence has a gap.
     Unknown,
-    /// A required property is violated, an expectation is not met, or nothing was checked.
+    /// A required property is violated, or an expectation is not met.
     Fails,
     /// A model has a runtime error.
     Mistaken,

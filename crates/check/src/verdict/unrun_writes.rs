@@ -1,25 +1,50 @@
-//! The `write`s and `effect`s of holders that no execution reaches. No proof says anything about them.
-
-use std::collections::BTreeMap;
+//! The values that a holder's code can write but never does, and likewise its effects. The proofs about them are vacuous.
 
 use fencepost_language::analysis::constants::{Access, accesses, enabled_accesses};
-use fencepost_language::program::{CodeId, Instruction, Pc, Program};
-use fencepost_loader::Model;
+use fencepost_language::program::{Basis, Instruction, Program};
 use fencepost_semantics::coverage::UncoveredKind;
-use fencepost_semantics::property::Uses;
+use fencepost_semantics::property::{Property, PropertyId, Uses};
+use fencepost_trace::escape::printable;
 
+use crate::place::source_line;
 use crate::run::search::Search;
 
-/// One instruction of such a statement.
-#[derive(Clone, Copy, Debug)]
-pub struct UnrunWrite {
-    pub code: CodeId,
-    pub pc: Pc,
-    /// Whether a client that is no holder may reach it.
-    pub runs_without_lock: bool,
-}
-
 impl Search {
+    /// Why a proof of this property says nothing about some write or effect: "no holder ever reaches `write x` (m.toml:9)".
+    pub(crate) fn unrun_write(&self, id: PropertyId) -> Option<String> {
+        let program = &self.query.model.program;
+        let is_judged = |access: &&Access| match (id.built_in(), access.line(program)) {
+            (Some(Property::StaleOverwrite), Instruction::Write(..))
+            | (Some(Property::DuplicateEffect), Instruction::Effect(..)) => true,
+            (Some(Property::LostUpdate), Instruction::Write(_, basis)) => *basis != Basis::Blind,
+            _ => false,
+        };
+        let unrun = self.unrun_writes.get_or_init(|| self.find_unrun_writes());
+        let access = unrun.iter().find(is_judged)?;
+        let (place, text) = source_line(&self.query.model, access.code, access.pc);
+        Some(format!("no holder ever reaches `{}` ({place})", printable(&text)))
+    }
+
+    /// Leaves out those that a parameter turns off. Empty if the search was not complete.
+    fn find_unrun_writes(&self) -> Vec<Access> {
+        let Some(executed) = self.executed_program() else {
+            return Vec::new();
+        };
+        let program = &self.query.model.program;
+        let (uses, ran) = (Uses::of(program), accesses(&executed));
+        let takes_lock = |access: &Access| {
+            let mut locks = (0..).take(program.locks.len());
+            locks.any(|lock| {
+                uses.can_hold(access.client, lock) || uses.can_be_granted(access.client, lock)
+            })
+        };
+        let mut unrun = enabled_accesses(program);
+        unrun.retain(|access| {
+            takes_lock(access) && !ran.iter().any(|other| stands_for(program, other, access))
+        });
+        unrun
+    }
+
     /// The program without the code that never runs. `None` if there is no such code, or the search was not complete.
     fn executed_program(&self) -> Option<Program> {
         let coverage = self.found.coverage.as_ref();
@@ -33,59 +58,19 @@ impl Search {
         }
         Some(executed)
     }
-
-    /// The model, in which code that never runs shares no data.
-    pub(crate) fn executed_model(&self) -> &Model {
-        let model = &self.query.model;
-        let restrict = || Some(Box::new(model.sharing_only(&self.executed_program()?)));
-        self.executed
-            .get_or_init(restrict)
-            .as_deref()
-            .unwrap_or(model)
-    }
 }
 
-/// Each such statement, unless a parameter turns it off. Empty if the search was not complete.
-pub fn unrun_writes(search: &Search) -> Vec<UnrunWrite> {
-    let Some(executed) = search.executed_program() else {
-        return Vec::new();
-    };
-    let program = &search.query.model.program;
-    let uses = Uses::of(program);
-    let takes_lock = |access: &Access| {
-        let mut locks = (0..).take(program.locks.len());
-        locks.any(|lock| {
-            uses.can_hold(access.client, lock) || uses.can_be_granted(access.client, lock)
-        })
-    };
-    let ran = by_statement(program, accesses(&executed));
-    let unrun = by_statement(program, enabled_accesses(program))
-        .into_iter()
-        .filter_map(|(place, copies)| {
-            let ran = ran.get(&place).map_or(&[][..], Vec::as_slice);
-            let is_missing = |is_kind: &dyn Fn(&Access) -> bool| {
-                copies.iter().any(is_kind) && !ran.iter().any(is_kind)
-            };
-            (is_missing(&takes_lock) || is_missing(&|access| access.is_by_holder)).then(|| {
-                UnrunWrite {
-                    code: copies[0].code,
-                    pc: copies[0].pc,
-                    runs_without_lock: !ran.is_empty(),
-                }
-            })
-        });
-    unrun.collect()
-}
-
-/// The writes and effects by their source text and offset. A procedure or a `repeat` has several for one statement.
-fn by_statement(program: &Program, all: Vec<Access>) -> BTreeMap<(u16, usize), Vec<Access>> {
-    let mut statements = BTreeMap::<_, Vec<_>>::new();
-    for access in all {
-        if !matches!(access.line(program), Instruction::Read(_)) {
-            let code = &program.codes[usize::from(access.code)];
-            let place = (code.source, code.spans[usize::from(access.pc)].start);
-            statements.entry(place).or_default().push(access);
+/// Whether a statement that has run shows the proofs at least as much as another would. So code that only repairs a value
+/// after a crash leaves no gap while crashes are off.
+fn stands_for(program: &Program, ran: &Access, other: &Access) -> bool {
+    let has_same_subject = match (ran.line(program), other.line(program)) {
+        (Instruction::Write(_, ran_basis), Instruction::Write(_, basis)) => {
+            let written = ran.values(program);
+            (*ran_basis != Basis::Blind || *basis == Basis::Blind)
+                && other.values(program).iter().any(|data| written.contains(data))
         }
-    }
-    statements
+        (Instruction::Effect(ran_effect, _), Instruction::Effect(effect, _)) => ran_effect == effect,
+        _ => false,
+    };
+    has_same_subject && ran.client == other.client && (ran.is_by_holder || !other.is_by_holder)
 }

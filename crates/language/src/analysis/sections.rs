@@ -66,17 +66,20 @@ impl Program {
         all
     }
 
-    /// A mark in a thread that only renews a lock, with the unmarked thread that it renews for.
+    /// Each thread that only renews a lock, with the thread that it renews for.
+    pub fn watchdogs(&self) -> impl Iterator<Item = (CodeId, CodeId, LockId)> {
+        self.helpers().into_iter().filter(|(helper, _, lock)| {
+            self.granted_by(*helper).contains(lock) && self.guards_of_writes(*helper).is_empty()
+        })
+    }
+
+    /// A mark in a watchdog, with the unmarked thread that it renews for.
     pub fn marked_watchdog(&self) -> Option<(Site, CodeId)> {
         let mark = |code| self.annotations.indefinitely.iter().find(|it| it.0 == code);
-        self.helpers()
-            .into_iter()
-            .find_map(|(helper, asker, lock)| {
-                let only_keeps = self.granted_by(helper).contains(&lock)
-                    && self.guards_of_writes(helper).is_empty();
-                let (_, pc) = mark(helper).filter(|_| only_keeps && mark(asker).is_none())?;
-                Some(((helper, *pc, lock), asker))
-            })
+        self.watchdogs().find_map(|(helper, asker, lock)| {
+            let (_, pc) = mark(helper).filter(|_| mark(asker).is_none())?;
+            Some(((helper, *pc, lock), asker))
+        })
     }
 
     /// A `hold` whose section always ends in the step in which it begins, so that no state shows it.

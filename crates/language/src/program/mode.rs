@@ -16,6 +16,20 @@ pub struct SearchMode {
     /// Whether a call that the instant network has lost times out at once. This is for proofs in which pauses, or
     /// clients at any pace, can delay the caller for as long as the timeout would.
     pub forgets_timeouts: bool,
+    /// What a search takes for a violation of `unlocked-write`.
+    pub unlocked_writes: UnlockedWrites,
     /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any.
     pub(crate) counter_keys: BTreeMap<ClassId, u16>,
+}
+
+/// The writes that violate `unlocked-write`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum UnlockedWrites {
+    /// Every write without the lock is an example, because a fence can make it harmless.
+    #[default]
+    Tolerated,
+    /// Every write without the lock is a violation.
+    Forbidden,
+    /// Only a blind write is, if its node has never had a grant and another client has the lock. No fence orders such a write.
+    ForbiddenWithoutGrant,
 }

@@ -6,7 +6,7 @@ use fencepost_document::{Errors, SpecError};
 use fencepost_semantics::property::PropertyId;
 
 use crate::common_keys::{ACCEPT_WHEN, FENCING};
-use crate::{Fencing, Model, Settings, Warning, form};
+use crate::{Fencing, Model, Settings, form};
 
 const NAMES: &str = "properties such as `\"stale-overwrite\"`";
 
@@ -34,19 +34,11 @@ impl Model {
                     SpecError::at(&name.place, title, "unknown property")
                 })?;
                 let mut of_storage = self.storage.iter().flat_map(|storage| storage.required());
-                // `require` is the more specific if it is set later, or beside a condition.
+                // Only a variant or an option can accept what the file requires.
                 let is_required = self.listed_requirements().contains(&id)
-                    && (item.table().is_some() || layer("require") > layer("accept"));
+                    && (item.table().is_some() || layer("require") >= layer("accept"));
                 if applies && !is_required && of_storage.all(|required| id != required.into()) {
                     self.accepted.push(id);
-                    if self.listed_requirements().contains(&id)
-                        && layer("require") == layer("accept")
-                    {
-                        let message = format!(
-                            "`{id}` is in both `require` and `accept`, so its violation passes; remove it from one of them"
-                        );
-                        self.warnings.push(Warning::at(&name.place, message));
-                    }
                 }
             }
         }

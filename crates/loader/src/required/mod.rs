@@ -46,11 +46,10 @@ impl Model {
         self.required.as_deref().unwrap_or_default()
     }
 
-    /// The model with these requirements in place of its own. `unlocked-write` stays a note.
+    /// The model with these requirements in place of its own.
     #[must_use]
     pub fn requiring(mut self, properties: &[PropertyId]) -> Model {
-        let can_decide = |id: &PropertyId| !id.built_in().is_some_and(Property::is_note);
-        self.required = Some(properties.iter().copied().filter(can_decide).collect());
+        self.required = Some(properties.to_vec());
         self.accepted.clear();
         self
     }
@@ -101,10 +100,6 @@ impl Model {
         self.check_name(id, |title| {
             SpecError::at(&node.place, title, "unknown property")
         })?;
-        if id.built_in().is_some_and(Property::is_note) {
-            let error = SpecError::at(&node.place, format!("`{id}` cannot be required"), "a note");
-            return Err(error.help([format!("expect `{id} = \"proved\"` in a variant instead")]));
-        }
         Ok(id)
     }
 }

@@ -1,33 +1,17 @@
 //! When the checks of the data excuse two holders, so that `belief-overlap` needs no `accept`.
-
-use std::sync::OnceLock;
+//!
+//! Only the code decides this, and not what a search reaches. Otherwise more faults could turn a failure into a pass.
 
 use fencepost_language::analysis::shared_data::SharedData;
-use fencepost_language::program::Program;
 use fencepost_semantics::property::Property;
 
 use crate::Model;
 
 impl Model {
-    /// Whether the model has this property of data or effects, and it is about something that two holders share.
-    #[must_use]
-    pub fn shows_harm_of_overlap(&self, property: Property) -> bool {
-        self.shows_harm(property, self.shared_data())
-    }
-
     /// Whether two holders would be excused, if they shared the data.
     #[must_use]
     pub fn lacks_shared_data(&self) -> bool {
         self.checks_overlap(None) && !self.excuses_overlap()
-    }
-
-    /// The model in which only that data is shared which this part of its program shares.
-    #[must_use]
-    pub fn sharing_only(&self, part: &Program) -> Model {
-        Model {
-            shared_data: OnceLock::from(SharedData::of(part)),
-            ..self.clone()
-        }
     }
 
     pub(super) fn excuses_overlap(&self) -> bool {

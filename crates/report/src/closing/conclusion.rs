@@ -97,9 +97,10 @@ fn lock(check: &CheckResult) -> Option<Clause> {
         return Some(Clause::bad(format!("the lock {verb}: {violation}")));
     }
     let exclusion = exclusion?;
-    let is_complete = !check.plan.asked_by_name && rows.iter().all(|row| row.verdict.is_proof());
+    let is_proved = |row: &&PropertyResult| row.verdict.is_proof() && !row.is_vacuous_gap();
+    let is_complete = !check.plan.asked_by_name && rows.iter().all(is_proved);
     let excludes = |row: &&PropertyResult| {
-        row.verdict.is_proof() || !row.id.built_in().is_some_and(|id| EXCLUSION.contains(&id))
+        is_proved(row) || !row.id.built_in().is_some_and(|id| EXCLUSION.contains(&id))
     };
     Some(
         if exclusion.vacuity().is_some() || !rows.iter().all(excludes) {

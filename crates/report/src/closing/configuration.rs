@@ -11,7 +11,7 @@ use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
 use crate::output::block::Block;
 use crate::output::command::Invocation;
-use crate::scope::{assumptions, coverage, pace, semantic_rules};
+use crate::scope::{assumptions, pace, semantic_rules};
 use crate::tables::property_table::violation_in_brief;
 
 /// Where the block of a configuration is shown.
@@ -65,6 +65,7 @@ fn without_commands(
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, medium);
     block.fix = acceptance;
+    block.fix.extend(verdict::way_out_of_vacuity(check));
     if !is_brief {
         fix::add_to(&mut block, check, None);
         if block.fix.is_empty() {
@@ -88,7 +89,6 @@ fn without_commands(
     crate::closing::storage::rewrite(&mut block, check, medium != Medium::Text);
     for sentence in [
         omissions::sentence(std::slice::from_ref(check)),
-        coverage::unrun_in_full(check),
         accept::blind_values(check),
     ]
     .iter()
@@ -130,7 +130,7 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
         scope.push(format!("Checked only {}.", names.join(", ")));
     }
-    scope.extend(harm::unexcused_overlap(check));
+    scope.extend(harm::why_required(check));
     let hint = match medium {
         Medium::Text => " (--verbose lists all assumptions)",
         Medium::VerboseText | Medium::Page => "",
@@ -243,16 +243,16 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     }
     // The proofs may be about another model than the user has meant.
     let is_claimed =
-        check.conclusion() == Conclusion::Fails || check.plan.model.omissions.is_empty();
+        check.conclusion() == Conclusion::Fails || check.plan.model.omissions.is_empty() && !check.rows().any(PropertyResult::is_vacuous_gap);
     let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
     let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
     if check.conclusion() == Conclusion::Unknown
         && check.rows().any(|row| row.status == Status::Unknown)
     {
         sentences.extend(pass::still_possible(check, is_brief));
-        sentences.push(match verdict::stopped(check) {
-            Some(stopped) => format!("The search {stopped}."),
-            None => format!("Unknown: {}.", verdict::deciding(check)),
+        sentences.extend(match verdict::stopped(check) {
+            Some(stopped) => vec![format!("The search {stopped}.")],
+            None => Vec::from_iter(verdict::gaps(check).iter().map(|gap| capital(gap) + ".")),
         });
     }
     let mut others = Vec::from_iter(conclusion::other_failures(check));

@@ -2,8 +2,7 @@
 
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_search::Verdict;
-use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
 /// What each violation does to the data, the worst first.
 const HARMS: [(Property, &str); 4] = [
@@ -62,41 +61,29 @@ fn excludes(check: &CheckResult, harm: Property) -> bool {
 }
 
 /// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
-pub(crate) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
-    if ruled_out(check).is_empty() || !has_blind_write(&check.plan.model.program) {
-        return Vec::new();
-    }
-    let mut all = vec!["the order of a holder's own blind writes"];
-    let lacks_grant =
-        rows(check).any(|(row, _)| row.search.found.unfenced == Some(Unfenced::WithoutGrant));
-    all.extend(lacks_grant.then_some("blind writes without a grant"));
-    all
+pub(crate) fn unchecked(check: &CheckResult) -> Option<&'static str> {
+    (!ruled_out(check).is_empty() && has_blind_write(&check.plan.model.program))
+        .then_some("the order of a holder's own blind writes")
 }
 
-/// Why the checks of the data do not excuse two holders, and the way out.
-pub(crate) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
-    let (plan, overlap) = (&check.plan, PropertyId::from(Property::BeliefOverlap));
-    let fails = |row: &PropertyResult| row.id == overlap && row.status == Status::Violated;
-    let is_unshared = check.rows().any(fails)
-        && !plan.asked_by_name
-        && plan.model.listed_requirements().is_empty()
-        && plan.model.lacks_shared_data();
-    let why = is_unshared.then_some(Unfenced::Unshared);
-    let reason = match why.or_else(|| check.rows().find_map(PropertyResult::unfenced))? {
-        Unfenced::Unshared => {
-            return Some(
+/// Why a property that is often tolerated fails this check, and the way out.
+pub(crate) fn why_required(check: &CheckResult) -> impl Iterator<Item = String> {
+    let (plan, model) = (&check.plan, &check.plan.model);
+    let is_default = !plan.asked_by_name && model.listed_requirements().is_empty();
+    let failures = check.rows().filter(move |row| is_default && row.status == Status::Violated);
+    failures.filter_map(|row| {
+        let reason = match row.id.built_in()? {
+            Property::BeliefOverlap if model.lacks_shared_data() => {
                 "The checks of the data do not show that two holders are harmless: no two holders write the same \
-                 value or do the same job. If they are harmless, use --accept belief-overlap."
-                    .to_owned(),
-            );
-        }
-        Unfenced::NeverRefused => "the store never refuses an earlier holder's write",
-        Unfenced::WithoutGrant => "the store accepts a blind write without a grant",
-    };
-    Some(format!(
-        "That no write is stale does not show that two holders are harmless: {reason}. If they are, use \
-         --accept belief-overlap."
-    ))
+                 value or do the same job. If they are harmless"
+            }
+            Property::UnlockedWrite => {
+                "The store accepts a blind write without a grant while another client has the lock. If that is harmless"
+            }
+            _ => return None,
+        };
+        Some(format!("{reason}, use --accept {}.", row.id))
+    })
 }
 
 /// Whether every harm that applies to the model has a proof, and not all of these are vacuous.
@@ -104,8 +91,8 @@ pub(crate) fn is_ruled_out(check: &CheckResult) -> bool {
     let applicable = HARMS
         .iter()
         .filter(|(it, _)| check.plan.model.why_inapplicable((*it).into()).is_none());
-    rows(check).all(|(row, _)| row.verdict.is_proof())
+    rows(check).all(|(row, _)| row.verdict.is_proof() && !row.is_vacuous_gap())
         && rows(check).count() >= applicable.count()
         && !ruled_out(check).is_empty()
-        && unchecked(check).is_empty()
+        && unchecked(check).is_none()
 }

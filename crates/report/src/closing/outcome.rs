@@ -9,7 +9,6 @@ use fencepost_search::Verdict;
 use crate::closing::harm;
 use crate::closing::verdict::names_by;
 use crate::output::colour::Tone;
-use crate::scope::coverage;
 
 /// How bad the verdicts of a check are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +25,7 @@ impl Severity {
             Severity::Harm
         } else if check.rows().any(PropertyResult::is_defect) {
             Severity::Defect
-        } else if check.rows().any(is_unknown) || check.rows().all(|it| it.vacuity().is_some()) {
+        } else if check.rows().any(|row| is_unknown(row) || row.is_vacuous_gap()) || check.rows().all(|it| it.vacuity().is_some()) {
             Severity::Undecided
         } else {
             Severity::Sound
@@ -64,6 +63,7 @@ impl VariantOutcome<'_> {
             (_, Some(row)) => format!("violates {}{}", row.id, trigger(row)),
             _ if check.model_error().is_some() => "model error".to_owned(),
             _ if check.rows().any(is_unknown) => "undecided".to_owned(),
+            _ if check.rows().any(PropertyResult::is_vacuous_gap) => "no evidence".to_owned(),
             _ if severity == Severity::Undecided => "nothing was checked".to_owned(),
             _ => sound(check) + &survived(check),
         };
@@ -192,16 +192,12 @@ fn with(faults: Vec<String>, program: &Program) -> String {
 }
 
 fn other_verdicts(check: &CheckResult, worst: Option<&PropertyResult>) -> Vec<String> {
-    let mut all = names_by(check, |row| match row.verdict {
+    names_by(check, |row| match row.verdict {
         _ if worst.is_some_and(|it| it.id == row.id) => None,
         Verdict::Violated(_) if worst.is_some() => Some("also violated"),
         Verdict::Violated(_) => Some("tolerated"),
         _ => lack_of_proof(row),
-    });
-    if worst.is_none() {
-        all.extend(coverage::unrun_in_brief(&[check]));
-    }
-    all
+    })
 }
 
 /// "unknown", "unreachable" or "vacuous".

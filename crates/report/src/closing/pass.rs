@@ -37,7 +37,7 @@ pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
     for (label, items) in [
-        ("Not checked", harm::unchecked(check)),
+        ("Not checked", Vec::from_iter(harm::unchecked(check))),
         (
             "No evidence for",
             undecided.map(PropertyResult::name).collect(),

@@ -80,6 +80,7 @@ pub(crate) fn block(
     if is_one_model && (verbose || !begins_with_fix(&variants)) {
         block.fix = fixes(&variants);
     }
+    block.fix.extend(checks.iter().find_map(verdict::way_out_of_vacuity));
     if !verbose && !variants.is_empty() {
         if is_one_model {
             block
@@ -97,7 +98,8 @@ pub(crate) fn block(
     }
     let unrecorded = variants
         .iter()
-        .find(|check| check.rows().any(|row| row.status == Status::Violated));
+        .filter(|check| !check.plan.is_beside_variants())
+.find(|check| check.rows().any(|row| row.status == Status::Violated));
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
@@ -197,7 +199,7 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
         }
         Conclusion::Unknown => match check.cut_off() {
             Some(limit) => format!("unknown, cut off by {limit}"),
-            None => format!("unknown: {}", verdict::deciding(check)),
+            None => verdict::gaps(check).join("; "),
         },
         _ => failure(check, has_cause)?,
     };

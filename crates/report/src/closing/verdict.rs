@@ -1,6 +1,6 @@
 //! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
 
-use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
@@ -38,7 +38,7 @@ pub fn sentence(row: &PropertyResult) -> String {
                 annotations::obstacle(row).unwrap_or(why.to_string())
             ),
             Verdict::Unknown(why) => format!("{name} is {scoped}: {why}"),
-            _ => format!("{name} is {scoped}"),
+            _ => format!("the proof of {name} is vacuous: {}", row.vacuity().unwrap_or_default()),
         },
         Status::Good | Status::Finding | Status::Note => match row.vacuity() {
             Some(vacuity) => format!("{name} is {scoped}, but {vacuity}"),
@@ -72,11 +72,31 @@ pub(crate) fn names_by<L: Into<String>>(
         .collect()
 }
 
-/// The names of the properties that cause the conclusion.
-pub(crate) fn deciding(check: &CheckResult) -> String {
-    let rows = check.rows_by_weight();
-    let deciding = rows.filter(|it| it.status.conclusion() == check.conclusion());
-    Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
+/// What keeps a check from passing: "unknown: stuck-lock", "no evidence for lost-update, because no write is ever accepted".
+pub(crate) fn gaps(check: &CheckResult) -> Vec<String> {
+    let mut groups = IndexMap::<Option<String>, Vec<&str>>::new();
+    for row in check.rows_by_weight().filter(|row| row.status == Status::Unknown) {
+        groups.entry(row.vacuity()).or_default().push(row.name());
+    }
+    let gap = |(vacuity, names): (Option<String>, Vec<&str>)| match vacuity {
+        Some(reason) => format!("no evidence for {}, because {reason}", names.join(", ")),
+        None => format!("unknown: {}", names.join(", ")),
+    };
+    groups.into_iter().map(gap).collect()
+}
+
+/// What to do about vacuous proofs, if they keep the check from passing.
+pub(crate) fn way_out_of_vacuity(check: &CheckResult) -> Option<String> {
+    let row = check.rows().find(|row| row.is_vacuous_gap())?;
+    let repair = if row.model().program.clients.len() == 1 {
+        "The model has only one client: add `copies = 2`, or use `--clients 2`."
+    } else {
+        "Correct the model, or enable the fault that its code waits for; --verbose shows the code that never runs."
+    };
+    let word = row.word_to_expect()?;
+    (check.conclusion() == Conclusion::Unknown).then(|| {
+        format!("{repair} If a vacuous proof is intended, expect \"{word}\" in a variant, as --save-expect does.")
+    })
 }
 
 /// Whether the property is one of several that are unknown only because a limit stopped the search. A report lists these once.

@@ -1,7 +1,7 @@
 //! Words and locates the warnings of a check.
 
 use fencepost_check::plan::arguments;
-use fencepost_check::{CheckResult, PropertyResult, Warning};
+use fencepost_check::{CheckResult, Warning};
 use fencepost_document::wording::counted;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -24,17 +24,6 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
                     .map(|set| format!(" {}", arguments::option(set)))
             )
         ),
-        Warning::Vacuous(row) => format!(
-            "the check of {0} is vacuous: {1}; if that is intended, expect {0} = \"{2}\" in {3}",
-            row.name(),
-            row.vacuity().unwrap_or_default(),
-            row.word_to_expect().unwrap_or_default(),
-            if row.plan.expected.is_empty() {
-                "a variant"
-            } else {
-                "the variant"
-            }
-        ),
     }
 }
 
@@ -43,7 +32,7 @@ pub(crate) fn place(warning: Warning<'_>) -> (&str, usize, usize) {
     let (plan, place) = match warning {
         Warning::Code(it) => return (&it.origin, it.line, it.column),
 
-        Warning::Vacuous(row) | Warning::LoneRefusal(row) => {
+        Warning::LoneRefusal(row) => {
             let expected = row.plan.expectation(row.id);
             (
                 &row.plan,
@@ -72,26 +61,10 @@ pub(crate) fn distinct<'a>(
         .collect()
 }
 
-/// The warnings in a closing block. It names the vacuous proofs, and counts the others, which are printed above it.
+/// Counts the warnings for a closing block. They are printed above it.
 pub(crate) fn in_brief(checks: &[CheckResult]) -> Vec<String> {
-    let all = distinct(checks);
-    let is_vacuous = |it: &Warning| matches!(it, Warning::Vacuous(_));
-    let others = all.iter().filter(|(_, it)| !is_vacuous(it)).count();
-    let vacuous = Vec::from_iter(checks.iter().filter_map(|check| {
-        let rows = check.warnings().filter(is_vacuous).filter_map(Warning::row);
-        let names = Vec::from_iter(rows.map(PropertyResult::name));
-        let place = match checks.len() > 1 || check.plan.checks_expectations() {
-            true => format!(" in {}", check.plan.configuration_name()),
-            false => String::new(),
-        };
-        (!names.is_empty()).then(|| format!("Vacuous proof{place}: {}.", names.join(", ")))
-    }));
-    let advice = (!vacuous.is_empty()).then(|| {
-        "Fix the model, or expect \"proved vacuously\" in a variant, as --save-expect does."
-            .to_owned()
-    });
-    let count = (others > 0).then(|| format!("See {} above.", counted(others, "warning")));
-    count.into_iter().chain(vacuous).chain(advice).collect()
+    let count = distinct(checks).len();
+    Vec::from_iter((count > 0).then(|| format!("See {} above.", counted(count, "warning"))))
 }
 
 /// The result of checks that fail by their warnings.

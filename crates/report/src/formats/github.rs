@@ -108,21 +108,13 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
 }
 
 fn of_warning<'a>(check: &CheckResult, warning: Warning<'a>) -> Annotation<'a> {
-    let plain = |subject: &str| Annotation {
-        severity: Severity::Warning,
+    Annotation {
+        severity: if check.plan.denies_warnings { Severity::Error } else { Severity::Warning },
         place: warning::place(warning),
-        title: title(&check.plan, subject),
+        title: title(&check.plan, "a warning about the model"),
         message: format!("{}.", warning::message(warning)),
         command: None,
-    };
-    let mut annotation = match warning {
-        Warning::Code(_) | Warning::LoneRefusal(_) => plain("a warning about the model"),
-        Warning::Vacuous(row) => plain(&format!("the check of {} is vacuous", row.name())),
-    };
-    if check.plan.denies_warnings {
-        annotation.severity = Severity::Error;
     }
-    annotation
 }
 
 fn empty_check(check: &CheckResult) -> Option<Annotation<'_>> {
@@ -154,7 +146,8 @@ fn of_row<'a>(
     place: Place<'a>,
     invocation: &Invocation,
 ) -> Annotation<'a> {
-    let title = title(&row.plan, &format!("{} is {}", row.name(), row.predicate()));
+    let verdict = if row.is_vacuous_gap() { "vacuous" } else { row.predicate() };
+    let title = title(&row.plan, &format!("{} is {verdict}", row.name()));
     let notes = row
         .trace()
         .map(|it| explanation::notes(row, &it))

@@ -244,11 +244,7 @@ fn comparison_view(case: &Replayed) -> Option<ComparisonView> {
 fn warning_view(it: Warning<'_>) -> serde_json::Value {
     let (file, line, column) = warning::place(it);
     serde_json::json!({
-        "kind": match it {
-            Warning::Code(_) | Warning::LoneRefusal(_) => "code",
-
-            Warning::Vacuous(_) => "vacuous",
-        },
+        "kind": "code",
         "property": it.row().map(PropertyResult::name),
         "message": warning::message(it),
         "file": file,

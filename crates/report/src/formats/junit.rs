@@ -108,7 +108,7 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
 }
 
 fn empty_check(check: &CheckResult) -> Option<Outcome> {
-    Some(Outcome::Failure(Problem {
+    Some(Outcome::Error(Problem {
         kind: "empty check".to_string(),
         message: check.empty_check()?.to_string(),
         details: None,
@@ -153,7 +153,7 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
         name: row.name().to_string(),
         time: Some(row.search.found.statistics.time / share.max(1)),
         outcome: configuration::of_property(check, row, invocation)
-            .outcome(row.word(), &evidence(row)),
+            .outcome(if row.is_vacuous_gap() { "vacuous" } else { row.word() }, &evidence(row)),
     }
 }
 

@@ -127,8 +127,6 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     let (plan, answer) = (&variants[0].plan, Answer::new(variants, is_only_model));
     let (tone, expectations) = expectations(variants);
     let mut lines = Vec::new();
-    let remarks =
-        coverage::unrun_in_brief(variants).map_or_else(String::new, |text| format!(" ({text})"));
     let summary = (!plan.summary.is_empty()).then(|| paragraph(&plan.summary));
     if variants
         .iter()
@@ -136,7 +134,7 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     {
         lines.push(painted(
             answer.tone,
-            &format!("{}: {}{remarks}", plan.name, answer.headline),
+            &format!("{}: {}", plan.name, answer.headline),
         ));
         // The list of variants has the other faults, but the table of `--verbose` does not.
         let others = answer.other_triggers.iter().filter(|_| verbose);
@@ -147,7 +145,7 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     } else {
         lines.push(painted(
             tone,
-            &format!("{}: {expectations}{remarks}", plan.name),
+            &format!("{}: {expectations}", plan.name),
         ));
         lines.extend(summary);
     }
@@ -222,7 +220,6 @@ pub(crate) fn result(check: &CheckResult) -> String {
         _ => row.vacuity().map(|_| "vacuous"),
     });
     reasons.splice(..0, omissions::in_brief(check));
-    reasons.splice(..0, coverage::unrun_in_brief(&[check]));
     let (plan, partial) = (&check.plan, check.plan.partial_options());
     let ignored = plan.ignored_options.iter().map(IgnoredOption::summary);
     reasons.splice(
@@ -311,7 +308,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
     if let Some(limit) = check.cut_off() {
         lines.push(format!("cut off by {limit}"));
     } else if check.plan.model.omissions.is_empty()
-        && check.rows().any(|row| row.status == Status::Unknown)
+        && check.rows().any(|row| row.status == Status::Unknown && !row.is_vacuous_gap())
     {
         lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
     }
@@ -333,6 +330,14 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
 fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<String> {
     let (line, text) = match row.status {
         Status::Unexpected(expected) => (expected.line, verdict::sentence(row)),
+        Status::Violated if row.plan.is_beside_variants() => (
+            row.plan.line,
+            format!("{} is {} with the file's own settings, which are checked because no variant is safe", row.name(), row.word()),
+        ),
+        Status::Unknown if row.is_vacuous_gap() => {
+            let expected = row.plan.expectation(row.id);
+            (expected.map_or(row.plan.line, |expected| expected.line), verdict::sentence(row))
+        }
         Status::Violated => (
             row.plan.line,
             format!(

@@ -200,10 +200,12 @@ fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<Strin
     let program = &model.program;
     let places = fencepost_trace::explanation::unmarked_holders(trace, property)
         .into_iter()
-        // A holder can also pass a mark at moments when it has no quorum. A further mark would not help.
+        // A holder can also pass a mark at moments when it has no quorum. A further mark would not help, and one in a
+        // watchdog would hide the leak.
         .filter(|(thread, pc)| {
             let code = program.threads[usize::from(*thread)].code;
             !program.annotations.is_marked(code, *pc)
+                && program.watchdogs().all(|(watchdog, ..)| watchdog != code)
         })
         .map(|(thread, pc)| {
             let code = program.threads[usize::from(thread)].code;

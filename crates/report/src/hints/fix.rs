@@ -5,7 +5,6 @@ use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
 use fencepost_document::wording::joined;
 use fencepost_loader::origin::is_built_in;
 use fencepost_loader::{Change, Fencing};
-use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::explanation::Symptom;
 
@@ -112,12 +111,7 @@ pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
     let violated = &check.advice.violated;
     let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
     let row = worst.or_else(|| check.properties.get(violated.first()?))?;
-    let repair = match row.unfenced() {
-        Some(Unfenced::WithoutGrant) => {
-            "Act as holder only after the lock has been granted.".to_owned()
-        }
-        _ => repair::of_symptoms(row.name(), &explanation::symptoms(row)),
-    };
+    let repair = repair::of_symptoms(row.name(), &explanation::symptoms(row));
     (!repair.is_empty()).then(|| format!("The usual repair for {} (not checked): {repair}", row.id))
 }
 

@@ -106,6 +106,11 @@ const REPAIRS: &[Repair] = &[
     ),
     repair(
         &["unlocked-write"],
+        Some(Symptom::NoGrant),
+        "Write only after the lock has been granted. If the request is refused or fails, skip the work.",
+    ),
+    repair(
+        &["unlocked-write"],
         Some(Symptom::UncheckedWrite),
         "Check the lock in the same atomic step as the write.",
     ),

@@ -82,7 +82,7 @@ impl<'a> Table<'a> {
             let painted = match row.outcome {
                 FaultOutcome::Survives => paint.good(&result),
                 FaultOutcome::Breaks => paint.bad(&result),
-                FaultOutcome::Undecided => paint.note(&result),
+                FaultOutcome::PartlyJudged | FaultOutcome::Undecided => paint.note(&result),
                 FaultOutcome::Enabled | FaultOutcome::NotApplicable => result.clone(),
             };
             let _ = writeln!(
@@ -117,6 +117,7 @@ impl<'a> Row<'a> {
             fault: &row.fault,
             result: match row.outcome {
                 FaultOutcome::Survives => "survives",
+                FaultOutcome::PartlyJudged => "partly judged",
                 FaultOutcome::Breaks => "breaks",
                 FaultOutcome::Undecided => "undecided",
                 FaultOutcome::Enabled => "already enabled",
@@ -136,7 +137,7 @@ impl<'a> Row<'a> {
         let command = self
             .command
             .clone()
-            .filter(|_| self.outcome != FaultOutcome::Survives);
+            .filter(|_| matches!(self.outcome, FaultOutcome::Breaks | FaultOutcome::Undecided));
         [
             self.fault.to_owned(),
             self.result.to_owned(),

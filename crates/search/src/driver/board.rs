@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use super::approximations::{Approximations, Width};
@@ -149,16 +148,13 @@ impl<'a> Board<'a> {
     /// Compares the proof on a wider program with the real executions so far.
     fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
         let (attempt, wider) = &self.searches[proof];
-        let real = || {
-            let searches = self.searches.iter();
-            searches.filter(|(real, _)| real.width.can_refute() && real.asked.contains(id))
+        let exercises = |(real, found): &(Attempt, Findings)| {
+            real.width.can_refute()
+                && real.asked.contains(id)
+                && found.coverage.is_some()
+                && found.vacuity(id).is_none()
         };
-        let is_real = |shows: &dyn Fn(&Findings) -> bool| {
-            !shows(wider) || real().any(|(_, found)| found.coverage.is_some() && shows(found))
-        };
-        let is_exercised = is_real(&|found| found.vacuity(id).is_none())
-            && (id != Property::StaleOverwrite.into()
-                || is_real(&|found| found.unfenced != Some(Unfenced::NeverRefused)));
+        let is_exercised = wider.vacuity(id).is_some() || self.searches.iter().any(exercises);
         // Repeated handlers can reach bounds that the model does not.
         let has_real_cutoffs = self.programs.covering != Width::RepeatedHandlers
             || wider.cutoffs.is_subset(&self.common.cutoffs);
@@ -195,7 +191,6 @@ impl<'a> Board<'a> {
                     if found.without_subject.contains(id) {
                         all.without_subject.insert(id);
                     }
-                    all.unfenced = all.unfenced.max(found.unfenced);
                     proofs.push(search);
                 }
                 Status::Undecided(why) => _ = all.undecided.insert(id, why),

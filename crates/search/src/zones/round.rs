@@ -129,7 +129,6 @@ impl<'a> Round<'a> {
         let subjects = product.monitors().subjects();
         self.findings.coverage = Some(Coverage::of(self.automaton.program(), coverage));
         self.findings.without_subject = subjects.absent(&self.strategy.symmetric.clients);
-        self.findings.unfenced = subjects.unfenced();
     }
 
     /// The properties of this round that have a counterexample.

@@ -12,6 +12,13 @@ use super::token_order::tokens;
 use super::uses::Uses;
 use super::{Property, control_flow, late_calls};
 
+/// Whether a program can execute a `write … blind`.
+#[must_use]
+pub fn has_blind_write(program: &Program) -> bool {
+    let is_blind = |line: &Instruction| matches!(line, Instruction::Write(_, Basis::Blind));
+    Uses::of(program).lines().any(is_blind)
+}
+
 impl Property {
     /// Why the property does not apply to a program; `None` if it does.
     ///

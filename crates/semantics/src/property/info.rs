@@ -1,6 +1,7 @@
 //! [`PropertyInfo`]: the name, sentences and verdict words that reports use for a property.
 
 use fencepost_language::program::Program;
+use fencepost_language::program::mode::UnlockedWrites;
 
 use super::{CheckId, Property, PropertyId};
 
@@ -33,9 +34,11 @@ impl<'a> PropertyInfo<'a> {
         self.id.is_goal(self.program)
     }
 
-    /// Whether a path to it is an example, not a violation. This is so for notes and goals.
+    /// Whether a path to it is an example, not a violation. This is so for goals, and for `unlocked-write` unless it is required.
     pub fn has_examples(self) -> bool {
-        self.is_goal() || self.id.built_in().is_some_and(Property::is_note)
+        self.is_goal()
+            || self.id == Property::UnlockedWrite.into()
+                && self.program.mode.unlocked_writes == UnlockedWrites::Tolerated
     }
 
     /// See [`PropertyId::promise`].

@@ -15,7 +15,6 @@ mod belief_overlap;
 mod applicability;
 pub mod basis;
 mod beliefs;
-pub mod blind_writes;
 
 mod check;
 mod context;
@@ -72,6 +71,7 @@ pub use liveness::response_conditions;
 pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size};
 pub use name::{Level, Property};
 pub use rivals::Rivals;
+pub use applicability::has_blind_write;
 pub use subjects::Subjects;
 pub use uses::Uses;
 pub use workers::Workers;

@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_language::program::properties::Ghost;
+use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, ThreadId};
 
 use super::acquisition::Acquisition;
@@ -30,7 +31,7 @@ use super::stale_read::StaleRead;
 use super::subjects::Subjects;
 use super::token_order::TokenOrder;
 use super::turnover::Turnover;
-use super::unlocked_write::UnlockedWrite;
+use super::unlocked_write::{UnlockedWrite, WriteWithoutGrant};
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property, ledger};
 use crate::interpreter::cutoff::Cutoff;
@@ -533,7 +534,10 @@ fn monitor(
         Property::StaleRead => Arc::new(StaleRead),
         Property::DuplicateEffect => Arc::new(DuplicateEffect::new(layout, program, uses)),
         Property::FalseRejection => Arc::new(FalseRejection),
-        Property::UnlockedWrite => Arc::new(UnlockedWrite),
+        Property::UnlockedWrite => match program.mode.unlocked_writes {
+            UnlockedWrites::Tolerated | UnlockedWrites::Forbidden => Arc::new(UnlockedWrite),
+            UnlockedWrites::ForbiddenWithoutGrant => Arc::new(WriteWithoutGrant::new(layout, program)),
+        },
         Property::BeliefWithoutEnd | Property::StuckLock | Property::WorkDone => return None,
     })
 }

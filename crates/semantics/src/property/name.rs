@@ -191,7 +191,7 @@ impl Property {
         }
     }
 
-    /// Whether a violation is informational rather than a failure.
+    /// Whether a violation is informational unless the property is required.
     #[must_use]
     pub fn is_note(self) -> bool {
         self == Property::UnlockedWrite

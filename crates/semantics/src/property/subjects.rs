@@ -2,18 +2,16 @@
 //!
 //! This is no part of the state. Bits are only ever set, so the result does not depend on the order of the search.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use fencepost_language::program::{ClientId, LockId, Program, Sharing, ThreadId};
 
 use super::beliefs::belief_change;
-use super::blind_writes::{Unfenced, has_blind_write, holders};
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{CheckSet, Property};
-use crate::interpreter::observation::{Observation, Provenance};
+use crate::interpreter::observation::Observation;
 
 /// The properties whose subjects are recorded, each with the sentence that reports the absence of its subject.
 const PROPERTIES: [(Property, &str); 6] = [
@@ -50,17 +48,7 @@ pub struct Subjects {
     clients: Vec<AtomicU64>,
     /// The rival threads that have acted as holder, one bit each.
     rivals: AtomicU64,
-    /// See [`holders`]. `None` unless `stale-overwrite` is asked of a program with blind writes.
-    holders: Option<BTreeMap<(ClientId, LockId), bool>>,
-    /// The bits below, if there are `holders`.
-    writes: AtomicU64,
 }
-
-const REFUSED_OUTDATED: u64 = 1;
-const ACCEPTED_WITHOUT_GRANT: u64 = 2;
-/// Such a write need not be an initialisation: its client has none, or acts as holder without a grant.
-const WORKS_WITHOUT_GRANT: u64 = 4;
-const FAILS_OPEN: u64 = ACCEPTED_WITHOUT_GRANT | WORKS_WITHOUT_GRANT;
 
 impl Subjects {
     pub(super) fn new(program: &Program, asked: CheckSet) -> Subjects {
@@ -69,9 +57,6 @@ impl Subjects {
             asked,
             sharing: program.sharing.clone(),
             rivals: AtomicU64::new(0),
-            holders: (asked.contains(Property::StaleOverwrite) && has_blind_write(program))
-                .then(|| holders(program)),
-            writes: AtomicU64::new(0),
             locks,
             clients: (0..PROPERTIES.len() * locks)
                 .map(|_| AtomicU64::new(0))
@@ -84,14 +69,12 @@ impl Subjects {
             sharing: self.sharing.clone(),
             clients: self.clients.iter().map(|_| AtomicU64::new(0)).collect(),
             rivals: AtomicU64::new(0),
-            holders: self.holders.clone(),
-            writes: AtomicU64::new(0),
             ..*self
         }
     }
 
     fn words(&self) -> impl Iterator<Item = &AtomicU64> {
-        self.clients.iter().chain([&self.rivals, &self.writes])
+        self.clients.iter().chain([&self.rivals])
     }
 
     pub(crate) fn is_within(&self, other: &Subjects) -> bool {
@@ -128,8 +111,7 @@ impl Subjects {
 
     /// The guard and the sender of a write that is the subject of an asked property.
     fn write(&self, ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
-        let counts_refused =
-            self.asked.contains(Property::FalseRejection) || self.holders.is_some();
+        let counts_refused = self.asked.contains(Property::FalseRejection);
         let counts_accepted = counts_refused || self.asked.contains(Property::StaleOverwrite);
         match *input.seen {
             Observation::Wrote { thread, data, .. } if counts_accepted => {
@@ -159,13 +141,6 @@ impl Subjects {
         }
         if let Some((client, lock, true)) = belief_change(input.seen) {
             self.add(Property::BeliefOverlap, lock, client);
-            if self.initialises(client, lock) == Some(true)
-                && input.grant.is_none()
-                && let Some(order) = ghost.ledger.order(lock)
-                && order.newest_on_node(memory, client).is_none()
-            {
-                self.add_writes(WORKS_WITHOUT_GRANT);
-            }
             if self.asked.contains(Property::BeliefWithoutEnd)
                 && ghost.ledger.holds_quorum(memory, lock, client)
             {
@@ -174,55 +149,12 @@ impl Subjects {
         }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)
+            && order.rank(memory, order.principal(memory, thread)) > 0
         {
-            let (client, writer) = (ghost.client(thread), order.principal(memory, thread));
-            let has_grant = order.rank(memory, writer) > 0;
-            if has_grant {
-                self.add(Property::FalseRejection, lock, client);
-                if matches!(input.seen, Observation::Wrote { .. }) {
-                    self.add(Property::StaleOverwrite, lock, client);
-                }
+            self.add(Property::FalseRejection, lock, ghost.client(thread));
+            if matches!(input.seen, Observation::Wrote { .. }) {
+                self.add(Property::StaleOverwrite, lock, ghost.client(thread));
             }
-            let initialises = self.initialises(client, lock).filter(|_| !has_grant);
-            self.add_writes(match (input.seen, initialises) {
-                (Observation::WriteRefused(..), None | Some(false))
-                    if !order.is_newest(memory, writer) =>
-                {
-                    REFUSED_OUTDATED
-                }
-                (
-                    Observation::Wrote {
-                        from: Provenance::Nothing,
-                        ..
-                    },
-                    Some(initialises),
-                ) => match initialises {
-                    true => ACCEPTED_WITHOUT_GRANT,
-                    false => FAILS_OPEN,
-                },
-                _ => return,
-            });
-        }
-    }
-
-    /// `None` unless the client is among the `holders` of the lock.
-    fn initialises(&self, client: ClientId, lock: LockId) -> Option<bool> {
-        self.holders.as_ref()?.get(&(client, lock)).copied()
-    }
-
-    fn add_writes(&self, bits: u64) {
-        if self.holders.is_some() && self.writes.load(Relaxed) & bits != bits {
-            self.writes.fetch_or(bits, Relaxed);
-        }
-    }
-
-    /// What a complete search has shown about the blind writes, unless they are fenced.
-    #[must_use]
-    pub fn unfenced(&self) -> Option<Unfenced> {
-        self.holders.as_ref()?;
-        match self.writes.load(Relaxed) {
-            bits if bits & FAILS_OPEN == FAILS_OPEN => Some(Unfenced::WithoutGrant),
-            bits => (bits & REFUSED_OUTDATED == 0).then_some(Unfenced::NeverRefused),
         }
     }
 
@@ -237,12 +169,6 @@ impl Subjects {
             && !matches!(input.seen, Observation::Dropped(..))
         {
             ghost.ledger.add_quorum_reads(lock, client, footprint);
-        }
-        if let Some((client, lock, _)) = belief_change(input.seen)
-            && self.initialises(client, lock) == Some(true)
-            && let Some(order) = ghost.ledger.order(lock)
-        {
-            order.add_rank_reads(footprint);
         }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)

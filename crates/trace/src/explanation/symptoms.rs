@@ -20,6 +20,8 @@ pub enum Symptom {
     EarlyRelease,
     /// The store tests nothing before a write, and one of the writers has lost the lock.
     UncheckedWrite,
+    /// A client writes although it has not obtained the lock.
+    NoGrant,
     /// The store tests nothing before a read, and then accepts a write with a lower token.
     UncheckedRead,
     /// Nothing is tested when an effect is repeated.
@@ -69,6 +71,7 @@ pub(super) fn of(
         {
             Some(Symptom::EarlyRelease)
         }
+        Witness::UnlockedWrite(..) if !has_loss => Some(Symptom::NoGrant),
         Witness::StaleOverwrite(_, [_, write]) | Witness::UnlockedWrite(_, write) => {
             (has_loss && is_unchecked(context, write)).then_some(Symptom::UncheckedWrite)
         }

@@ -9,7 +9,7 @@ mod side_by_side;
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use fencepost_loader::{ModelFile, Override, Settings};
+use fencepost_loader::{IgnoredOption, ModelFile, Override, Settings};
 use fencepost_search::Fast;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
@@ -54,6 +54,10 @@ impl CheckPlan {
             overrides.push(setting);
         }
         let (variant, named) = (self.variant.as_deref(), self.named_properties());
+        // A command that repeats this check would be refused with an option that the settings overrule.
+        for option in IgnoredOption::overruled(file, variant, &overrides) {
+            overrides.retain(|own| own.key() != option.key);
+        }
         let model = file
             .model(variant, &overrides)
             .map_err(fencepost_loader::first)?;

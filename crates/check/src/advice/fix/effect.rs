@@ -8,7 +8,7 @@ use indexmap::{IndexMap, IndexSet};
 
 use super::is_harm;
 use crate::advice::results::{Assessment, Effect};
-use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable};
+use crate::{CheckResult, PropertyResult, WithoutLock, acceptable};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -32,10 +32,6 @@ impl Assessment {
     }
 }
 
-/// Whether it fails a check of this configuration alone, even if a variant expects it.
-fn would_fail(check: &CheckResult, row: &PropertyResult) -> bool {
-    row.status == Status::Violated || check.plan.checks_expectations() && row.is_defect()
-}
 
 /// The results of one check.
 #[derive(Clone, Debug)]
@@ -45,8 +41,6 @@ pub(super) struct Assessments {
     bounds: Vec<String>,
     /// The proofs that hold for one number of clients, although any number was asked for.
     only_for: Vec<(PropertyId, usize)>,
-    /// The note that fails the check because of blind writes.
-    unfenced: Option<PropertyId>,
     failing: Vec<PropertyId>,
     pub(super) without_lock: Option<WithoutLock>,
     pub(super) acceptable: Vec<PropertyId>,
@@ -68,11 +62,10 @@ impl Assessments {
             acceptable: acceptable(check),
             failing: check
                 .rows()
-                .filter(|row| would_fail(check, row))
+                .filter(|row| row.is_defect())
                 .map(|row| row.id)
                 .collect(),
             only_for: only_for.collect(),
-            unfenced: check.rows().find_map(|row| row.unfenced().map(|_| row.id)),
         }
     }
 
@@ -82,7 +75,6 @@ impl Assessments {
             by_property: assessments.collect(),
             bounds: Vec::new(),
             only_for: Vec::new(),
-            unfenced: None,
             failing: Vec::new(),
             without_lock: None,
             acceptable: Vec::new(),
@@ -211,7 +203,7 @@ impl<'a> Goal<'a> {
             before.get(*id) == Assessment::Violated
                 && (!fixed.is_note(*id)
                     || self.violated.contains(id)
-                    || after.unfenced == Some(*id))
+                    || after.failing.contains(id))
         };
         let has_lapsed = |id: &PropertyId| {
             matches!(

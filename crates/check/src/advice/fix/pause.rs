@@ -2,7 +2,7 @@
 
 use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
-use fencepost_semantics::property::blind_writes::has_blind_write;
+use fencepost_semantics::property::has_blind_write;
 
 use super::assessor::Assessor;
 use super::is_harm;

@@ -5,6 +5,7 @@ pub(crate) mod table;
 
 use std::sync::Arc;
 
+use fencepost_document::wording::joined;
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
 use fencepost_loader::ModelFile;
 use fencepost_search::meter::Purpose;
@@ -21,6 +22,7 @@ use crate::run::notice::Notice;
 use crate::run::search::is_progress;
 use crate::run::session::Session;
 use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::status::Conclusion;
 use kinds::{Fault, Kind};
 
 /// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
@@ -49,22 +51,17 @@ pub fn can_try_faults(check: &CheckResult) -> bool {
 
 /// An expected violation is no pass here: every fault would seem to cause it.
 fn why_not_passing(check: &CheckResult) -> Option<String> {
-    if check.error.is_some() || check.empty_check().is_some() {
-        return Some("nothing was checked".to_owned());
+    let status = PropertyResult::status_without_expectation;
+    if check.conclusion_by(status) == Conclusion::Holds {
+        return None;
     }
-    if !check.plan.model.omissions.is_empty() {
-        return Some("the model has an error".to_owned());
-    }
-    let mut required = check
-        .rows_by_weight()
-        .filter(|row| check.plan.deciding.contains(&row.id) || row.unfenced().is_some());
-    let row = required.find(|row| {
-        matches!(
-            assessment(row),
-            Assessment::Undecided | Assessment::Violated
-        )
-    })?;
-    Some(format!("{} is already {}", row.id, row.word()))
+    let mut rows = check.rows_by_weight();
+    Some(match rows.find(|row| status(row).conclusion() != Conclusion::Holds) {
+        Some(row) if row.vacuity().is_some() => format!("{} is already vacuous", row.id),
+        Some(row) => format!("{} is already {}", row.id, row.word()),
+        None if check.properties.is_empty() => "nothing was checked".to_owned(),
+        None => "the model has an error".to_owned(),
+    })
 }
 
 fn assessment(row: &PropertyResult) -> Assessment {
@@ -226,23 +223,9 @@ fn with_fault(
         _ => {}
     }
     plan.accept(&base.plan.accepted);
-    let deciding = plan.deciding_properties();
-    let is_proved = |id| {
-        base.properties
-            .get(&id)
-            .is_none_or(|row| row.verdict.is_proof())
-    };
-    // Coverage can show that two holders would share no data, which the plan does not know.
-    let lacks_excuse = |id| {
-        let row = base.properties.get(&id);
-        plan.excuses_by_data(id)
-            && row.is_some_and(|row| row.search.executed_model().lacks_shared_data())
-    };
-    let required = plan.properties.iter().copied().filter(|id| {
-        deciding.contains(id) || (plan.can_fail_on(*id) || lacks_excuse(*id)) && is_proved(*id)
-    });
+    let plan = plan.narrowed();
     let (excused, properties): (_, Vec<_>) =
-        required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
+        (plan.properties.iter()).partition(|id| fault.kind.excuses(**id, &plan.model.program));
     if properties.is_empty() {
         return not_applicable("no design could keep a required property under it");
     }
@@ -292,7 +275,7 @@ fn judge(
     excused: &[PropertyId],
 ) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
-    let counts = |row: &&PropertyResult| check.plan.requires(row.id) || row.unfenced().is_some();
+    let counts = |row: &&PropertyResult| row.plan.requires(row.id);
     for row in check.rows_by_weight().filter(counts) {
         let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
         let reason = match (assessment(row), &row.verdict) {
@@ -336,11 +319,11 @@ fn judge(
             vec![reason],
         )
     } else {
-        (
-            FaultOutcome::Survives,
-            proved,
-            caveats(base, &fault.kind, check, excused),
-        )
+        let outcome = match excused {
+            [] => FaultOutcome::Survives,
+            _ => FaultOutcome::PartlyJudged,
+        };
+        (outcome, proved, caveats(base, &fault.kind, check, excused))
     };
     let trial = FaultTrial {
         plan: Arc::clone(&check.plan),
@@ -386,12 +369,12 @@ fn caveats(
     let mut notes = match excused {
         [] => Vec::new(),
         _ if check.rows().all(|it| !it.id.is_liveness(&model.program)) => {
-            vec!["safety only".to_owned()]
+            vec!["safety holds, and liveness is not judged".to_owned()]
         }
         _ if check.rows().all(|it| !is_progress(it.id)) => {
-            vec!["progress not judged".to_owned()]
+            vec!["progress is not judged, and the rest holds".to_owned()]
         }
-        _ => Vec::from_iter(excused.iter().map(|it| format!("{it} not judged"))),
+        _ => vec![format!("all holds but {}, which is not judged", joined(excused.iter().map(ToString::to_string).collect(), "and"))],
     };
     if let Kind::Crash(of) | Kind::Restart(of) = kind
         && let [Machine::Server(service, _), ..] = of[..]

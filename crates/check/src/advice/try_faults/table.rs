@@ -22,6 +22,8 @@ pub struct FaultRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultOutcome {
     Survives,
+    /// No design could keep some required property under the fault. The others hold.
+    PartlyJudged,
     Breaks,
     Undecided,
     /// The configuration has the fault already.

@@ -16,7 +16,7 @@ impl GrantOrder {
         self.add_principal_reads(id, footprint);
     }
 
-    pub(crate) fn add_rank_reads(&self, footprint: &mut Footprint) {
+    fn add_rank_reads(&self, footprint: &mut Footprint) {
         self.ranks.slots().for_each(|it| footprint.read(it));
     }
 

@@ -1,0 +1,52 @@
+//! Plans the second check that a result can need before it may pass.
+
+use std::sync::Arc;
+
+use fencepost_language::program::mode::UnlockedWrites;
+use fencepost_semantics::property::Property;
+
+use crate::plan::check_plan::CheckPlan;
+use crate::run::search::Method;
+use crate::verdict::result::CheckResult;
+
+/// The plan to check instead, if a timed margin's search has ended at a violation that turns out to be tolerated.
+pub(crate) fn after_early_end(result: &CheckResult) -> Option<CheckPlan> {
+    let plan = &*result.plan;
+    let is_needed = matches!(plan.method, Method::Refuting(_))
+        && result.error.is_none()
+        && result.rows().all(|row| !row.status.is_failure())
+        && (plan.properties.iter()).any(|id| !result.properties.contains_key(id));
+    is_needed.then(|| CheckPlan {
+        method: Method::Ordinary,
+        ..plan.clone()
+    })
+}
+
+/// The plan that looks for the unlocked writes that are never tolerated by default, unless there are none at all.
+pub(crate) fn for_writes_without_grant(result: &CheckResult) -> Option<CheckPlan> {
+    let id = Property::UnlockedWrite.into();
+    let row = result.properties.get(&id)?;
+    if row.verdict.is_proof() || row.is_skipped() || !result.plan.forbids_writes_without_grant() {
+        return None;
+    }
+    let mut plan = CheckPlan {
+        properties: vec![id],
+        any_clients: None,
+        method: Method::Ordinary,
+        ..CheckPlan::clone(&result.plan)
+    };
+    plan.deciding.insert(id);
+    Arc::make_mut(&mut plan.model.program).mode.unlocked_writes =
+        UnlockedWrites::ForbiddenWithoutGrant;
+    Some(plan)
+}
+
+/// Takes over the result of [`for_writes_without_grant`]. A proof leaves the first verdict, which is about all unlocked writes.
+pub(crate) fn merge(result: &mut CheckResult, mut second: CheckResult) {
+    if second.error.is_some() {
+        *result = second;
+    } else {
+        second.properties.retain(|_, row| !row.verdict.is_proof());
+        result.extend(second);
+    }
+}
