@@ -200,7 +200,7 @@ impl Check {
             .find_map(|it| Some((&it.plan, it.stopped_search()?)));
         if let Some((plan, search)) = stopped
             && let Some(file) = files.iter().find(|file| file.origin == plan.origin)
-            && let Some(note) = super::shrink::note(file, &plan, search)
+            && let Some(note) = super::shrink::note(file, plan, search)
         {
             emit_stderr(&note);
         }

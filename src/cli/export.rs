@@ -151,6 +151,6 @@ impl Export {
             source: file.origin.clone(),
             counts: None,
         };
-        fencepost_promela::promela(&program, asked.into(), &head).map_err(CliError::invalid)
+        fencepost_promela::promela(&program, asked, &head).map_err(CliError::invalid)
     }
 }

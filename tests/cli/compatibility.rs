@@ -89,7 +89,7 @@ fn released_models_load_with_all_their_variants_expectations_and_parameters() {
                 .into_iter();
             Vec::from_iter(
                 keys.flat_map(|table| table.keys())
-                    .map(|key| key.to_string()),
+                    .map(std::string::ToString::to_string),
             )
         };
         let variants = document.get("variant");
@@ -102,10 +102,7 @@ fn released_models_load_with_all_their_variants_expectations_and_parameters() {
             assert_eq!(model.omissions, [], "{path:?}");
         }
         for name in keys(document.get("parameter")) {
-            assert!(
-                file.parameters().iter().any(|key| *key == name),
-                "{path:?}: {name}"
-            );
+            assert!(file.parameters().contains(&name), "{path:?}: {name}");
         }
     }
 }

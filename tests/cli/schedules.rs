@@ -538,7 +538,7 @@ fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
     let model = file.in_model(overrides).unwrap();
     let events = fencepost_schedule::execute(&model, plan).unwrap();
     assert!(!events.is_empty());
-    let checked = Product::new(&model.program, CheckSet::EMPTY.into());
+    let checked = Product::new(&model.program, CheckSet::EMPTY);
     let mut node = checked.initial();
     events.into_iter().all(|event| {
         let possible = checked.events(&node).contains(&event);

@@ -101,7 +101,7 @@ pub(crate) fn violable(model: &Model) -> CheckSet {
 pub(crate) fn task(model: &Model, asked: CheckSet) -> Task {
     Task {
         program: Arc::clone(&model.program),
-        asked: asked.into(),
+        asked: asked,
     }
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn max_states(states: usize) -> Limits {
 
 /// The interpreter with the monitors of every applicable safety property.
 pub(crate) fn checked(model: &Model) -> Product {
-    Product::new(&model.program, violable(model).into())
+    Product::new(&model.program, violable(model))
 }
 
 /// Runs the driver as the command does, but through all states, so that counts can be compared.

@@ -36,7 +36,7 @@ fn ends_in_violation(
     property: impl Into<CheckId>,
     counterexample: &Counterexample,
 ) -> bool {
-    let checked = Product::new(&model.program, asked_of(model).into());
+    let checked = Product::new(&model.program, asked_of(model));
     let mut node = checked.initial();
     for choice in &counterexample.choices {
         let event = checked.events(&node)[usize::try_from(*choice).unwrap()].clone();

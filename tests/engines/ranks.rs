@@ -26,7 +26,7 @@ fn without_ranks(model: &Model) -> Program {
 fn explore_without_ranks(model: &Model) -> (CheckSet, usize) {
     let task = Task {
         program: Arc::new(without_ranks(model)),
-        asked: asked_of(model).into(),
+        asked: asked_of(model),
     };
     let found = one_pass(&Plain, &task, &Limits::default()).expect("no runtime error");
     (violated(&found), found.statistics.states)

@@ -289,7 +289,7 @@ fn notices_that_overflow_the_state_are_an_error() {
         "next: await large",
     );
     let program = common::model(&text).program;
-    let error = Compiled::new(&program, CheckSet::EMPTY.into(), Options::default()).err();
+    let error = Compiled::new(&program, CheckSet::EMPTY, Options::default()).err();
     assert!(error.unwrap().contains("more than 65,535 values"));
 }
 

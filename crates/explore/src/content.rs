@@ -200,7 +200,7 @@ impl Content {
             let program = &search.query.model.program;
             let decided = CheckSet::from_iter(rows.clone().map(PropertyResult::check));
             let product = match program.timing {
-                None => Product::new(program, decided.into()),
+                None => Product::new(program, decided),
                 Some(_) => search.product(),
             };
             (product, rows.map(item).collect())
@@ -360,7 +360,7 @@ fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
 
 fn safety_properties(product: &Product) -> impl Iterator<Item = PropertyInfo<'_>> {
     let safety = product.asked.iter().filter(|it| !it.is_liveness());
-    resolve(product, safety.collect::<CheckSet>().into())
+    resolve(product, safety.collect::<CheckSet>())
 }
 
 fn resolve(product: &Product, properties: CheckSet) -> impl Iterator<Item = PropertyInfo<'_>> {

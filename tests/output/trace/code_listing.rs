@@ -42,7 +42,7 @@ impl Files {
 
     /// Checks the listing and the last step of an arbitrary path. Returns the files of the listing.
     fn check(&mut self, model: &Model) -> Vec<String> {
-        let product = Product::new(&model.program, CheckSet::EMPTY.into());
+        let product = Product::new(&model.program, CheckSet::EMPTY);
         let trace = Trace::replay(&product, &path_of(&product, &[0; 4]), None).unwrap();
         let listing = CodeListing::of(&trace, None, &model.sources);
         for block in &listing.blocks {

@@ -38,10 +38,7 @@ fn check(model: &Model, asked: CheckSet, zones: Option<usize>) -> Option<Finding
 /// Asserts that one search proves `grant-overlap` and `stuck-lock`.
 fn assert_proved_by_one_search(model: &Model, asked: CheckSet) {
     let (program, hints) = (model.program.clone(), Hints::default());
-    let task = Task {
-        program,
-        asked: asked,
-    };
+    let task = Task { program, asked };
     let limits = Limits {
         states: Some(150_000),
         ..Limits::default()

@@ -99,7 +99,7 @@ pub(crate) fn compare(
 ) -> Result<Option<Summary>, String> {
     let task = Task {
         program: Arc::new(program.clone()),
-        asked: asked,
+        asked,
     };
     let limits = Limits {
         states: Some(max_states),

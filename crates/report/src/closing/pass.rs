@@ -175,13 +175,13 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<Stri
     if untried(check).is_some() && can_try_faults(check) {
         commands.extend(
             has_pause_margin(check)
-                .then(|| invocation.margin(&plan, "pause", plan.named_properties())),
+                .then(|| invocation.margin(plan, "pause", plan.named_properties())),
         );
         commands.extend(
             check
                 .fault_table
                 .is_none()
-                .then(|| invocation.try_faults(&plan)),
+                .then(|| invocation.try_faults(plan)),
         );
     }
     commands

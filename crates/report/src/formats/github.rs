@@ -89,7 +89,7 @@ fn harm_in_every_variant(
     let title = format!("{}: no variant keeps the data safe", plan.name);
     Some(workflow_command(
         "notice",
-        variant_place(&plan),
+        variant_place(plan),
         &title,
         &message,
         base,
@@ -139,11 +139,11 @@ fn runtime_error<'a>(check: &'a CheckResult, invocation: &Invocation) -> Option<
     let (error, plan) = (check.model_error()?, &check.plan);
     Some(Annotation {
         message: error.render(false),
-        command: Some(invocation.repeat("check", &plan, &plan.properties)),
+        command: Some(invocation.repeat("check", plan, &plan.properties)),
         ..Annotation::of_error(
             &error.error,
-            title(&plan, "model error"),
-            variant_place(&plan),
+            title(plan, "model error"),
+            variant_place(plan),
         )
     })
 }

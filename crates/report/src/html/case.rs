@@ -116,7 +116,7 @@ fn execution(
     );
     let mut html = format!("<div>{html}{BAR}</div>");
     if figure.is_tall() {
-        let marked = CheckSet::from_iter([check]).into();
+        let marked = CheckSet::from_iter([check]);
         let text = timeline::draw_marked(trace, marked, timeline::Style::default());
         html += &format!("<pre class=\"on-paper\">{}</pre>\n", markup_lines(&text));
     }

@@ -229,7 +229,7 @@ fn the_page_supports_small_screens_and_dark_mode() {
 /// The address of an arbitrary path of `steps` steps.
 fn long_path_address(server: &Server, steps: usize) -> String {
     let program = crate::common::study_guide(Fencing::Off).program;
-    let model = Product::new(&program, CheckSet::EMPTY.into());
+    let model = Product::new(&program, CheckSet::EMPTY);
     let mut node = model.initial();
     let mut address = address::start(server.addr) + "#/steps/0";
     for step in 0..steps {

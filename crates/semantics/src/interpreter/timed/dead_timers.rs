@@ -28,7 +28,7 @@ impl Run<'_> {
         };
         match value {
             Value::Stamp(stamp) => {
-                (stamp.reading, stamp.earlier) = (Reading::Untracked, Vec::new())
+                (stamp.reading, stamp.earlier) = (Reading::Untracked, Vec::new());
             }
             Value::Timer(countdown @ 1..) => {
                 let timer = match timer_of(*countdown) {
