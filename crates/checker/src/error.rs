@@ -48,7 +48,7 @@ impl Error {
         let error = error.into();
         let kind = match error {
             RequestError::NotApplicable(..) => ErrorKind::NotApplicable,
-            _ => ErrorKind::Input,
+            RequestError::Spec(_) => ErrorKind::Input,
         };
         Error::new(kind, &PlanError::from(error).to_string())
     }
