@@ -6,7 +6,7 @@ use fencepost_check::plan::arguments::fencing_rules;
 use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
-    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,
+    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, SingleFault, Storage,
 };
 use fencepost_report::closing::warning;
 use fencepost_trace::escape::printable;
@@ -71,6 +71,11 @@ impl ModelArgs {
     /// another key. One that nothing reads may still matter at another value.
     pub(super) fn fixed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
         let overrides = self.overrides()?;
+        if overrides.iter().any(SingleFault::is_list) {
+            return Err(CliError::invalid(
+                "only `check` takes several rows for `only-fault`; name one row at a time",
+            ));
+        }
         for option in IgnoredOption::all(file, self.variant.as_deref(), &overrides) {
             if !option.winners.is_empty() {
                 super::output::emit_stderr(&format!("warning: {}", option.summary()));

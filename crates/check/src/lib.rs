@@ -3,8 +3,8 @@
 //! 1. [`plan`]: [`Options::plan`] expands model files into one [`CheckPlan`] per configuration (a variant plus overrides).
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
-//! 4. [`advice`]: [`examine_acceptance`], [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the
-//!    result, and change no verdict.
+//! 4. [`advice`]: [`examine_acceptance`], [`decide_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the
+//!    result, and change no verdict. The table of a storage helps to decide the check.
 //!
 //! [`expectations`] saves the verdicts in the model file.
 
@@ -22,7 +22,8 @@ pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::results::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use advice::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
-pub use advice::storage::table::{announce_storage_table, ask_of_storage, prove_rule_first};
+pub use advice::storage::remedies::advise_on_storage;
+pub use advice::storage::table::{complete_storage_table, decide_storage, prove_rule_first};
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};
 pub use advice::try_faults::{can_try_faults, try_faults};
 pub use place::place;

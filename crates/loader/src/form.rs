@@ -15,7 +15,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         .transpose()?;
     let entry = read.as_ref().unwrap_or(entry);
     if has_storage && entry.key == SingleFault::KEY {
-        replace_faults(root, entry)?
+        replace_faults(root, entry, layer)?
             .iter()
             .try_for_each(|setting| apply(root, setting, layer))
     } else if has_storage && storage::unlock::is_key(root, &entry.key) {

@@ -8,9 +8,9 @@ mod reports;
 use std::sync::Arc;
 
 use fencepost_check::{
-    CheckPlan, CheckResult, Conclusion, Options, RequestError, SearchError, Session, WantedFixes,
-    advise, announce_storage_table, ask_of_storage, check_compared, examine_acceptance,
-    prove_rule_first, try_faults,
+    CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
+    advise, advise_on_storage, check_compared, complete_storage_table, decide_storage,
+    examine_acceptance, prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -30,9 +30,9 @@ pub enum Error<E> {
 /// What has become final in the results of a model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The verdicts and the counterexamples.
+    /// The verdicts, the counterexamples, and whether each check passes.
     Verdicts,
-    /// Also the table of a storage, the fix, the comparison and the faults that were tried.
+    /// Also the whole table of a storage, the fix, the comparison and the faults that were tried.
     Advice,
 }
 
@@ -46,18 +46,9 @@ pub fn check<E>(
     start: impl FnOnce(&[Arc<CheckPlan>]) -> Result<Session, E>,
     mut show: impl FnMut(Stage, &[CheckResult]) -> Result<(), E>,
 ) -> Result<(Reports, Session), Error<E>> {
-    let mut plans = options.plan(files).map_err(Error::Plan)?;
+    let plans = options.plan(files).map_err(Error::Plan)?;
     let mut session = start(&plans.all).map_err(Error::Caller)?;
-    let shared = session
-        .options_of_process_0(options, &plans.all)
-        .map_err(Error::Search)?;
-    // A process that cannot follow them has another model, which all report as a mismatch.
-    if let Some(Ok(same)) = shared.as_ref().map(|options| options.plan(files)) {
-        plans = same;
-    }
-    session.require_same(&plans.all).map_err(Error::Search)?;
-    let options = shared.as_ref().unwrap_or(options);
-    session.budget.reserve_for(&plans.all);
+    let (options, mut plans) = agree(files, options, plans, &session).map_err(Error::Search)?;
     let mut show = |session: &Session, stage, checks: &[CheckResult]| {
         session
             .check_peers(&checks[0].plan)
@@ -67,59 +58,101 @@ pub fn check<E>(
         }
         show(stage, checks).map_err(Error::Caller)
     };
+    session.budget.reserve_for(&plans.all);
+    prove_rule_first(&plans.all, &mut session);
 
-    let has_advice = options.fixes != WantedFixes::None;
-    if has_advice && let [plan] = &plans.all[..] {
-        prove_rule_first(plan, &mut session);
-    }
-    let mut models = Vec::<Vec<_>>::new();
-    for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
-        // Search, confirm, decide, and pass or fail. The later steps change no verdict.
-        let mut checks = session.check(model).map_err(Error::Search)?;
-        for check in &mut checks {
-            examine_acceptance(check, &mut session).map_err(Error::Search)?;
-        }
-        let has_table = has_advice && announce_storage_table(&mut checks[0]);
-        // The first line of a pass names the harm that the table finds.
-        let has_passed = checks[0].conclusion() == Conclusion::Holds;
-        if has_table && has_passed {
-            ask_of_storage(&mut checks[0], &mut session);
-        }
-        let is_only_model = model.len() == plans.all.len();
-        // A report on variants begins with their fix, for which the search is short.
-        let has_variants = model[0].checks_expectations();
-        if has_variants {
-            advise(&mut checks, options.fixes, is_only_model, &mut session);
-        }
-        // With `try_faults`, later models wait for the advice on the first.
-        if !options.try_faults || models.is_empty() {
+    let models = Vec::from_iter(plans.all.chunk_by(|plan, next| plan.origin == next.origin));
+    let mut stages = Stages {
+        options,
+        is_only_model: models.len() == 1,
+        compared: plans.compared.take(),
+    };
+    // Tried faults wait for all verdicts, so that they take nothing of the limits that a verdict needs.
+    let batch_size = if stages.options.try_faults {
+        models.len()
+    } else {
+        1
+    };
+    let mut all = Vec::new();
+    for batch in models.chunks(batch_size.max(1)) {
+        let decided = batch.iter().map(|model| stages.decide(model, &mut session));
+        for mut checks in decided
+            .collect::<Result<Vec<_>, _>>()
+            .map_err(Error::Search)?
+        {
             show(&session, Stage::Verdicts, &checks)?;
-        }
-        if has_table && !has_passed {
-            ask_of_storage(&mut checks[0], &mut session);
-        } else if !has_table && !has_variants {
-            advise(&mut checks, options.fixes, is_only_model, &mut session);
-        }
-        if let Some(variant) = plans.compared.take() {
-            check_compared(&mut checks[0], variant, &mut session).map_err(Error::Search)?;
-        }
-        if !options.try_faults {
+            stages
+                .advise(&mut checks, &mut session)
+                .map_err(Error::Search)?;
             show(&session, Stage::Advice, &checks)?;
-        }
-        models.push(checks);
-    }
-
-    // After all checks, so that it takes nothing of the limits that a verdict needs.
-    if options.try_faults {
-        for (index, checks) in models.iter_mut().enumerate() {
-            if index > 0 {
-                show(&session, Stage::Verdicts, checks)?;
-            }
-            try_faults(checks, &mut session);
-            show(&session, Stage::Advice, checks)?;
+            all.append(&mut checks);
         }
     }
-
-    let (checks, notes) = (models.into_iter().flatten().collect(), plans.notes);
+    let (checks, notes) = (all, plans.notes);
     Ok((Reports { checks, notes }, session))
+}
+
+/// In a cluster, the options and plans of process 0. Otherwise the given ones.
+fn agree(
+    files: &[&ModelFile],
+    options: &Options,
+    own: Plans,
+    session: &Session,
+) -> Result<(Options, Plans), SearchError> {
+    let shared = session.options_of_process_0(options, &own.all)?;
+    // A process that cannot follow them has another model, which all report as a mismatch.
+    let same = shared.as_ref().and_then(|options| options.plan(files).ok());
+    let plans = same.unwrap_or(own);
+    session.require_same(&plans.all)?;
+    Ok((shared.unwrap_or_else(|| options.clone()), plans))
+}
+
+/// The work on one model before each [`Stage`].
+struct Stages {
+    options: Options,
+    is_only_model: bool,
+    /// The variant of `--compare`, until it is checked.
+    compared: Option<CheckPlan>,
+}
+
+impl Stages {
+    /// Everything that decides the exit code.
+    fn decide(
+        &self,
+        plans: &[Arc<CheckPlan>],
+        session: &mut Session,
+    ) -> Result<Vec<CheckResult>, SearchError> {
+        let mut checks = session.check(plans)?;
+        for check in &mut checks {
+            examine_acceptance(check, session)?;
+            decide_storage(check, session);
+        }
+        // A report on variants begins with their fix, for which the search is short.
+        if plans[0].checks_expectations() {
+            advise(&mut checks, self.options.fixes, self.is_only_model, session);
+        }
+        Ok(checks)
+    }
+
+    /// The rest, which changes no exit code.
+    fn advise(
+        &mut self,
+        checks: &mut [CheckResult],
+        session: &mut Session,
+    ) -> Result<(), SearchError> {
+        let (fixes, first) = (self.options.fixes, &mut checks[0]);
+        match first.storage_answer {
+            Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
+            Some(_) => advise_on_storage(first, session),
+            None if first.plan.checks_expectations() => {}
+            None => advise(checks, fixes, self.is_only_model, session),
+        }
+        if let Some(variant) = self.compared.take() {
+            check_compared(&mut checks[0], variant, session)?;
+        }
+        if self.options.try_faults {
+            try_faults(checks, session);
+        }
+        Ok(())
+    }
 }

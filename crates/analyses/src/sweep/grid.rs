@@ -143,6 +143,7 @@ pub struct Grid {
     pub(super) assumes_lockstep: bool,
     /// Whether the model of some cell has an omission.
     pub(super) has_omissions: bool,
+    pub(super) has_storage: bool,
     pub(super) work: Work,
 }
 
@@ -204,6 +205,7 @@ impl Grid {
             asked_by_name: plan.asked_by_name,
             tolerated: tolerated.map(|it| it.id).collect(),
             has_omissions: !plan.omissions.is_empty(),
+            has_storage: plan.first.storage.is_some(),
             series,
             work: Work::default(),
             warnings,

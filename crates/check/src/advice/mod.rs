@@ -1,4 +1,4 @@
-//! Step 4: further checks of changed models, which add advice and change no verdict.
+//! Step 4: further checks of changed models, which change no verdict. Only the table of a storage can change the exit code.
 
 pub(crate) mod acceptance;
 pub mod compare;

@@ -22,9 +22,19 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
 
 /// The check of the work alone, if that stands for this one.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
-    let file = ModelFile::parse("work-alone", &own.model.work_alone(is_late)?).ok()?;
     let has_views = !is_late && own.model.storage != Some(Storage::Api);
-    let overrides = Vec::from_iter(has_views.then(|| Override::new(CLIENT_COUNT, "any")));
+    with_clients(own, is_late, has_views.then_some("any"))
+}
+
+/// The same with late messages and two clients, for the table. With three, the search needs millions of states.
+pub(crate) fn plan_for_table(own: &CheckPlan) -> Option<CheckPlan> {
+    with_clients(own, true, Some("2"))
+}
+
+fn with_clients(own: &CheckPlan, is_late: bool, count: Option<&str>) -> Option<CheckPlan> {
+    let file = ModelFile::parse("work-alone", &own.model.work_alone(is_late)?).ok()?;
+    let option = |count| Override::parse(&format!("{CLIENT_COUNT}={count}")).ok();
+    let overrides = Vec::from_iter(count.and_then(option));
     let request = Request::new(&file, &overrides, &[]);
     let mut plan = request.with_any_clients(request.plan(None).ok()?);
     plan.properties = harms(&plan.model);

@@ -8,6 +8,7 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::Unfenced;
 
+use crate::advice::storage::answer::StorageAnswer;
 use crate::verdict::result::{CheckResult, PropertyResult};
 use crate::verdict::status::{Conclusion, Status};
 
@@ -122,6 +123,7 @@ impl CheckResult {
         };
         self.rows()
             .map(|row| row.status.conclusion())
+            .chain(self.storage_answer.iter().map(StorageAnswer::conclusion))
             .fold(best, Ord::max)
     }
 

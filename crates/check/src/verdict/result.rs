@@ -160,7 +160,8 @@ impl CheckResult {
     /// Whether Ctrl-C stopped a search.
     #[must_use]
     pub fn was_interrupted(&self) -> bool {
-        self.limits().any(|it| it == Limit::Interrupted)
+        let of_table = self.storage_answer.iter().filter_map(|table| table.cut_off);
+        (self.limits().chain(of_table)).any(|limit| limit == Limit::Interrupted)
     }
 
     /// The limits that stopped searches.

@@ -50,7 +50,7 @@ pub(crate) const KEYS: [(&str, &str); 6] = [
     ),
     (
         single_fault::SingleFault::KEY,
-        "a row of the table of faults, in place of the model's faults",
+        "the rows of the table to check, in place of the model's faults",
     ),
 ];
 
@@ -232,10 +232,7 @@ impl Model {
         root: &Node,
     ) -> Result<Model, SpecError> {
         (self.storage, self.fencing) = (Some(storage), None);
-        self.storage_faults = StorageFaults {
-            only: single_fault::chosen(root),
-            has_restart: single_fault::restart(root).is_ok(),
-        };
+        self.storage_faults = StorageFaults::of(root);
         if self.work.is_none() {
             unlock::reject_for_own_work(root)?;
         }

@@ -1,26 +1,60 @@
 //! The key `only-fault`, which replaces the faults of a lock by one that every lock can have.
+//!
+//! With a list of rows, the model gets the first, and the table of `check` decides the others.
+
+use std::collections::BTreeSet;
 
 use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::{SpecError, duration};
+use fencepost_language::settings::Override;
 
+use super::procedure::names;
 use super::table;
 use crate::settings::derived;
 
-/// The messages in flight to the store for each client, if they can take any time.
+/// The messages in flight on one connection, if they can be late.
 pub(crate) const LATE_MESSAGES: u8 = 2;
 
+/// The longest delay of a client that is cut off. Linux resends for about this long, and then the message is lost.
+const LONGEST_RESEND: &str = "15m";
+
+/// The same in ticks, for a service that sends notices and therefore needs a bound.
+const LONGEST_RESEND_TICKS: i64 = 8;
+
 /// What a model with a storage says about the rows of its table.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct StorageFaults {
-    /// The value of `only-fault`.
+    /// The fault that has replaced the model's own.
     pub only: Option<SingleFault>,
+    /// The values of `only-fault`.
+    pub named: Vec<SingleFault>,
     /// Whether the restart of the lock service is modelled.
     pub has_restart: bool,
+    /// What the model assumes of that restart.
+    pub restart_bound: Option<String>,
 }
 
-/// A row in the table of a check with a storage.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+impl StorageFaults {
+    pub(crate) fn of(root: &Node) -> StorageFaults {
+        let named = chosen(root);
+        StorageFaults {
+            only: named.first().copied(),
+            named,
+            has_restart: restart(root).is_ok(),
+            restart_bound: table::text(root, "restart-bound").map(str::to_owned),
+        }
+    }
+
+    /// Whether `only-fault` leaves out this row.
+    #[must_use]
+    pub fn leave_out(&self, fault: SingleFault) -> bool {
+        self.only.is_some() && !self.named.contains(&fault)
+    }
+}
+
+/// A row in the table of a check with a storage, or a part of the row `CutOff`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "the manual lists them by their words")]
 pub enum SingleFault {
     None,
@@ -30,8 +64,9 @@ pub enum SingleFault {
     Restart,
     LateRequest,
     LostAnswer,
-    /// A part of `CutOff`, without a row of its own.
     LostRenewals,
+    LostMessages,
+    LateMessages,
 }
 
 impl SingleFault {
@@ -49,9 +84,46 @@ impl SingleFault {
         ("lost-answer", SingleFault::LostAnswer),
     ];
 
-    fn of(entry: &Entry) -> Result<SingleFault, SpecError> {
-        let older = [("lost-renewals", SingleFault::LostRenewals)];
-        field(entry).choice(&[&SingleFault::ROWS[..], &older].concat())
+    /// The parts of `CutOff`, from the smallest search.
+    pub const PARTS_OF_CUT_OFF: [(&str, SingleFault); 3] = [
+        ("lost-renewals", SingleFault::LostRenewals),
+        ("lost-messages", SingleFault::LostMessages),
+        ("late-messages", SingleFault::LateMessages),
+    ];
+
+    /// Its value of the key.
+    #[must_use]
+    pub fn word(self) -> &'static str {
+        let mut all = Self::ROWS.into_iter().chain(Self::PARTS_OF_CUT_OFF);
+        all.find_map(|(word, fault)| (fault == self).then_some(word))
+            .unwrap_or_default()
+    }
+
+    /// Whether the option is this key with several rows.
+    #[must_use]
+    pub fn is_list(option: &Override) -> bool {
+        option.key() == Self::KEY && Self::all_in(option.entry()).is_ok_and(|all| all.len() > 1)
+    }
+
+    /// Reads `"pause"`, `"pause,crash"` or a list. The result is in the order of the table, and not empty.
+    fn all_in(entry: &Entry) -> Result<Vec<SingleFault>, SpecError> {
+        let word = |word: &str| derived(entry, "", Value::Text(word.into())).node;
+        let nodes = match (entry.node.list(), entry.node.text()) {
+            (Some(nodes @ [_, ..]), _) => nodes.to_vec(),
+            (_, Some(text)) => text.split(',').map(word).collect(),
+            _ => vec![entry.node.clone()],
+        };
+        let parts = Self::PARTS_OF_CUT_OFF.iter().filter(|_| nodes.len() == 1);
+        let choices = Vec::from_iter(Self::ROWS.iter().chain(parts).copied());
+        let read = |node| {
+            Field {
+                node,
+                ..field(entry)
+            }
+            .choice(&choices)
+        };
+        let all: BTreeSet<_> = nodes.iter().map(read).collect::<Result<_, _>>()?;
+        Ok(Vec::from_iter(all))
     }
 }
 
@@ -62,13 +134,14 @@ fn field(entry: &Entry) -> Field<'_> {
     }
 }
 
-/// The fault that has replaced the model's own.
-pub(crate) fn chosen(root: &Node) -> Option<SingleFault> {
-    SingleFault::of(root.get("storage")?.entry(SingleFault::KEY)?).ok()
+/// The values of the key. Empty without it.
+fn chosen(root: &Node) -> Vec<SingleFault> {
+    let entry = (root.get("storage")).and_then(|table| table.entry(SingleFault::KEY));
+    (entry.and_then(|entry| SingleFault::all_in(entry).ok())).unwrap_or_default()
 }
 
 /// The key in `[adversary]` for the restart of the lock service, or what the model lacks for that.
-pub(crate) fn restart(root: &Node) -> Result<&str, String> {
+fn restart(root: &Node) -> Result<&str, String> {
     let is_off = |flag: &&str| {
         table::parameter(root, flag).is_none_or(|value| !matches!(value.value, Value::Flag(true)))
     };
@@ -104,7 +177,7 @@ fn write_time(root: &Node, origin: &Entry) -> Option<Entry> {
 pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
     const SECOND: i64 = 1_000_000_000;
     root.get("time")?;
-    let delay = storage_delay(root).filter(|_| chosen(root) == Some(SingleFault::Crash))?;
+    let delay = storage_delay(root).filter(|_| chosen(root).starts_with(&[SingleFault::Crash]))?;
     let longest = delay.list().and_then(<[Node]>::last).unwrap_or(delay);
     let longest = longest.text().and_then(|text| duration::parse(text).ok());
     Some(longest.map_or(SECOND, |time| time.saturating_mul(2).min(SECOND)))
@@ -112,8 +185,22 @@ pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
 
 /// Removes the faults, and returns the settings of the chosen one. Bounded delays stay, and so do
 /// the configured pauses for `pause`.
-pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry>, SpecError> {
-    let (fault, field) = (SingleFault::of(entry)?, field(entry));
+pub(crate) fn replace_faults(
+    root: &mut Node,
+    entry: &Entry,
+    layer: usize,
+) -> Result<Vec<Entry>, SpecError> {
+    let (named, field) = (SingleFault::all_in(entry)?, field(entry));
+    if named.len() > 1 && layer == crate::variant::LAYER {
+        return Err(
+            field.error("takes one row in a variant, which has one verdict for each property")
+        );
+    }
+    let restart = restart(root).map(|key| format!("adversary.{key}"));
+    if let (true, Err(lacking)) = (named.contains(&SingleFault::Restart), &restart) {
+        return Err(field.error(&format!("needs {lacking}")));
+    }
+    let fault = named[0];
     table::record(root, entry);
     let is_on = |node: &Node| {
         let count = node.get("count").unwrap_or(node);
@@ -139,21 +226,14 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
                 .chain(write_time(root, entry))
                 .collect()
         }
-        SingleFault::CutOff => {
-            let services = root.entries_of("service").iter();
-            let of_lock = services.filter(|service| service.key != super::SERVICE);
-            let both = |service: &Entry| {
-                ["loss", "lost-answers"]
-                    .map(|kind| set(&format!("network.{}.{kind}", service.key), any.clone()))
-            };
-            let reset = table::text(root, "cut-off")
-                .map(|key| set(&format!("adversary.{key}"), Value::Whole(1)));
-            of_lock.flat_map(both).chain(reset).collect()
-        }
-        SingleFault::Restart => {
-            let key = restart(root).map_err(|lacking| field.error(&format!("needs {lacking}")))?;
-            vec![set(&format!("adversary.{key}"), Value::Whole(1))]
-        }
+        SingleFault::CutOff => [
+            lost_messages(root, entry),
+            late_messages(root, entry, LATE_MESSAGES),
+        ]
+        .concat(),
+        SingleFault::LostMessages => lost_messages(root, entry),
+        SingleFault::LateMessages => late_messages(root, entry, 1),
+        SingleFault::Restart => Vec::from_iter(restart.map(|key| set(&key, Value::Whole(1)))),
         SingleFault::LostRenewals => {
             let renewal = table::text(root, "renewal")
                 .ok_or_else(|| field.error("needs a lock whose `[storage]` names a `renewal`"))?;
@@ -170,6 +250,44 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
         }
         SingleFault::LostAnswer => vec![set("network.store.lost-answers", Value::Whole(1))],
     })
+}
+
+fn lock_services(root: &Node) -> impl Iterator<Item = &Entry> {
+    (root.entries_of("service").iter()).filter(|service| service.key != super::SERVICE)
+}
+
+fn lost_messages(root: &Node, origin: &Entry) -> Vec<Entry> {
+    let both = |service: &Entry| {
+        ["loss", "lost-answers"].map(|kind| {
+            let key = format!("network.{}.{kind}", service.key);
+            derived(origin, &key, Value::Text("any".into()))
+        })
+    };
+    let reset = table::text(root, "cut-off")
+        .map(|key| derived(origin, &format!("adversary.{key}"), Value::Whole(1)));
+    lock_services(root).flat_map(both).chain(reset).collect()
+}
+
+/// TCP resends what a broken network has dropped, so a grant can arrive when little of it is left.
+fn late_messages(root: &Node, origin: &Entry, in_flight: u8) -> Vec<Entry> {
+    let range =
+        |ends: [Value; 2]| Value::List(ends.map(|end| derived(origin, "", end).node).into());
+    let both = |service: &Entry| {
+        let code = service.node.get("code").and_then(Node::text);
+        let delay = if root.get("time").is_some() {
+            range(["1ms", LONGEST_RESEND].map(|end| Value::Text(end.into())))
+        } else if names(code.unwrap_or_default()).any(|(_, name)| name == "notify") {
+            range([1, LONGEST_RESEND_TICKS].map(Value::Whole))
+        } else {
+            Value::Text("any".into())
+        };
+        [
+            ("delay", delay),
+            ("under-way", Value::Whole(in_flight.into())),
+        ]
+        .map(|(key, value)| derived(origin, &format!("network.{}.{key}", service.key), value))
+    };
+    lock_services(root).flat_map(both).collect()
 }
 
 /// Keeps these entries at any depth, and returns whether there are any.

@@ -34,6 +34,9 @@ pub(crate) const KEYS: &[Key] = &[
     key("restart-if", r#""forgetful""#)
         .about("A flag without which the service forgets nothing.")
         .takes(words),
+    key("restart-bound", r#""a restart takes at most 10 s""#)
+        .about("What the model assumes of that restart. The report prints it above the table.")
+        .takes(words),
     key("stops", "{ listener = true }")
         .about("The settings, each of which makes the work stop when the lock is in doubt.")
         .takes(any_table),

@@ -1,18 +1,19 @@
 //! The closing block answers two questions: is the data safe, and does the lock work?
 
 use fencepost_check::{
-    Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, WithoutLock,
+    Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, StorageRow, WithoutLock,
 };
 use fencepost_document::wording::listed;
-use fencepost_loader::{HARMS, Override, Storage};
+use fencepost_loader::{HARMS, Override, SingleFault, Storage};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::capital;
 
 use crate::closing::{harm, pass};
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::assumptions;
-use crate::tables::storage_table::{self, caution, rule_in_words};
+use crate::tables::storage_table::{self, deciding_row, is_harmful, rule_in_words};
 
 /// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
 pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
@@ -21,7 +22,7 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
     };
     if check.fails_by_warnings()
         || check.empty_check().is_some()
-        || !check.plan.model.omissions.is_empty()
+        || !check.plan.model.omissions.is_empty() && !deciding_row(check).is_some_and(is_harmful)
     {
         return;
     }
@@ -35,7 +36,10 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
         )
     });
     let repair = for_the_lock(check, &answer.repair, "without faults");
-    let fixes = Vec::from_iter(restored.chain([repair, rule(check, answer)]).flatten());
+    let others = [repair, rule(check, answer), way_out(check)];
+    let fixes = Vec::from_iter(restored.chain(others).flatten());
+    // The cause would be that of a tolerated violation.
+    block.cause.retain(|_| deciding_row(check).is_none());
     if !fixes.is_empty() {
         block.fix = fixes;
     }
@@ -44,9 +48,9 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
         let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
         block.scope = needs.into_iter().chain([scope(check)]).collect();
     }
-    block.scope.extend(
-        is_detailed.then(|| format!("{}.", fencepost_trace::capital(&storage_bounds(check)))),
-    );
+    block
+        .scope
+        .extend(is_detailed.then(|| format!("{}.", capital(&storage_bounds(check)))));
 }
 
 fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
@@ -71,16 +75,31 @@ fn data(check: &CheckResult) -> String {
             .rows()
             .any(|row| row.id == harm.into() && row.verdict.is_proof() && row.vacuity().is_none())
     });
-    match storage_table::first_harm(check) {
-        Some((_, harm)) if !is_proved => format!("The data is not safe: {harm}."),
-        None if !is_proved => "Whether the data is safe is not decided.".to_owned(),
-        Some((_, harm)) => format!("The data is safe only with the configured faults: {harm}."),
-        None => {
-            let doubt = storage_table::doubt(check)
-                .map(|case| format!(" Not decided: what happens {case}."));
-            let extent = whatever_the_lock(check.without_lock);
-            format!("The data is safe {extent}.{}", doubt.unwrap_or_default())
+    let rows = || storage_table::rows(check);
+    let harmful = rows().filter(|row| is_harmful(row));
+    let harm = harmful.min_by_key(|row| row.conclusion != Conclusion::Fails);
+    let finding = |row| storage_table::finding(check, row);
+    let is_open = |row: &&StorageRow| matches!(row.as_it_is, Cell::Undecided | Cell::Error);
+    let gap = rows()
+        .filter(is_open)
+        .min_by_key(|row| row.conclusion == Conclusion::Holds);
+    let gap = gap.map_or_else(String::new, |row| format!(" {}.", capital(&finding(row))));
+    match harm {
+        Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
+            format!("The data is not safe: {}.", finding(row))
         }
+        None if !is_proved => "Whether the data is safe is not decided.".to_owned(),
+        Some(row) => format!(
+            "The data is safe only in what you have asked for: {}.{gap}",
+            finding(row)
+        ),
+        None if gap.is_empty() => {
+            format!(
+                "The data is safe {}.",
+                whatever_the_lock(check.without_lock)
+            )
+        }
+        None => format!("The data is safe with the configured faults.{gap}"),
     }
 }
 
@@ -151,7 +170,9 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
             Some(change.value.as_ref()?.trim_matches('"'))
         }
         // A rule does not mend a failure of progress.
-        None if check.conclusion() == Conclusion::Fails && harm::found(check).next().is_none() => {
+        None if check.rows().any(|row| row.status.is_failure())
+            && harm::found(check).next().is_none() =>
+        {
             None
         }
         None => (answer.rule)
@@ -199,21 +220,46 @@ fn at_bound(check: &CheckResult) -> Option<PropertyId> {
     row.map(|row| row.id)
 }
 
-/// For the formats of CI, if the check passes and a row of the table has a harm.
-pub(crate) fn notice(check: &CheckResult, invocation: &Invocation) -> Option<Notice> {
-    let (row, harm) = caution(check)?;
-    let fix = rule(check, check.storage_answer.as_ref()?).unwrap_or_default();
-    Some(Notice {
-        title: "another fault harms the data",
-        message: format!("The check passes, but {harm}. {fix}"),
-        command: storage_table::command(row, invocation),
-    })
+/// How to get an answer for the deciding row, or to accept it.
+fn way_out(check: &CheckResult) -> Option<String> {
+    let (row, faults) = (deciding_row(check)?, &check.plan.model.storage_faults);
+    let passing = storage_table::rows(check).filter(|row| row.conclusion == Conclusion::Holds);
+    let others = passing.filter_map(|row| row.fault).filter(|fault| {
+        !faults.leave_out(*fault) && (faults.has_restart || *fault != SingleFault::Restart)
+    });
+    let others = Vec::from_iter(others.map(SingleFault::word)).join(",");
+    let key = SingleFault::KEY;
+    let accept = (!others.is_empty())
+        .then(|| format!("To accept the risk, check only the safe rows: `--set {key}={others}`."));
+    let own = row.fault.map(SingleFault::word).unwrap_or_default();
+    let decide = match row.as_it_is {
+        Cell::Undecided if check.storage_answer.as_ref()?.cut_off.is_some() => {
+            Some("Run the check again, with higher limits or none.".to_owned())
+        }
+        Cell::Undecided => Some(format!(
+            "`--set {key}={own}` searches that row without a limit."
+        )),
+        Cell::Error => Some(format!("`--set {key}={own}` shows the error.")),
+        _ => None,
+    };
+    decide
+        .into_iter()
+        .chain(accept)
+        .reduce(|one, other| format!("{one} {other}"))
 }
 
-pub(crate) struct Notice {
-    pub title: &'static str,
-    pub message: String,
-    pub command: String,
+/// For the formats of CI, which have one block for each problem: that of the deciding row.
+pub(crate) fn of_table(check: &CheckResult, invocation: &Invocation) -> Option<Block> {
+    let (row, answer) = (deciding_row(check)?, check.storage_answer.as_ref()?);
+    let result = capital(&storage_table::finding(check, row)) + ".";
+    Some(Block {
+        fix: rule(check, answer)
+            .into_iter()
+            .chain(way_out(check))
+            .collect(),
+        next: vec![storage_table::command(row, invocation)],
+        ..Block::new(row.conclusion, result)
+    })
 }
 
 fn storage_bounds(check: &CheckResult) -> String {
@@ -248,14 +294,15 @@ fn scope(check: &CheckResult) -> String {
     parts.join("; ") + " (--verbose has all properties and assumptions)"
 }
 
-/// The command that shows a harm beyond the configured faults, those of the open rows, and the recipe of the rule.
+/// The commands of the deciding row and of the open ones, and the recipe of the rule.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
-    let answer = check
-        .storage_answer
-        .as_ref()
-        .filter(|_| check.conclusion() != Conclusion::Unknown)?;
-    let harm = caution(check).map(|(row, _)| row);
-    let rows = harm.into_iter().chain(storage_table::open_rows(check));
+    let (answer, deciding) = (check.storage_answer.as_ref()?, deciding_row(check));
+    (check.conclusion() != Conclusion::Unknown || deciding.is_some()).then_some(())?;
+    let open = (answer.rows.iter()).filter(|row| row.conclusion == Conclusion::Unknown);
+    let rows = deciding
+        .filter(|row| is_harmful(row))
+        .into_iter()
+        .chain(open);
     let rows = rows.map(|row| storage_table::command(row, invocation));
     let own = check
         .plan

@@ -12,6 +12,7 @@ use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
+use crate::tables::storage_table::deciding_row;
 
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
@@ -30,7 +31,8 @@ pub(crate) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
 /// Whether the report on one configuration has a timeline without `--verbose`.
 pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
     let plan = &check.plan;
-    check.conclusion() == Conclusion::Fails || plan.asked_by_name || plan.compare.is_some()
+    let fails = check.conclusion() == Conclusion::Fails && deciding_row(check).is_none();
+    fails || plan.asked_by_name || plan.compare.is_some()
 }
 
 /// How much a report says about its counterexamples.

@@ -9,9 +9,10 @@ use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
 use crate::Invocation;
-use crate::closing::{configuration, harm, omissions, pass, warning};
+use crate::closing::{configuration, harm, omissions, pass, storage, warning};
 use crate::counterexample::explanation;
 use crate::output::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
+use crate::tables::storage_table;
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
@@ -37,12 +38,21 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
                 places.map(move |place| of_row(check, row, place, invocation))
             })
     });
+    let tables = checks.iter().filter_map(|check| {
+        let title = title(&check.plan, &storage_table::reason(check)?);
+        Some(storage::of_table(check, invocation)?.annotation(
+            title,
+            variant_place(&check.plan),
+            "",
+        ))
+    });
     let warnings = warning::distinct(checks).into_iter();
     let warnings = warnings.map(|(check, it)| of_warning(check, it));
     let all = errors
         .chain(omissions)
         .chain(empty)
         .chain(rows)
+        .chain(tables)
         .chain(warnings);
     let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
     let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
@@ -51,20 +61,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         let message = with_command(&message, Some(&invocation.recheck(&row.plan, row.id)));
         workflow_command("notice", variant_place(&row.plan), &title, &message, base)
     });
-    let cautions = checks.iter().filter_map(|check| {
-        let notice = crate::closing::storage::notice(check, invocation)?;
-        let message = with_command(&notice.message, Some(&notice.command));
-        let title = title(&check.plan, notice.title);
-        Some(workflow_command(
-            "notice",
-            variant_place(&check.plan),
-            &title,
-            &message,
-            base,
-        ))
-    });
     all.map(|it| it.render(base))
-        .chain(cautions)
         .chain(notices)
         .chain(tolerated)
         .collect()

@@ -8,7 +8,7 @@ use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
-use crate::closing::{configuration, omissions, pass, warning};
+use crate::closing::{configuration, omissions, pass, storage, warning};
 use crate::counterexample::finding;
 use crate::output::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::{Invocation, wrapped};
@@ -90,11 +90,9 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
                 Outcome::Passed(format!("notice: {message}\n")),
             )
         }));
+        let table = storage::of_table(check, invocation);
         cases.extend(
-            crate::closing::storage::notice(check, invocation).map(|notice| {
-                let text = format!("notice: {}\n{}\n", notice.message, notice.command);
-                of_model(check, notice.title, Outcome::Passed(text))
-            }),
+            table.map(|block| of_model(check, "single faults", block.outcome("table", ""))),
         );
     }
     for check in checks {

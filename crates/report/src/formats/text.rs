@@ -236,9 +236,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
             counted(count, "client")
         ));
     }
-    text.extend(
-        crate::tables::storage_table::caution(check).map(|(_, harm)| format!(", BUT {harm}")),
-    );
+    reasons.splice(..0, crate::tables::storage_table::reason(check));
     if !reasons.is_empty() {
         let _ = write!(text, " ({})", reasons.join("; "));
     }

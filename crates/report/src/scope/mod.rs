@@ -6,5 +6,5 @@ pub(crate) mod coverage;
 pub mod pace;
 pub mod searches;
 pub(crate) mod semantic_rules;
-pub(crate) mod storage_assumptions;
+pub mod storage_assumptions;
 pub(crate) mod work_assumptions;

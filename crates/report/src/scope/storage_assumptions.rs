@@ -1,9 +1,14 @@
-//! The sentences above the table: what each "safe" assumes of the job, with the keys that change it.
+//! The sentences above the table: what each "safe" assumes of the job and the faults, with the keys that change it.
 
-use fencepost_check::{CheckResult, StorageAnswer};
+use fencepost_check::{Cell, CheckResult, StorageAnswer, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_loader::{Storage, StorageWork};
+use fencepost_language::program::Program;
+use fencepost_loader::{SingleFault, Storage, StorageWork};
+use fencepost_trace::capital;
+
+/// What `margin` and `sweep` say of a model with a storage.
+pub const WITHOUT_TABLE: &str = "This answers for the configured faults only; `check` also tries each single fault, and can fail on one.";
 
 /// `None` if the model has its own code for the work.
 pub(crate) fn text(check: &CheckResult) -> Option<String> {
@@ -41,9 +46,46 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
         " A write takes no time (`storage-delay`)."
     };
     Some(format!(
-        "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}",
-        key_expiry(work, answer)
+        "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}{}",
+        key_expiry(work, answer),
+        String::from_iter(bounds(check, answer).map(|bound| format!(" {}.", capital(&bound))))
     ))
+}
+
+/// The bounds on which a row that passes relies, and that its label leaves out.
+fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = String> {
+    let model = &check.plan.model;
+    let of_row = |row: &StorageRow| match (row.fault?, row.as_it_is) {
+        _ if answer.needs_no_lock => None,
+        (SingleFault::CutOff, Cell::Holds) => longest_delay(&row.plan.model.program)
+            .map(|time| format!("a message of the lock is at most {time} late")),
+        (SingleFault::Restart, Cell::Holds) => model.storage_faults.restart_bound.clone(),
+        (_, Cell::NotModelled) => Some("the lock service is assumed to forget nothing".to_owned()),
+        _ => None,
+    };
+    let count = model.program.clients.len();
+    let clients = if count > 2 && (answer.needs_no_lock || answer.rule.is_some()) {
+        Some("in the table, the proof of a rule is for 2 clients".to_owned())
+    } else {
+        (check.plan.has_any_clients())
+            .then(|| format!("the table is for {}", counted(count, "client")))
+    };
+    answer.rows.iter().filter_map(of_row).chain(clients)
+}
+
+/// That of the lock's messages, if it is bounded.
+fn longest_delay(program: &Program) -> Option<String> {
+    let services = (0..).take(program.services.len());
+    let of_lock = services.filter(|id| Some(*id) != program.storage);
+    let delays = of_lock.filter_map(|id| program.network.delay(id));
+    let most = delays
+        .filter(|delay| !delay.endless)
+        .map(|delay| delay.most)
+        .max()?;
+    Some(match &program.timing {
+        Some(timing) => duration::format(timing.duration(most)),
+        None => counted(most, "tick"),
+    })
 }
 
 fn works(longest: &str, is_timed: bool) -> String {

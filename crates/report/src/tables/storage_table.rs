@@ -2,7 +2,7 @@
 
 use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
 use fencepost_document::duration;
-use fencepost_document::wording::counted;
+use fencepost_document::wording::{counted, listed};
 use fencepost_loader::{SingleFault, Storage};
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
@@ -28,10 +28,10 @@ fn label(row: &StorageRow) -> String {
         Some(SingleFault::None) => "No fault",
         Some(SingleFault::Pause) => return pause(&row.plan),
         Some(SingleFault::Crash) => "The holder crashes",
-        Some(SingleFault::CutOff | SingleFault::LostRenewals) => "It is cut off from the lock",
         Some(SingleFault::Restart) => "The lock service restarts",
         Some(SingleFault::LateRequest) => "A write arrives late",
         Some(SingleFault::LostAnswer) => "The answer to a write is lost",
+        Some(_) => "It is cut off from the lock",
     }
     .to_owned()
 }
@@ -111,7 +111,22 @@ pub(crate) fn text(check: &CheckResult) -> String {
             + "\n"
     };
     let assumed = storage_assumptions::text(check).map(|text| wrapped(&text, "", "") + "\n\n");
-    String::from_iter(assumed.into_iter().chain(rows.iter().map(line))) + "\n"
+    let lines = assumed.into_iter().chain(rows.iter().map(line));
+    String::from_iter(lines.chain(counterexamples(check))) + "\n"
+}
+
+/// The line that says how to see each harm of the table, after an empty one.
+fn counterexamples(check: &CheckResult) -> Option<String> {
+    let harmful = rows(check).filter(|row| row.fault.is_some() && is_harmful(row));
+    let words = harmful.filter_map(|row| Some(row.plan.model.storage_faults.only?.word()));
+    let words = Vec::from_iter(words);
+    let (first, others) = words.split_first()?;
+    let first = format!("--set {}={first}", SingleFault::KEY);
+    let all = listed([&*first].into_iter().chain(others.iter().copied()), "or");
+    Some(format!(
+        "\n{}\n",
+        wrapped(&format!("To see a harm, add {all}."), "", "")
+    ))
 }
 
 pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value> {
@@ -121,6 +136,8 @@ pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value
         let is_modelled = has_restart || row.fault != Some(SingleFault::Restart);
         json!({
             "fault": label(row),
+            "only_fault": row.fault.map(SingleFault::word),
+            "exit_code": row.conclusion.exit_code(),
             "as_it_is": cell(check, row.as_it_is),
             "with_rule": row.with_rule.map(|fixed| cell(check, fixed)),
             "command": is_modelled.then(|| command(row, invocation)),
@@ -133,31 +150,34 @@ pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value
 
 /// The check with only that fault.
 pub(crate) fn command(row: &StorageRow, invocation: &Invocation) -> String {
-    invocation.command("check", &row.plan, &[])
+    invocation.with_accepted("check", &row.plan, row.plan.named_properties())
 }
 
-fn rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
+pub(crate) fn rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
     (check.storage_answer.as_ref().into_iter()).flat_map(|answer| &answer.rows)
 }
 
-/// The first row with a harm, and "it pays twice if the holder crashes".
-pub(crate) fn first_harm(check: &CheckResult) -> Option<(&StorageRow, String)> {
-    let row = rows(check).find(|row| matches!(row.as_it_is, Cell::Violates(_)))?;
-    let harm = cell(check, row.as_it_is);
-    Some((row, format!("it {harm} {}", condition(row))))
+pub(crate) fn is_harmful(row: &StorageRow) -> bool {
+    matches!(row.as_it_is, Cell::Violates(_))
 }
 
-/// The same, only for a pass.
-pub(crate) fn caution(check: &CheckResult) -> Option<(&StorageRow, String)> {
-    first_harm(check).filter(|_| check.conclusion() == Conclusion::Holds)
+/// The first of the rows that make the check fail or unknown, unless its verdicts already do.
+pub(crate) fn deciding_row(check: &CheckResult) -> Option<&StorageRow> {
+    let worst = rows(check).map(|row| row.conclusion).max()?;
+    let is_worse = check.rows().all(|row| row.status.conclusion() < worst);
+    rows(check).find(|row| is_worse && row.conclusion == worst && worst != Conclusion::Holds)
 }
 
-/// The rows that only their own commands can answer.
-pub(crate) fn open_rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
-    rows(check).filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error))
+/// "it pays twice if the holder crashes", or "not decided: what happens if a write arrives late".
+pub(crate) fn finding(check: &CheckResult, row: &StorageRow) -> String {
+    match row.as_it_is {
+        Cell::Violates(_) => format!("it {} {}", cell(check, row.as_it_is), condition(row)),
+        Cell::Error => format!("the model has an error {}", condition(row)),
+        _ => format!("not decided: what happens {}", condition(row)),
+    }
 }
 
-/// "if a write arrives late", for the first of those.
-pub(crate) fn doubt(check: &CheckResult) -> Option<String> {
-    open_rows(check).next().map(condition)
+/// The finding of the [deciding row](deciding_row).
+pub(crate) fn reason(check: &CheckResult) -> Option<String> {
+    deciding_row(check).map(|row| finding(check, row))
 }

@@ -5,13 +5,16 @@ use fencepost_search::Limit;
 use fencepost_semantics::property::PropertyId;
 
 use crate::plan::check_plan::CheckPlan;
+use crate::verdict::status::Conclusion;
 
-/// The table of single faults, which changes no verdict and no exit code. The default is a table of which nothing is
+/// The table of single faults, whose first column helps to decide the check. The default is a table of which nothing is
 /// known yet.
 #[derive(Debug, Default)]
 pub struct StorageAnswer {
     pub rows: Vec<StorageRow>,
-    /// The rule of the second column, if the first has a harm.
+    /// Whether the configured rule is proved on the work alone, which decides every row.
+    pub needs_no_lock: bool,
+    /// The rule of the second column, if the first has a harm or a gap.
     pub rule: Option<&'static str>,
     /// Whether the lock excludes others and stays available, without any fault.
     pub lock: Cell,
@@ -23,6 +26,14 @@ pub struct StorageAnswer {
     pub cut_off: Option<Limit>,
 }
 
+impl StorageAnswer {
+    /// The worst result of any row. A table that has not been filled is no evidence.
+    pub(crate) fn conclusion(&self) -> Conclusion {
+        let conclusions = self.rows.iter().map(|row| row.conclusion);
+        conclusions.max().unwrap_or(Conclusion::Unknown)
+    }
+}
+
 #[derive(Debug)]
 pub struct StorageRow {
     /// `None` for the configured faults together.
@@ -30,6 +41,8 @@ pub struct StorageRow {
     /// The check with only that fault. If that model is absent or invalid, only its options are right.
     pub plan: CheckPlan,
     pub as_it_is: Cell,
+    /// What that cell means for the check. It holds if the user has accepted the row or its harm.
+    pub conclusion: Conclusion,
     pub with_rule: Option<Cell>,
 }
 
@@ -39,9 +52,22 @@ pub enum Cell {
     Violates(PropertyId),
     #[default]
     Undecided,
+    /// The model's lock service forgets nothing in a restart. That is an assumption of the model and no gap of the
+    /// search, and the row for being cut off covers the outage.
     NotModelled,
     /// The model does not load with the fault, or fails in the search.
     Error,
+}
+
+impl Cell {
+    /// For a cell about required harms.
+    pub(super) fn conclusion(self) -> Conclusion {
+        match self {
+            Cell::Holds | Cell::NotModelled => Conclusion::Holds,
+            Cell::Undecided | Cell::Error => Conclusion::Unknown,
+            Cell::Violates(_) => Conclusion::Fails,
+        }
+    }
 }
 
 /// A parameter with the value that it has without the user's option.

@@ -8,9 +8,11 @@ use fencepost_semantics::property::{Property, PropertyId};
 use super::answer::{Cell, StorageRow};
 use crate::advice::derived::{DerivedCheck, limits};
 use crate::advice::results::Assessment;
-use crate::plan::check_plan::CheckPlan;
+use crate::plan::check_plan::{CheckPlan, EarlyEnd};
 use crate::run::session::Session;
 use crate::run::storage_alone::{self, harms};
+use crate::verdict::result::CheckResult;
+use crate::verdict::status::Conclusion;
 
 const NO_DELAY: &str = "storage-delay=0";
 
@@ -25,8 +27,7 @@ const BRIEF_ATTEMPTS: usize = 8;
 pub(super) struct Cells<'a> {
     pub session: &'a mut Session,
     pub base: &'a CheckPlan,
-    /// The value of `only-fault`.
-    pub fault: &'static str,
+    pub fault: SingleFault,
 }
 
 impl<'a> Cells<'a> {
@@ -34,26 +35,27 @@ impl<'a> Cells<'a> {
         Cells {
             session,
             base,
-            fault: "none",
+            fault: SingleFault::None,
         }
     }
 
     fn only(&self) -> String {
-        format!("{}={}", SingleFault::KEY, self.fault)
+        format!("{}={}", SingleFault::KEY, self.fault.word())
     }
 
     /// `restrictions` apply to the fault itself, and so come after it.
     fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
         let all = [settings, &[self.only()], restrictions].concat();
-        self.base
-            .with_settings(self.base.file.as_deref()?, &all)
-            .ok()
+        let file = self.base.file.as_deref()?;
+        let mut plan = self.base.with_settings(file, &all).ok()?;
+        plan.accept(&self.base.accepted);
+        Some(plan)
     }
 
     /// Whether the work alone is safe with late messages, which cover every other fault.
     pub(super) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
         let prompt = self.load(&[settings, &[NO_DELAY.to_owned()]].concat(), &[]);
-        let Some(alone) = prompt.and_then(|plan| storage_alone::plan(&plan, true)) else {
+        let Some(alone) = prompt.and_then(|plan| storage_alone::plan_for_table(&plan)) else {
             return false;
         };
         let alone = alone.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
@@ -95,64 +97,92 @@ impl<'a> Cells<'a> {
         (own, options.flat_map(|set| Override::parse(set)).collect())
     }
 
-    /// If its cell is `known`, the row only needs its plan.
+    /// The harms that are `proved` need no search. A harm that needs no fault is `known` for every row.
     pub(super) fn row(
         &mut self,
-        fault: SingleFault,
         settings: &[String],
-        known: Option<Cell>,
+        proved: &[PropertyId],
+        known: Option<PropertyId>,
     ) -> StorageRow {
+        let (base, fault) = (self.base, self.fault);
         // A harm that needs no fault is found far sooner with one late request.
-        let is_known_harm = matches!(known, Some(Cell::Violates(_)));
-        let one =
-            (is_known_harm && fault == SingleFault::LateRequest).then(|| ONE_IN_FLIGHT.to_owned());
-        let mut plan = self.load(settings, one.as_slice());
-        let is_absent =
-            fault == SingleFault::Restart && !self.base.model.storage_faults.has_restart;
-        let as_it_is = match &mut plan {
-            _ if known == Some(Cell::Holds) => Cell::Holds,
-            None if is_absent => Cell::NotModelled,
-            None => Cell::Error,
-            Some(_) if known.is_some() => known.unwrap_or_default(),
-            Some(plan) if fault == SingleFault::LateRequest => self.late_request(plan, settings),
-            Some(plan) if fault == SingleFault::CutOff => self.cut_off(plan, settings),
-            Some(plan) => self.decide(plan, settings, &harms(&plan.model)),
-        };
-        let unloaded = || {
-            let mut plan = self.base.clone();
+        let one = known.filter(|_| fault == SingleFault::LateRequest);
+        let loaded = self.load(settings, one.map(|_| ONE_IN_FLIGHT.to_owned()).as_slice());
+        let is_loaded = loaded.is_some();
+        let mut plan = loaded.unwrap_or_else(|| {
+            let mut plan = base.clone();
             plan.overrides.retain(|own| own.key() != SingleFault::KEY);
             plan.overrides
-                .push(Override::new(SingleFault::KEY, self.fault));
+                .push(Override::new(SingleFault::KEY, fault.word()));
             plan
+        });
+        let mut open = harms(&plan.model);
+        open.retain(|id| !proved.contains(id));
+        // A search ends at its first harm, so an accepted one must not hide a required one.
+        let (required, accepted): (Vec<_>, Vec<_>) =
+            open.iter().partition(|id| plan.requires(**id));
+        let mut cell = |harms: &[PropertyId]| match known {
+            _ if harms.is_empty() => Cell::Holds,
+            _ if fault == SingleFault::Restart && !base.model.storage_faults.has_restart => {
+                Cell::NotModelled
+            }
+            _ if !is_loaded => Cell::Error,
+            Some(harm) => Cell::Violates(harm),
+            None if fault == SingleFault::LateRequest => {
+                self.late_request(&mut plan, settings, harms)
+            }
+            None if fault == SingleFault::CutOff => self.cut_off(&mut plan, settings, harms),
+            None => self.decide(&mut plan, settings, harms),
+        };
+        let deciding = cell(&required);
+        let as_it_is = match deciding {
+            Cell::Holds => cell(&accepted),
+            other => other,
+        };
+        let conclusion = if base.model.storage_faults.leave_out(fault) {
+            Conclusion::Holds
+        } else {
+            deciding.conclusion()
         };
         StorageRow {
             fault: Some(fault),
-            plan: plan.unwrap_or_else(unloaded),
+            plan,
             as_it_is,
+            conclusion,
             with_rule: None,
         }
     }
 
-    /// Lost renewals are a part of this fault, and show most of its harms in far fewer states.
-    fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
-        let (renewals, all) = (
-            format!("{}=lost-renewals", SingleFault::KEY),
-            harms(&plan.model),
-        );
-        if let Some(probe) = self.load(settings, std::slice::from_ref(&renewals))
-            && let harm @ Cell::Violates(_) =
-                check(self.session, &probe, &all, Purpose::Fault(renewals), 2)
-        {
-            return harm;
+    /// The parts of this fault show most of its harms in far fewer states. One that does replaces the plan.
+    fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
+        for (_, fault) in SingleFault::PARTS_OF_CUT_OFF {
+            let (session, base) = (&mut *self.session, self.base);
+            let part = Cells {
+                session,
+                base,
+                fault,
+            };
+            let purpose = Purpose::Fault(part.only());
+            if let Some(probe) = part.load(settings, &[])
+                && let harm @ Cell::Violates(_) = check(part.session, &probe, harms, purpose, 2)
+            {
+                *plan = probe;
+                return harm;
+            }
         }
-        self.decide(plan, settings, &all)
+        check(self.session, plan, harms, Purpose::Fault(self.only()), 1)
     }
 
     /// The worst harm goes first, because a search for all would end at a repeated write. Each probe has
     /// only some of the executions, and the one with the plainest counterexample comes first.
-    fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
-        let (all, shortest) = (harms(&plan.model), shortest_delays(plan));
-        let (worst, others) = all.split_at(all.len().min(1));
+    fn late_request(
+        &mut self,
+        plan: &mut CheckPlan,
+        settings: &[String],
+        harms: &[PropertyId],
+    ) -> Cell {
+        let shortest = shortest_delays(plan);
+        let (worst, others) = harms.split_at(1);
         let one = vec![ONE_IN_FLIGHT.to_owned()];
         let probes = [
             (one.clone(), BRIEF_ATTEMPTS),
@@ -208,7 +238,7 @@ pub(super) fn check(
 ) -> Cell {
     let mut properties = properties.to_vec();
     properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
-    let Ok(check) = session.check_derived(DerivedCheck {
+    let check = session.check_derived(DerivedCheck {
         decisive: properties.clone(),
         purpose,
         limit: &mut limits::of_cell(plan, attempts),
@@ -216,9 +246,24 @@ pub(super) fn check(
             properties,
             ..plan.clone()
         },
-    }) else {
-        return Cell::Undecided;
-    };
+    });
+    check.map_or(Cell::Undecided, |check| cell_of(&check))
+}
+
+/// Checks the required harms of a row within the user's limits alone.
+pub(super) fn check_fully(session: &mut Session, row: &CheckPlan) -> Cell {
+    let mut plan = row.clone();
+    plan.properties = harms(&row.model);
+    plan.properties.retain(|id| row.requires(*id));
+    plan.early_end = Some(EarlyEnd {
+        decisive: plan.properties.clone(),
+        states: 0,
+    });
+    let check = session.check_one(plan, None);
+    check.map_or(Cell::Undecided, |check| cell_of(&check))
+}
+
+fn cell_of(check: &CheckResult) -> Cell {
     let has = |row, assessment| Assessment::of(row, false) == assessment;
     match check.rows().find(|row| has(*row, Assessment::Violated)) {
         Some(row) => Cell::Violates(row.id),

@@ -12,6 +12,7 @@ use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::run::storage_alone::{self, harms};
 use crate::verdict::result::CheckResult;
+use crate::verdict::status::Conclusion;
 
 /// Present if the check has found a harm, and no row of one of its own faults shows that or a worse one.
 pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow> {
@@ -28,6 +29,8 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
         fault: None,
         plan: CheckPlan::clone(&check.plan),
         as_it_is: Cell::Violates(harm),
+        // The verdict on that harm decides.
+        conclusion: Conclusion::Holds,
         with_rule: None,
     })
 }
@@ -71,7 +74,10 @@ fn has(program: &Program, fault: SingleFault) -> bool {
         SingleFault::Crash => {
             (adversary.machines().iter()).any(|machine| matches!(machine, Machine::Node(_)))
         }
-        SingleFault::CutOff | SingleFault::LostRenewals => {
+        SingleFault::CutOff
+        | SingleFault::LostRenewals
+        | SingleFault::LostMessages
+        | SingleFault::LateMessages => {
             losses.any(|rule| Some(rule.service) != store && rule.what != LossKind::Nothing)
         }
         SingleFault::Restart => services.any(|(id, service)| {
