@@ -6,7 +6,7 @@ use fencepost_check::plan::arguments::fencing_rules;
 use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
-    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,
+    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, SingleFault, Storage,
 };
 use fencepost_report::closing::warning;
 use fencepost_trace::escape::printable;
@@ -70,6 +70,11 @@ impl ModelArgs {
     /// The overrides of a command that does not use the pipeline, unless one loses to another key.
     pub(super) fn obeyed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
         let overrides = self.overrides()?;
+        if overrides.iter().any(SingleFault::is_list) {
+            return Err(CliError::invalid(
+                "only `check` takes several rows for `only-fault`; name one row at a time",
+            ));
+        }
         match IgnoredOption::overruled(file, self.variant.as_deref(), &overrides).first() {
             Some(option) => Err(spec_error(option.error())),
             None => Ok(overrides),

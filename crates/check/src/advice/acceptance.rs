@@ -67,7 +67,7 @@ pub fn examine_acceptance(
     check: &mut CheckResult,
     session: &mut Session,
 ) -> Result<(), SearchError> {
-    if check.conclusion_of_verdicts() < Conclusion::Fails {
+    if check.conclusion_without_warnings() < Conclusion::Fails {
         check.lone_refusal = lone_refusal(check, session)?.map(Box::new);
         check.blind_writes = blind_writes(check, session)?;
     }

@@ -6,6 +6,7 @@
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
 
+use crate::advice::storage::answer::StorageAnswer;
 use crate::verdict::result::{CheckResult, PropertyResult};
 use crate::verdict::status::{Conclusion, Status};
 
@@ -77,15 +78,21 @@ impl CheckResult {
     /// The overall result.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        let of_verdicts = self.conclusion_by(|row| row.status);
+        let of_evidence = self.conclusion_without_warnings();
         if self.has_denied_warnings() {
-            of_verdicts.max(Conclusion::Fails)
+            of_evidence.max(Conclusion::Fails)
         } else {
-            of_verdicts
+            of_evidence
         }
     }
 
-    /// The result if the rows have these statuses.
+    /// The worse of the verdicts and the table of a storage.
+    pub(crate) fn conclusion_without_warnings(&self) -> Conclusion {
+        let of_table = self.storage_answer.iter().map(StorageAnswer::conclusion);
+        of_table.fold(self.conclusion_by(|row| row.status), Ord::max)
+    }
+
+    /// The result of the verdicts alone, if they have these statuses.
     pub(crate) fn conclusion_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
         let best = if self.error.is_some() {
             Conclusion::Mistaken

@@ -36,6 +36,6 @@ impl CheckResult {
 
     /// Whether it fails, and its verdicts alone would not.
     pub fn fails_by_warnings(&self) -> bool {
-        self.conclusion() != self.conclusion_by(|row| row.status)
+        self.conclusion() != self.conclusion_without_warnings()
     }
 }
