@@ -9,6 +9,7 @@
 //! - Code and faults treat them alike.
 //! - They index no lock, data or separately ranked counter.
 //! - No replicated write is in flight between steps.
+//! - They serve no snapshot that other threads can have too, or that is of a replica.
 //! - Each table is indexed by at most one client and one server, or by two clients. The table's owner counts as an
 //!   index.
 //!
@@ -64,7 +65,7 @@ pub(crate) fn clients(
         let is_named = program
             .selected_property()
             .is_some_and(|it| it.named_clients.contains(&id));
-        if program.inhabitants(client.node).count() == 1 && !is_named {
+        if program.inhabitants(client.node).count() == 1 && !is_named && !has_named_requests(program, client) {
             match sets
                 .iter_mut()
                 .find(|set| are_equivalent(program, client, &program.clients[usize::from(set[0])]))
@@ -76,6 +77,14 @@ pub(crate) fn clients(
     }
     sets.retain(|set| set.len() > 1);
     sets
+}
+
+/// Whether snapshots or the monitors' rows of others have a flag for a client's request, which permutations do not move.
+fn has_named_requests(program: &Program, client: &Client) -> bool {
+    let requests = &program.annotations.requests;
+    let mut values = (0..).take(program.data.len());
+    client.threads.clone().any(|thread| requests.mark(thread).is_some())
+        && (requests.has_shared_marks() || values.any(|data| program.replicas(data).len() > 1))
 }
 
 fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {

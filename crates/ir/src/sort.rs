@@ -23,9 +23,9 @@ pub enum Sort {
     Timer,
     /// A clock reading, relative to true time.
     Instant,
-    /// Whether a snapshot of this protected value is current.
+    /// A snapshot of this protected value: 1 if it is current.
     Copy(u8),
-    /// Whether a version of this protected value is current.
+    /// A version of this protected value: 1 if it is current.
     Version(u8),
 }
 

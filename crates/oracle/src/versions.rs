@@ -6,6 +6,7 @@ use std::rc::Rc;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{ClientId, DataId, ThreadId};
+use fencepost_semantics::interpreter::observation::{Response, Window};
 use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
 use fencepost_semantics::interpreter::{Observation, Provenance};
 
@@ -35,7 +36,7 @@ pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = 
     })
 }
 
-/// A client serves a version that lacks the current one of some server.
+/// A client serves a version that has lacked the current one of some server ever since its request began.
 pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
     outdated_uses(history)
         .find(|(seen, _)| matches!(seen, Observation::Served(..)))
@@ -78,6 +79,25 @@ struct Basis {
     origin: Option<Position>,
     /// Whether it is the snapshot in a variable, of which only the age is known.
     is_snapshot: bool,
+    /// The latest write before which it, or an ancestor, lacked nothing.
+    up_to_date_until: Option<Position>,
+}
+
+impl Basis {
+    /// Whether nothing was read, written or received.
+    fn is_missing(&self) -> bool {
+        self.origin.is_none() && !self.is_snapshot && self.versions.is_empty()
+    }
+}
+
+/// The current request of a thread that serves.
+#[derive(Default)]
+struct Serving {
+    began: Position,
+    /// The replicas that have since replaced a lagging version of which the thread may have a snapshot.
+    lagged: BTreeSet<usize>,
+    /// The replicas that have answered the thread since their last write, in this request or an earlier one.
+    answered: BTreeSet<usize>,
 }
 
 /// Who has a basis.
@@ -118,6 +138,7 @@ struct Versions<'a> {
     continuing: BTreeMap<ThreadId, u16>,
     bases: BTreeMap<Holder, Basis>,
     requests: BTreeMap<Holder, Request>,
+    serving: BTreeMap<ThreadId, Serving>,
     handler: Option<ClientId>,
     /// The answers that a thread is taking.
     answers: Vec<Basis>,
@@ -140,6 +161,7 @@ impl<'a> Versions<'a> {
             continuing: BTreeMap::new(),
             bases: BTreeMap::new(),
             requests: BTreeMap::new(),
+            serving: BTreeMap::new(),
             handler: None,
             answers: Vec::new(),
             source: None,
@@ -239,17 +261,21 @@ impl<'a> Versions<'a> {
                 self.access(at, by, replica);
             }
             Observation::Wrote { thread, data, from } => {
+                self.before_write(at, self.replica(data)?);
                 let outdated = self.write(at, thread, request(thread), self.replica(data)?, from);
                 return Some((seen, self.blame(at, thread, outdated?)));
             }
-            Observation::Served(thread, data, from) => {
-                let replica = self.replica(data)?;
-                let basis = match from {
-                    Provenance::Kept(is_current) => self.snapshot(replica, is_current),
-                    _ => self.basis(Holder::Agent(self.runner(thread))),
-                };
-                let replica = (0..self.replicas.len()).find(|it| self.lacks(&basis, *it))?;
-                return Some((seen, self.blame(at, thread, self.missed(basis, replica))));
+            Observation::Served(thread, data, from, window) => {
+                return Some((seen, self.serve(at, thread, self.replica(data)?, from, window)?));
+            }
+            Observation::Called { thread, service, operation, server, answer: Response::Yes, .. } => {
+                let (program, data) = (self.history.program, self.replicas[0]);
+                let serving = self.serving.get_mut(&program.sender(thread))?;
+                if service == program.data[usize::from(data)].service
+                    && program.operations_with(data).contains_key(&(service, operation))
+                {
+                    serving.answered.insert(server.into());
+                }
             }
             Observation::Sent { thread, .. } | Observation::Doubled { letter: thread, .. } => {
                 let (from, to) = (request(thread), Holder::Message(at));
@@ -281,6 +307,53 @@ impl<'a> Versions<'a> {
         None
     }
 
+    /// Notes which versions are up to date until a write.
+    fn before_write(&mut self, at: Position, replica: usize) {
+        for replica in 0..self.replicas.len() {
+            self.bases.entry(Holder::Replica(replica)).or_default();
+        }
+        let last = self.applied.iter().filter_map(|applied| applied.last());
+        let current = last.map(|(version, _)| *version).into_set();
+        let known = self.bases.iter_mut().filter(|(holder, basis)| {
+            matches!(holder, Holder::Replica(_)) || !basis.is_missing()
+        });
+        let source = self.source.as_mut().filter(|basis| !basis.is_missing());
+        for basis in known.map(|(_, basis)| basis).chain(source) {
+            if basis.versions.is_superset(&current) {
+                basis.up_to_date_until = Some(at);
+            }
+        }
+        let until = self.basis(Holder::Replica(replica)).up_to_date_until;
+        for serving in self.serving.values_mut() {
+            let may_have = serving.answered.remove(&replica)
+                || !self.history.program.snapshots_come_from_own_calls();
+            if may_have && until < Some(serving.began) {
+                serving.lagged.insert(replica);
+            }
+        }
+    }
+
+    /// What a `serve` lacks, unless it was up to date within its window.
+    fn serve(&self, at: Position, thread: ThreadId, replica: usize, from: Provenance, window: Window) -> Option<OutdatedUse> {
+        let basis = match from {
+            Provenance::Kept(is_current) => self.snapshot(replica, is_current),
+            _ => self.basis(Holder::Agent(self.runner(thread))),
+        };
+        let serving = self.runner(thread).and_then(|thread| self.serving.get(&thread));
+        let is_recent = serving.is_some_and(|serving| match from {
+            Provenance::Kept(false) => !serving.lagged.contains(&replica),
+            _ => basis.up_to_date_until > Some(serving.began),
+        });
+        if window == Window::Request && is_recent {
+            return None;
+        }
+        let replica = (0..self.replicas.len()).find(|replica| self.lacks(&basis, *replica))?;
+        Some(OutdatedUse {
+            request_began: serving.map(|serving| self.history.step(serving.began)),
+            ..self.blame(at, thread, self.missed(basis, replica))
+        })
+    }
+
     fn follow_signal(&mut self, at: Position, signal: &Signal) {
         match *signal {
             Signal::CallBegins(call) => self.begin_call(at, call),
@@ -301,7 +374,7 @@ impl<'a> Versions<'a> {
                     self.take_answer(Holder::Call(runner));
                 }
             }
-            Signal::ReplyCarries(_, snapshot) => self.answers.extend(self.carried(snapshot)),
+            Signal::ReplyCarries(_, snapshot) => self.answers.extend(self.carried(at, snapshot)),
             Signal::Acknowledged(call) if self.replicas.len() > 1 => {
                 self.acknowledge(call);
             }
@@ -315,12 +388,12 @@ impl<'a> Versions<'a> {
                 self.end_call(runner);
             }
             Signal::NoticeCarries(thread, snapshot) => {
-                if let Some(basis) = self.carried(snapshot) {
+                if let Some(basis) = self.carried(at, snapshot) {
                     self.bases.insert(Holder::Agent(self.runner(thread)), basis);
                 }
             }
             Signal::WritesFrom(_, data, snapshot) if self.replicas.contains(&data) => {
-                self.source = Some(snapshot.and_then(|it| self.carried(it)).unwrap_or_default());
+                self.source = Some(snapshot.and_then(|it| self.carried(at, it)).unwrap_or_default());
             }
             Signal::Starts(starter, thread) => {
                 let starter = match starter {
@@ -329,6 +402,11 @@ impl<'a> Versions<'a> {
                 };
                 let basis = self.basis(Holder::Agent(starter));
                 self.bases.insert(Holder::Agent(Some(thread)), basis);
+            }
+            Signal::BeginsRequest(thread) => {
+                let serving = self.serving.entry(thread).or_default();
+                serving.began = at;
+                serving.lagged.clear();
             }
             Signal::HandlerBegins(client) => self.handler = Some(client),
             Signal::HandlerEnds(_) => {
@@ -420,18 +498,29 @@ impl<'a> Versions<'a> {
             versions: merge(&a.versions, &b.versions),
             issued: merge(&a.issued, &b.issued),
             inherited: merge(&a.inherited, &b.inherited),
+            up_to_date_until: if conflict {
+                a.up_to_date_until.min(b.up_to_date_until)
+            } else {
+                a.up_to_date_until.max(b.up_to_date_until)
+            },
             ..if is_behind(&a, &b) { b } else { a }
         }
     }
 
-    fn carried(&self, snapshot: SnapshotOf) -> Option<Basis> {
-        Some(self.snapshot(self.replica(snapshot.data)?, snapshot.is_current))
+    fn carried(&self, at: Position, snapshot: SnapshotOf) -> Option<Basis> {
+        let mut basis = self.snapshot(self.replica(snapshot.data)?, snapshot.is_current);
+        if snapshot.is_recent && self.replicas.len() == 1 {
+            // Only the request is known in which it was replaced.
+            basis.up_to_date_until = Some(at);
+        }
+        Some(basis)
     }
 
     /// An outdated snapshot is only known to lack the current version of its own replica.
     fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
         let mut basis = self.basis(Holder::Replica(replica));
         if !is_current {
+            basis.up_to_date_until = None;
             basis.inherited = Rc::new(self.acknowledged.iter().map(|it| it.0).into_set());
             basis.versions = Rc::new(self.applied.iter().flatten().map(|it| it.0).into_set());
             if let Some((current, _)) = self.applied[replica].last() {
@@ -580,6 +669,7 @@ impl<'a> Versions<'a> {
             misses_only_failed_calls: missed.versions.iter().all(has_failed),
             missed: missed.versions.into_iter().filter_map(action).collect(),
             used: history.action(history.program.client_of(thread), at),
+            request_began: None,
         }
     }
 }

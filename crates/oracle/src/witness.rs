@@ -59,6 +59,8 @@ pub struct OutdatedUse {
     pub misses_only_failed_calls: bool,
     /// The write or `serve`.
     pub used: Action,
+    /// For the `serve` of a thread, the step in which its request began.
+    pub request_began: Option<usize>,
 }
 
 /// A lock that clients request throughout a loop.

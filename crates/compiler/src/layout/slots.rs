@@ -56,7 +56,8 @@ pub(crate) struct Layout {
     pub(crate) timers: BTreeMap<u16, TimerDecl>,
     /// The instants that keep their relative order however old they are.
     pub(crate) ordered_instants: Vec<(u16, Scalar)>,
-    /// The snapshots and versions of each protected value: 0 for `none`, 1 if stale, 2 if current.
+    /// The snapshots and versions of each protected value: 0 for `none`, 2 if current, and else 1 plus the marks
+    /// from bit [`FIRST_MARK`](super::FIRST_MARK) on.
     pub(crate) snapshots: BTreeMap<DataId, Vec<u16>>,
     /// The status of each instance of the selected user property.
     pub(crate) statuses: Vec<u16>,

@@ -148,8 +148,8 @@ impl Shapes<'_> {
             Type::Instant { past, ahead } => {
                 (Sort::Instant, -i32::from(past), ahead.into(), true, Plain)
             }
-            Type::Copy(data) => (Sort::Copy(data), 0, 1, true, Plain),
-            Type::Version(data) => (Sort::Version(data), 0, 1, true, Plain),
+            Type::Copy(data) => (Sort::Copy(data), 0, just_replaced(self.program).max(1), true, Plain),
+            Type::Version(data) => (Sort::Version(data), 0, just_replaced(self.program).max(1), true, Plain),
             Type::Queue(..) | Type::Set(..) | Type::Record(_) | Type::Table(..) | Type::Data(_) => {
                 return None;
             }
@@ -219,4 +219,13 @@ pub(crate) fn lowest(domain: &Domain) -> i32 {
     } else {
         0
     }
+}
+
+/// The bit of a snapshot at which its marks begin. The lower bits say whether it is current, and in a slot whether it
+/// is `none`.
+pub(crate) const FIRST_MARK: u8 = 2;
+
+/// The value of a snapshot that has just been replaced. A current one is 1.
+pub(crate) fn just_replaced(program: &Program) -> i32 {
+    i32::from(program.annotations.requests.all_marks()) << FIRST_MARK
 }

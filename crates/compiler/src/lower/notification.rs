@@ -87,7 +87,7 @@ impl<'a> Builder<'a> {
     /// Reports the snapshots in a notification that a thread or handler has taken.
     pub(super) fn signal_notice(&mut self, thread: ThreadId, notice: u8, value: &Value) {
         let ty = self.program.notices[usize::from(notice)].value.as_ref();
-        self.signal_snapshots(ty.map(|it| (it, value)), |it| {
+        self.signal_snapshots(thread, ty.map(|it| (it, value)), |it| {
             Signal::NoticeCarries(thread, it)
         });
     }

@@ -193,7 +193,7 @@ impl<'a> Builder<'a> {
             replies.push(Reply { status, ..reply });
         }
         for (wrote, local) in snapshots {
-            self.when(wrote.get(), |b| b.assign(local, local.get().min(1)));
+            self.when(wrote.get(), |b| b.assign(local, b.outdated(&local.get())));
         }
         if caller.server.is_none() {
             self.lose_replies(thread, call, 0, &mut replies);
@@ -237,7 +237,7 @@ impl<'a> Builder<'a> {
                 .iter()
                 .zip(reply.values.items().iter().map(|it| &it.1));
             self.when(reply.status.is(status::YES).and(carries), |b| {
-                b.signal_snapshots(values, |it| Signal::ReplyCarries(invocation.thread, it));
+                b.signal_snapshots(invocation.thread, values, |it| Signal::ReplyCarries(invocation.thread, it));
             });
         }
         let positive = sum(replies.iter().map(|it| it.status.is(status::YES)));

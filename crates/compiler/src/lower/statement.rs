@@ -5,7 +5,7 @@
 use fencepost_document::collections::OrderBy;
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
-    Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
+    Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Type,
 };
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
 use fencepost_semantics::interpreter::signal::Signal;
@@ -169,20 +169,7 @@ impl<'a> Builder<'a> {
             Instruction::Write(place, basis) => {
                 self.with_data(scope, place, |b, data| b.write_data(scope, data, basis));
             }
-            Instruction::Serve(Snapshot::LastRead(data)) => {
-                self.observe(Observation::Served(thread(), *data, Provenance::LastRead));
-            }
-            Instruction::Serve(Snapshot::Copy(copy)) => {
-                let data = match (copy, type_of(copy)) {
-                    (Source::SnapshotOf(data), _) => data.first,
-                    (_, Some(Type::Copy(data))) => *data,
-                    _ => return self.fail("`serve` needs a snapshot"),
-                };
-                self.with_snapshot(scope, copy, |b, from| match from {
-                    Provenance::Nothing => b.fail("`serve` of a snapshot that is `none`"),
-                    from => b.observe(Observation::Served(thread(), data, from)),
-                });
-            }
+            Instruction::Serve(snapshot) => self.serve_value(scope, snapshot),
             Instruction::Effect(effect, job) => self.external_effect(scope, *effect, job.as_ref()),
             Instruction::Notify {
                 client,
@@ -312,32 +299,13 @@ impl<'a> Builder<'a> {
         self.switch(index, (0..place.count).map(|it| first + it), body);
     }
 
-    /// Splits on whether a snapshot is `none`, stale or current.
-    fn with_snapshot(
-        &mut self,
-        scope: &Scope,
-        snapshot: &Source,
-        body: impl FnMut(&mut Self, Provenance),
-    ) {
-        let index = self.value(scope, snapshot, None).number_or(-1).plus(1);
-        self.switch(
-            index,
-            [
-                Provenance::Nothing,
-                Provenance::Kept(false),
-                Provenance::Kept(true),
-            ],
-            body,
-        );
-    }
-
     fn write_data(&mut self, scope: &Scope, data: DataId, basis: &Basis) {
         let thread = scope.actor.thread(self.program);
         let wrote = |b: &mut Self, from| b.observe(Observation::Wrote { thread, data, from });
         match basis {
             Basis::LastRead => wrote(self, Provenance::LastRead),
             Basis::Blind => wrote(self, Provenance::Nothing),
-            Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, |b, from| {
+            Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, None, |b, from, _| {
                 if from == Provenance::Nothing {
                     b.signal(Signal::WritesFrom(thread, data, None));
                 }
@@ -347,14 +315,14 @@ impl<'a> Builder<'a> {
         self.set_flag(Flag::Wrote);
         // Every snapshot of the value becomes stale. The caller updates its own locals.
         for slot in self.layout.snapshots.get(&data).into_iter().flatten() {
-            self.set(*slot, self.get(*slot).min(1));
+            self.set(*slot, self.outdated(&self.get(*slot)));
         }
         for (_, local) in scope
             .local_snapshots()
             .into_iter()
             .filter(|it| it.0 == data)
         {
-            self.assign(local, local.get().min(1));
+            self.assign(local, self.outdated(&local.get()));
         }
         let wrote = self.scratch(Scratch::Wrote(data));
         self.assign(wrote, true);

@@ -267,6 +267,7 @@ impl<'a> Builder<'a> {
     fn step(&mut self, thread: ThreadId, pc: Pc) {
         let declared = &self.program.threads[usize::from(thread)];
         let scope = &self.scope(declared.code, self.thread_actor(thread), &[]);
+        let requests = &self.program.annotations.requests;
         self.lines(
             scope,
             Point {
@@ -274,12 +275,25 @@ impl<'a> Builder<'a> {
                 resumed: true,
                 progress: Progress::Idle,
             },
-            &mut |b, point, line| match line {
+            &mut |b, point, line| {
+                let is_instant = matches!(line, Instruction::Call(call) if !b.is_blocking(thread, point.pc, call));
+                if requests.begins_at(scope.code, point.pc) || is_instant && requests.begins_with_call(scope.code, point.pc) {
+                    b.begin_request(scope, thread);
+                }
+                b.thread_line(scope, point, line);
+            },
+        );
+    }
+
+    fn thread_line(&mut self, scope: &Scope, point: Point, line: &Instruction) {
+        let thread = scope.actor.thread(self.program);
+        let declared = &self.program.threads[usize::from(thread)];
+match line {
                 Instruction::Step if point.progress != Progress::Idle => {
                     if point.progress == Progress::Tested {
-                        b.set(b.slots_of(thread).stepped, 0);
+                        self.set(self.slots_of(thread).stepped, 0);
                     }
-                    b.yield_at(thread, point.pc, ZERO);
+                    self.yield_at(thread, point.pc, ZERO);
                 }
                 Instruction::Wait { .. }
                 | Instruction::WaitUntil(_)
@@ -287,26 +301,26 @@ impl<'a> Builder<'a> {
                 | Instruction::NextTick
                     if point.resumed =>
                 {
-                    b.continue_at(scope, point, point.pc + 1);
+                    self.continue_at(scope, point, point.pc + 1);
                 }
                 Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
-                    b.yield_at(thread, point.pc, ZERO);
+                    self.yield_at(thread, point.pc, ZERO);
                 }
                 Instruction::Wait {
                     least: min,
                     most: max,
                 } => {
-                    let ticks = b.wait_length(scope, min, max.as_ref());
-                    b.yield_at(thread, point.pc, b.countdown(thread, &ticks));
+                    let ticks = self.wait_length(scope, min, max.as_ref());
+                    self.yield_at(thread, point.pc, self.countdown(thread, &ticks));
                 }
                 Instruction::Await { within, .. } if !point.resumed => {
-                    b.yield_with_timeout(scope, point.pc, within.as_ref());
+                    self.yield_with_timeout(scope, point.pc, within.as_ref());
                 }
                 Instruction::Await { notice, into, .. } => {
-                    let arrived = b.has_notification(declared.client, *notice);
+                    let arrived = self.has_notification(declared.client, *notice);
 
-                    let into = into.as_ref().map(|it| b.address(scope, it));
-                    b.branch(
+                    let into = into.as_ref().map(|it| self.address(scope, it));
+                    self.branch(
                         arrived,
                         |b| {
                             let value =
@@ -322,22 +336,21 @@ impl<'a> Builder<'a> {
                             });
                         },
                     );
-                    b.goto_line(point.pc + 1);
+                    self.goto_line(point.pc + 1);
                 }
-                Instruction::Call(call) if b.is_blocking(thread, point.pc, call) => {
-                    b.blocking_call(scope, point, call);
+                Instruction::Call(call) if self.is_blocking(thread, point.pc, call) => {
+                    self.blocking_call(scope, point, call);
                 }
                 Instruction::StopThread(other) if *other != declared.number => {
-                    b.statement(scope, point, line);
+                    self.statement(scope, point, line);
                 }
                 Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
-                    b.signal_giving_up(thread, point.pc);
-                    b.stop_thread(thread);
-                    b.goto(EXIT);
+                    self.signal_giving_up(thread, point.pc);
+                    self.stop_thread(thread);
+                    self.goto(EXIT);
                 }
-                _ => b.statement(scope, point, line),
-            },
-        );
+                _ => self.statement(scope, point, line),
+            }
     }
 
     /// The countdown of a wait. `wait 1` means the next tick, however the node's clock runs.
@@ -374,6 +387,9 @@ impl<'a> Builder<'a> {
             finish(b, &replies, true);
         };
         self.branch(is_pending, resume, |b| {
+            if b.program.annotations.requests.begins_with_call(scope.code, point.pc) {
+                b.begin_request(scope, thread);
+            }
             b.signal_call(scope, call);
             let request = b.request(scope, call);
             if let Some(states) = states {

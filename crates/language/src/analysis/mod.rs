@@ -14,6 +14,7 @@ mod protected_values;
 pub mod queries;
 mod reachable;
 pub mod repeated_writes;
+pub mod requests;
 mod sections;
 pub mod shared_data;
 pub mod steps;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::analysis::requests::Requests;
 use crate::program::site::locks_at;
 use crate::program::work::Work;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
@@ -23,6 +24,8 @@ pub struct Annotations {
     pub writes: BTreeMap<(CodeId, Pc), u16>,
     /// Where a thread takes its client's newest grant.  That is at each [`Instruction::Under`], and where advice tries one.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
+    /// Where the requests begin that a `serve` answers.
+    pub requests: Requests,
 }
 
 /// What a contender's next `hold` and `drop` mean.

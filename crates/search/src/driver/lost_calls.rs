@@ -21,7 +21,7 @@
 //! call](forgets_timeout), and a thread that stays at a lost call there is paused.
 //!
 //! Everything else keeps its wait: a call of several servers, some of which may have answered; a
-//! line with any other signal, such as `under`; and `wait any`, which gives up an attempt.
+//! line with any other signal, such as `under` or the beginning of a request; and `wait any`, which gives up an attempt.
 
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::program::control_flow::successors;
@@ -115,6 +115,7 @@ fn has_signal(program: &Program, thread: ThreadId, line: usize) -> bool {
     Pc::try_from(line).map_or(true, |pc| {
         let mut signals = Agent::Thread(thread).signals_at(program, code, pc);
         signals.any(|signal| !matches!(signal, Signal::PassesMark(..)))
+            || program.annotations.requests.begins_at(code, pc)
     })
 }
 

@@ -31,7 +31,7 @@
 //! - **The order of grants.** Each grant in a view records whether it is the latest, and whether a write has
 //!   overtaken it.
 //! - **Data that is stored once, snapshots and versions.** A write outdates each client's bases and snapshots
-//!   separately.
+//!   separately. A thread that serves snapshots keeps them in its locals, so its requests change no other client.
 //! - **One `queue of client` with room for at least 4.** See `queue.rs`. The proof assumes that the queue has room
 //!   for every client.
 //! - **Any other queue of clients.** All its members are names in the view, so its length is exact, and enough
@@ -122,6 +122,10 @@ fn check_environment(program: &Program) -> Verdict {
     require(
         program.classes.iter().all(|it| it.ranks) && program.keyed_classes().next().is_none(),
         "counters that are not ranked as one class",
+    )?;
+    require(
+        !program.annotations.requests.has_shared_marks(),
+        "`serve` with a snapshot in `state` or in a notice",
     )?;
     require(
         !program.has_ambiguous_snapshots(),

@@ -159,8 +159,8 @@ pub enum Observation {
     WriteRefused(ThreadId, DataId),
     /// A thread's last read became dead.
     Forgot(ThreadId, DataId),
-    /// A thread served a snapshot.
-    Served(ThreadId, DataId, Provenance),
+    /// A thread or handler served a snapshot, or its basis.
+    Served(ThreadId, DataId, Provenance, Window),
     /// An external effect.
     Effect {
         /// The thread.
@@ -301,6 +301,15 @@ pub enum ClearedBy {
     Contract,
     /// An internal action, fault or crash.
     Nobody,
+}
+
+/// When a served value must have been up to date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Window {
+    /// At the `serve`. It is in a handler, or its snapshot was replaced before the request began.
+    Now,
+    /// At some time since the thread's request began.
+    Request,
 }
 
 /// What a value was computed from.

@@ -71,6 +71,8 @@ pub enum Signal {
     Calls(Agent, ServiceId, u8),
     /// A call is over, with enough positive answers or without.
     Answered(Agent, bool),
+    /// A thread with a `serve` begins a [request](fencepost_language::analysis::requests).
+    BeginsRequest(ThreadId),
     /// A thread is started.
     Starts(Agent, ThreadId),
     /// A handler or `on restart` begins. Until it ends, observations that name the client's first thread are its own.
@@ -118,6 +120,8 @@ impl Invocation {
 pub struct SnapshotOf {
     /// Whether its value has not been written since.
     pub is_current: bool,
+    /// Whether it was replaced during the current request of the thread that takes it.
+    pub is_recent: bool,
     /// The value, on the server where it was taken.
     pub data: DataId,
 }

@@ -1,22 +1,25 @@
-//! Snapshots and versions of protected values. Each records only whether it is current, so a write visits them all.
+//! Snapshots and versions of protected values. Each records only whether it is current, or else during which
+//! requests it was, so a write visits them all.
 
 use std::collections::BTreeSet;
 
-use fencepost_language::program::{DataId, ThreadId, Type};
+use fencepost_language::program::{DataId, Program, ThreadId, Type};
 
 use super::run::{Frame, Run};
 use super::signal::{Signal, SnapshotOf};
 use super::state::{Reply, State, Value};
 
-/// The snapshots in some values, outdated ones first.
+/// The snapshots in some values, outdated ones first. `mark` is that of the thread which takes them.
 pub(super) fn snapshots_in<'a>(
     values: impl IntoIterator<Item = (&'a Type, &'a Value)>,
+    mark: u8,
 ) -> BTreeSet<SnapshotOf> {
     let (mut todo, mut found) = (Vec::from_iter(values), BTreeSet::new());
     while let Some(pair) = todo.pop() {
         match pair {
-            (Type::Copy(_), &Value::Snapshot { data, current }) => {
+            (Type::Copy(_), &Value::Snapshot { data, current, marks }) => {
                 found.insert(SnapshotOf {
+                    is_recent: marks & mark != 0,
                     is_current: current,
                     data,
                 });
@@ -35,10 +38,27 @@ pub(super) fn snapshots_in<'a>(
 }
 
 impl Run<'_> {
+    /// The bit of a thread's mark, or 0.
+    pub(super) fn mark_of(&self, thread: ThreadId) -> u8 {
+        let position = self.program().annotations.requests.mark(thread);
+        position.map_or(0, |position| 1 << position)
+    }
+
+    /// Begins a request of a thread, which removes its mark from the snapshots that it can get.
+    pub(super) fn begin_request(&mut self, thread: ThreadId, frame: &mut Frame) {
+        self.signal(Signal::BeginsRequest(thread));
+        let mark = self.mark_of(thread);
+        let unmark = |_: DataId, _: &mut bool, marks: &mut u8| *marks &= !mark;
+        visit_in(&mut frame.locals, &unmark);
+        if self.program().annotations.requests.has_shared_marks() {
+            visit_stored(&mut self.state, &unmark);
+        }
+    }
+
     /// Tells the properties of the snapshots in a notice that a thread or handler takes.
     pub(super) fn signal_notice(&mut self, thread: ThreadId, notice: u8, value: &Value) {
         let ty = self.program().notices[usize::from(notice)].value.as_ref();
-        let snapshots = snapshots_in(ty.map(|it| (it, value)));
+        let snapshots = snapshots_in(ty.map(|it| (it, value)), self.mark_of(thread));
         self.signal_all(
             snapshots
                 .into_iter()
@@ -49,7 +69,7 @@ impl Run<'_> {
     /// Tells the properties what they need to know of the snapshot that a write is from, beyond its age.
     pub(super) fn signal_source(&mut self, thread: ThreadId, target: DataId, snapshot: &Value) {
         let source = match *snapshot {
-            Value::Snapshot { data, current } => {
+            Value::Snapshot { data, current, .. } => {
                 let replicas = self.program().replicas(target);
                 if replicas.len() == 1 {
                     return;
@@ -61,6 +81,7 @@ impl Run<'_> {
                     target
                 };
                 Some(SnapshotOf {
+                    is_recent: false,
                     is_current: current,
                     data,
                 })
@@ -71,59 +92,54 @@ impl Run<'_> {
     }
 }
 
-/// Marks the snapshots and versions of a protected value within one variable as outdated.
-pub(super) fn outdate_in(value: &mut Value, data: DataId) {
-    if let Value::Snapshot { data: of, current } = value {
-        *current &= *of != data;
-    } else if let Some(all) = value.parts_mut() {
-        all.iter_mut().for_each(|part| outdate_in(part, data));
+/// Visits the value, the currency and the marks of a snapshot or version.
+type Visit<'a> = dyn Fn(DataId, &mut bool, &mut u8) + 'a;
+
+/// Outdates the snapshots and versions of a protected value.
+pub(super) fn outdate(program: &Program, data: DataId) -> impl Fn(DataId, &mut bool, &mut u8) + use<> {
+    let all_marks = program.annotations.requests.all_marks();
+    move |of, current, marks| {
+        if of == data && *current {
+            (*current, *marks) = (false, all_marks);
+        }
     }
 }
 
-/// Marks every stored snapshot and version of a value as outdated.
-pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
-    let services = state
-        .services
-        .iter_mut()
-        .flat_map(|it| it.servers.iter_mut().chain([&mut it.shared]));
-    services.flatten().for_each(|value| outdate_in(value, data));
-    for client in &mut state.clients {
-        client
-            .state
-            .iter_mut()
-            .for_each(|value| outdate_in(value, data));
-        let notices = client.notices.iter_mut().flatten();
-        notices.for_each(|pending| outdate_in(&mut pending.value, data));
+/// Visits the snapshots and versions within some values.
+pub(super) fn visit_in<'a>(values: impl IntoIterator<Item = &'a mut Value>, visit: &Visit<'_>) {
+    fn descend(value: &mut Value, visit: &Visit<'_>) {
+        if let Value::Snapshot { data, current, marks } = value {
+            visit(*data, current, marks);
+        } else if let Some(all) = value.parts_mut() {
+            all.iter_mut().for_each(|part| descend(part, visit));
+        }
     }
-    state
-        .nodes
-        .iter_mut()
-        .flatten()
-        .for_each(|value| outdate_in(value, data));
+    values.into_iter().for_each(|value| descend(value, visit));
+}
+
+/// Visits every snapshot and version in a state.
+pub(super) fn visit_stored(state: &mut State, visit: &Visit<'_>) {
+    for service in &mut state.services {
+        visit_in(service.servers.iter_mut().flatten(), visit);
+        visit_in(&mut service.shared, visit);
+    }
+    for client in &mut state.clients {
+        visit_in(&mut client.state, visit);
+        let notices = client.notices.iter_mut().flatten();
+        visit_in(notices.map(|pending| &mut pending.value), visit);
+    }
+    visit_in(state.nodes.iter_mut().flatten(), visit);
     for thread in &mut state.threads {
-        thread
-            .locals
-            .iter_mut()
-            .for_each(|value| outdate_in(value, data));
+        visit_in(&mut thread.locals, visit);
         for (_, reply) in thread.call.iter_mut().flat_map(|call| &mut call.replies) {
             match reply {
-                Reply::Yes(values) => values.iter_mut().for_each(|value| outdate_in(value, data)),
-                Reply::Waits(pending) => {
-                    pending
-                        .locals
-                        .iter_mut()
-                        .for_each(|value| outdate_in(value, data));
-                }
+                Reply::Yes(values) => visit_in(values.iter_mut(), visit),
+                Reply::Waits(pending) => visit_in(pending.locals.iter_mut(), visit),
                 Reply::No | Reply::Silence => {}
             }
         }
     }
     for message in state.letters.iter_mut().flatten() {
-        let value = message.way.payload_mut().into_iter().flatten();
-        value.for_each(|value| outdate_in(value, data));
+        visit_in(message.way.payload_mut().into_iter().flatten(), visit);
     }
-    frame
-        .locals
-        .iter_mut()
-        .for_each(|value| outdate_in(value, data));
 }

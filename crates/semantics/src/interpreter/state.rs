@@ -236,6 +236,8 @@ pub enum Value {
         data: DataId,
         /// Whether nothing was written since.
         current: bool,
+        /// Once it is replaced, one bit for each of its [marks](fencepost_language::analysis::requests).
+        marks: u8,
     },
     /// The members of a queue, the first one first, or of a set, sorted.
     List(Vec<Value>),

@@ -38,6 +38,9 @@ impl Run<'_> {
             self.note_line(code, pc)?;
             self.signal_all(Agent::Thread(id).signals_at(self.program(), code, pc));
             self.share_holds(id, &frame, pc)?;
+            if self.program().annotations.requests.begins_at(code, pc) {
+                self.begin_request(id, &mut frame);
+            }
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
             self.outdate_locals(&mut frame);
@@ -157,6 +160,9 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
+                if self.program().annotations.requests.begins_with_call(frame.code, pc) {
+                    self.begin_request(id, frame);
+                }
                 self.signal_call(frame, call)?;
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;

@@ -9,6 +9,8 @@ use fencepost_language::program::{
 use super::cutoff::Cutoff;
 use super::eval::holder;
 use super::run::{Executor, Fallible, Frame, ModelError, Run, thread_of};
+use super::observation::Window;
+use super::snapshots::{outdate, visit_in, visit_stored};
 use super::signal::Signal;
 use super::state::{PendingNotification, Value};
 use super::{ClearedBy, Observation, Provenance};
@@ -299,7 +301,9 @@ impl Run<'_> {
                 kept(&snapshot)
             }
         };
-        super::snapshots::outdate(&mut self.state, frame, data);
+        let outdate = outdate(self.program(), data);
+        visit_stored(&mut self.state, &outdate);
+        visit_in(&mut frame.locals, &outdate);
         self.scratch.written.push(data);
         if let Some(thread) = thread_of(frame.executor) {
             self.emit(Observation::Wrote { thread, data, from });
@@ -309,24 +313,28 @@ impl Run<'_> {
 
     /// Marks the snapshots in a caller's locals as outdated, if its call has written their value.
     pub(super) fn outdate_locals(&mut self, frame: &mut Frame) {
+        let program = self.program();
         for data in self.scratch.written.drain(..) {
-            frame
-                .locals
-                .iter_mut()
-                .for_each(|held| super::snapshots::outdate_in(held, data));
+            visit_in(&mut frame.locals, &outdate(program, data));
         }
     }
 
     fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Fallible<()> {
-        let (data, from) = match snapshot {
-            Snapshot::LastRead(data) => (*data, Provenance::LastRead),
+        let thread = self.agent(frame).and_then(Agent::thread);
+        let (data, from, is_in_request) = match snapshot {
+            Snapshot::LastRead(data) => (*data, Provenance::LastRead, thread.is_some()),
             Snapshot::Copy(copy) => match self.eval(frame, copy)? {
-                Value::Snapshot { data, current } => (data, Provenance::Kept(current)),
+                Value::Snapshot { data, current, marks } => {
+                    let mark = thread.map_or(0, |thread| self.mark_of(thread));
+                    let has_mark = if current { mark != 0 } else { marks & mark != 0 };
+                    (data, Provenance::Kept(current), has_mark)
+                }
                 _ => return Err(self.error("`serve` of a snapshot that is `none`")),
             },
         };
         if let Some(thread) = thread_of(frame.executor) {
-            self.emit(Observation::Served(thread, data, from));
+            let window = if is_in_request { Window::Request } else { Window::Now };
+            self.emit(Observation::Served(thread, data, from, window));
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! `stale-read`: a client serves a version that lacks an accepted write which some server still has.
+//! `stale-read`: a client serves a version that has lacked an accepted write ever since its request began.
 
 use super::context::Input;
 use super::ghost_state::GhostState;

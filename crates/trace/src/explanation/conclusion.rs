@@ -90,12 +90,17 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.author(newer)
         ),
         Witness::LostUpdate(it) => context.lost_update(it),
-        Witness::StaleRead(it) => format!(
-            "At {}, {} serves {}.",
-            context.time(it.used.step),
-            context.author(&it.used),
-            context.version(it),
-        ),
+        Witness::StaleRead(it) => {
+            let earlier = it.request_began.filter(|began| *began < it.used.step);
+            let request = earlier.map(|began| format!(" The request began at {}.", context.time(began)));
+            format!(
+                "At {}, {} serves {}.{}",
+                context.time(it.used.step),
+                context.author(&it.used),
+                context.version(it),
+                request.unwrap_or_default(),
+            )
+        }
         Witness::DuplicateEffect(effect, both) => {
             let [first, second] =
                 both.map(|it| format!("{} at {}", context.author(&it), context.time(it.step)));

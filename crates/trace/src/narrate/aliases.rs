@@ -73,7 +73,7 @@ impl Narrator<'_> {
                     format!("acts as holder{}", phrase::of_lock(program, lock))
                 }
                 Observation::Dropped(..) => "stops acting as holder".to_string(),
-                Observation::Served(_, data, _) => {
+                Observation::Served(_, data, ..) => {
                     format!("serves{} what it read", data_suffix(program, data))
                 }
                 Observation::Effect { effect, .. } => {

@@ -139,7 +139,7 @@ impl Narrator<'_> {
             Observation::Dropped(_, lock) => {
                 format!("stops acting as holder{}", phrase::of_lock(program, lock))
             }
-            Observation::Served(_, data, _) => {
+            Observation::Served(_, data, ..) => {
                 format!("serves its copy of {}", phrase::data(program, data))
             }
             Observation::Effect { effect, .. }

@@ -7,7 +7,7 @@ use crate::interpreter::State;
 
 impl State {
     /// Moves threads from a wait that is always over to the label that follows it. Their next step is the same from
-    /// there, but liveness and user properties can tell the positions apart.
+    /// there, but liveness and user properties can tell the positions apart. A wait that begins a request stays.
     pub fn skip_empty_waits(&mut self, program: &Program) {
         for (id, thread) in (0..).zip(&mut self.threads) {
             let lines = &program.thread_code(id).lines;
@@ -16,7 +16,9 @@ impl State {
                 Some(Instruction::WaitUntil(condition)) => constant(condition) == Some(true),
                 _ => false,
             };
-            if is_empty && thread.running && thread.left == 0 {
+            let code = program.threads[usize::from(id)].code;
+            let begins_request = program.annotations.requests.begins_at(code, thread.pc);
+            if is_empty && !begins_request && thread.running && thread.left == 0 {
                 let next = follow_jumps(lines, thread.pc + 1);
                 if matches!(lines.get(usize::from(next)), Some(Instruction::Step)) {
                     thread.pc = next;

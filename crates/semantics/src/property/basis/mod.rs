@@ -7,6 +7,7 @@
 
 mod acknowledged;
 mod continued;
+mod recency;
 mod repeats;
 mod rows;
 mod store;
@@ -22,7 +23,7 @@ use self::rows::{Version, put_number};
 use self::table::{Party, Table};
 use super::layout::Footprint;
 use super::{CheckSet, Property, Uses};
-use crate::interpreter::observation::{Observation, Provenance};
+use crate::interpreter::observation::{Observation, Provenance, Response, Window};
 use crate::interpreter::signal::{Agent, Signal, SnapshotOf};
 
 /// The bases of all threads and requests, for the values that an asked property depends on.
@@ -58,19 +59,40 @@ impl Bases {
         tables.find_map(|it| Some((it, it.replica(data)?)))
     }
 
-    /// Whether an observation is a write that loses an update, or a `serve` of a replaced version.
+    /// Whether an observation is a write that loses an update, or a `serve` of a stale version.
     pub fn is_outdated<S: Store + ?Sized>(&self, store: &S, seen: &Observation) -> S::Term {
-        let (Observation::Wrote { thread, data, from } | Observation::Served(thread, data, from)) =
-            *seen
-        else {
-            return Term::number(0);
+        match *seen {
+            Observation::Wrote { thread, data, from } => self.is_lost(store, thread, data, from),
+            Observation::Served(thread, data, from, window) => self.is_stale(store, thread, data, from, window),
+            _ => Term::number(0),
+        }
+    }
+
+    fn is_stale<S: Store + ?Sized>(&self, store: &S, thread: ThreadId, data: DataId, from: Provenance, window: Window) -> S::Term {
+        let is_replaced = from == Provenance::Kept(false);
+        let Some((table, replica)) = self.find(data) else {
+            return Term::number((is_replaced && window == Window::Now).into());
         };
+        let lacks = match from {
+            Provenance::LastRead => table.lacks_any(store, Version::Of(table.party(thread).basis)),
+            Provenance::Kept(true) if table.is_replicated() => {
+                table.lacks_any(store, Version::Current(replica))
+            }
+            _ => Term::number(is_replaced.into()),
+        };
+        match window {
+            Window::Now => lacks,
+            Window::Request => lacks.and(table.is_recent(store, thread, replica, from).is(0)),
+        }
+    }
+
+    fn is_lost<S: Store + ?Sized>(&self, store: &S, thread: ThreadId, data: DataId, from: Provenance) -> S::Term {
         let Some((table, replica)) = self.find(data) else {
             return Term::number((from == Provenance::Kept(false)).into());
         };
         let party = table.party(thread);
-        match (seen, from) {
-            (Observation::Wrote { .. }, Provenance::Kept(_)) => {
+        match from {
+            Provenance::Kept(_) => {
                 let is_new = self
                     .repeats
                     .iter()
@@ -82,12 +104,7 @@ impl Bases {
                     Term::and,
                 )
             }
-            (Observation::Wrote { .. }, _) => table.is_lost(store, &party.request, replica, from),
-            (_, Provenance::LastRead) => table.lacks_any(store, Version::Of(party.basis)),
-            (_, Provenance::Kept(true)) if table.is_replicated() => {
-                table.lacks_any(store, Version::Current(replica))
-            }
-            _ => Term::number((from == Provenance::Kept(false)).into()),
+            _ => table.is_lost(store, &party.request, replica, from),
         }
     }
 
@@ -160,11 +177,12 @@ fn with_each_provenance(seen: &Observation) -> impl Iterator<Item = Observation>
     let all = [
         Provenance::LastRead,
         Provenance::Kept(true),
+        Provenance::Kept(false),
         Provenance::Nothing,
     ];
     all.into_iter().filter_map(move |from| match *seen {
         Observation::Wrote { thread, data, .. } => Some(Observation::Wrote { thread, data, from }),
-        Observation::Served(thread, data, _) => Some(Observation::Served(thread, data, from)),
+        Observation::Served(thread, data, _, window) => Some(Observation::Served(thread, data, from, window)),
         _ => None,
     })
 }
@@ -174,11 +192,14 @@ impl Table {
         &self.parties[usize::from(id)]
     }
 
-    fn version(&self, snapshot: SnapshotOf) -> Option<Version> {
+    /// The version of a snapshot that a thread takes.
+    fn version(&self, thread: ThreadId, snapshot: SnapshotOf) -> Option<Version> {
         let replica = self.replica(snapshot.data)?;
-        Some(match snapshot.is_current {
-            true => Version::Current(replica),
-            false => Version::Outdated(replica),
+        let is_recent = snapshot.is_recent && !self.is_replicated();
+        Some(match self.reader(thread) {
+            _ if snapshot.is_current => Version::Current(replica),
+            Some(reader) if is_recent => Version::Recent { replica, reader },
+            _ => Version::Outdated(replica),
         })
     }
 
@@ -198,8 +219,13 @@ impl Table {
             }
             Observation::Wrote { thread, data, from } => {
                 if let Some(replica) = self.replica(data) {
+                    self.flag_recent(store, replica);
                     self.write(store, request(thread), replica, from);
                 }
+            }
+            Observation::Called { thread, service, operation, server, answer: Response::Yes, .. }
+                if service == self.service && self.operations.contains_key(&(service, operation)) => {
+                self.note_answer(store, thread, server.into());
             }
             Observation::Sent {
                 thread,
@@ -277,17 +303,17 @@ impl Table {
                 self.end_call(store, self.party(call.thread));
             }
             Signal::ReplyCarries(thread, snapshot) => {
-                if let Some(version) = self.version(snapshot) {
+                if let Some(version) = self.version(thread, snapshot) {
                     self.take_answer(store, self.party(thread), version, &Term::number(1));
                 }
             }
             Signal::NoticeCarries(thread, snapshot) => {
-                if let Some(version) = self.version(snapshot) {
+                if let Some(version) = self.version(thread, snapshot) {
                     self.assign(store, self.party(thread).basis, version);
                 }
             }
             Signal::WritesFrom(thread, data, snapshot) => {
-                match (self.replica(data), snapshot.and_then(|it| self.version(it))) {
+                match (self.replica(data), snapshot.and_then(|it| self.version(thread, it))) {
                     (Some(replica), Some(version)) => {
                         self.write_from(store, &self.party(thread).request, replica, version);
                     }
@@ -295,6 +321,7 @@ impl Table {
                     (None, _) => {}
                 }
             }
+            Signal::BeginsRequest(thread) => self.begin_request(store, thread),
             Signal::Starts(starter, thread) => self.start(store, starter, thread),
             Signal::HandlerBegins(client) => {
                 if let Some((first, suspended)) = self.suspended.get(&client) {

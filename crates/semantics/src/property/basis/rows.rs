@@ -22,7 +22,7 @@ pub(super) fn put_number<S: Store + ?Sized>(store: &mut S, cell: Cell, value: u1
     put(store, cell, |_| Term::number(value));
 }
 
-fn any<T: Term>(conditions: impl Iterator<Item = T>) -> T {
+pub(super) fn any<T: Term>(conditions: impl Iterator<Item = T>) -> T {
     conditions.fold(T::number(0), T::or)
 }
 
@@ -36,6 +36,8 @@ pub(super) enum Version {
     /// One that a replica has stored earlier. With several replicas, its other ancestors are unknown, and it is taken
     /// to include their versions and the latest acknowledged write.
     Outdated(usize),
+    /// An outdated one that was replaced during the current request of a reader.
+    Recent { replica: usize, reader: usize },
 }
 
 impl Table {
@@ -59,6 +61,14 @@ impl Table {
                     .nth(index)
                     .flatten(),
             ),
+            Version::Recent { replica, reader } => {
+                let row = &self.rows[self.stored[replica]];
+                if index == row.current.len() + row.inherited.len() + reader {
+                    Term::number(1)
+                } else {
+                    self.cell(store, Version::Outdated(replica), index)
+                }
+            }
             Version::Outdated(replica) if replica == index => Term::number(LACKS),
             Version::Outdated(_) if index < self.replicas.len() => Term::number(INCLUDES),
             Version::Outdated(_) => self

@@ -12,6 +12,7 @@ use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
 };
 
+use super::recency::Reader;
 use crate::property::layout::{SlotIndex, message_name, message_owner};
 use crate::property::{CheckSet, Property, Uses};
 use crate::slots::Owner;
@@ -39,6 +40,8 @@ pub(super) struct Row {
     pub(super) issued: Vec<Cell>,
     /// For each column, whether that write is an ancestor. Only with several replicas can it be before it is applied.
     pub(super) inherited: Vec<Cell>,
+    /// For each [`Reader`], whether this version was up to date before a write in its current request.
+    pub(super) recent: Vec<Cell>,
     /// What a request has done with the value.
     pub(super) access: Cell,
 }
@@ -46,7 +49,7 @@ pub(super) struct Row {
 impl Row {
     /// The cells that describe a version, whoever has it.
     pub(super) fn ancestry(&self) -> impl Iterator<Item = Cell> {
-        self.current.iter().chain(&self.inherited).copied()
+        self.current.iter().chain(&self.inherited).chain(&self.recent).copied()
     }
 
     pub(super) fn cells(&self) -> impl Iterator<Item = Cell> {
@@ -108,6 +111,7 @@ pub(super) struct Table {
     /// The thread that each party is, or that has sent it.
     pub(super) senders: Vec<ThreadId>,
     pub(super) continued: BTreeMap<ThreadId, Continued>,
+    pub(super) readers: Vec<Reader>,
     /// Where the first thread of a client is kept while a handler runs under its id.
     pub(super) suspended: BTreeMap<ClientId, (ThreadId, Party)>,
     /// The operations that can access the value or return a snapshot of it, and whether they can write it.
@@ -186,6 +190,11 @@ impl Builder<'_, '_> {
             row.issued.push(issued);
             let inherited = cell(replicas > 1, format!(": includes {write}"), 1);
             row.inherited.push(inherited);
+        }
+        for reader in &self.table.readers {
+            // With one replica, whatever another client has written is up to date when it is read.
+            let exists = replicas > 1 || client == Some(reader.client);
+            row.recent.push(cell(exists, format!(": recent for {}", reader.name), 1));
         }
         self.table.rows.push(row);
         self.table.lasting.push(self.table.rows.len() - 1);
@@ -273,6 +282,7 @@ impl Table {
 
         let field = &program.data[usize::from(data)];
         let needs_initial = is_replicated || takes_snapshots || program.uses_initial_basis(data);
+        let readers = if checks_serves { Reader::all(program, &replicas, allocate) } else { Vec::new() };
         let mut flag = |exists: bool, name| exists.then(|| allocate(name, 1, Owner::World));
         let written = (0..replicas.len())
             .map(|at| flag(needs_initial, format!("{} ({at}) is written", field.name)));
@@ -304,6 +314,7 @@ impl Table {
                 .map(|it| program.sender(it))
                 .collect(),
             continued: BTreeMap::new(),
+            readers,
             suspended: BTreeMap::new(),
         };
         let mut builder = Builder {
@@ -372,6 +383,7 @@ impl Builder<'_, '_> {
             current: vec![None; replicas.len()],
             issued: vec![None; self.columns.len()],
             inherited: vec![None; self.columns.len()],
+            recent: vec![None; self.table.readers.len()],
             access: None,
         };
         for at in 0..replicas.len() {
@@ -383,6 +395,7 @@ impl Builder<'_, '_> {
             self.table.lasting.pop();
             // No write replaces it, so only its columns matter.
             self.table.rows[row].current.fill(None);
+            self.table.rows[row].recent.fill(None);
             self.table.acknowledged = Some(Request {
                 row,
                 column: Some(self.columns.len() - 1),

@@ -5,6 +5,7 @@ use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
 
 use super::*;
+use crate::interpreter::observation::Window;
 use crate::interpreter::observation::Observation::*;
 use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
 use crate::property::fixtures::{Small, owner, place};
@@ -114,7 +115,8 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
         Wrote { thread, data, from },
         WriteRefused(thread, data),
         Forgot(thread, data),
-        Served(thread, data, from),
+        Served(thread, data, from, Window::Now),
+Served(thread, data, from, Window::Request),
         Stopped(thread),
         Ticked,
     ];

@@ -3,6 +3,7 @@
 use super::*;
 use crate::interpreter::Observation::*;
 use crate::interpreter::Provenance;
+use crate::interpreter::observation::Window;
 use crate::interpreter::signal::{Agent, Invocation, Signal};
 
 /// The threads of the client A are 0 and 1, and B has thread 2.
@@ -45,7 +46,11 @@ impl Harness {
     }
 
     fn serves_stale(&mut self, from: Provenance) -> bool {
-        self.watch(&[Served(0, 0, from)])[0]
+        self.serves_stale_in(from, Window::Now)
+    }
+
+    fn serves_stale_in(&mut self, from: Provenance, window: Window) -> bool {
+        self.watch(&[Served(0, 0, from, window)])[0]
             .violated
             .contains(Property::StaleRead)
     }
@@ -104,6 +109,19 @@ fn serving_a_replaced_value_is_a_stale_read() {
     assert!(harness.serves_stale(Provenance::LastRead));
     assert!(harness.serves_stale(Provenance::Kept(false)));
     assert!(!harness.serves_stale(Provenance::Kept(true)));
+}
+
+#[test]
+fn a_basis_that_is_replaced_during_a_request_is_stale_in_the_next() {
+    let mut harness = harness();
+    harness.reads(0);
+    harness.loses(OTHER);
+    harness.loses(OTHER);
+    assert!(!harness.serves_stale_in(Provenance::LastRead, Window::Request));
+    assert!(harness.serves_stale_in(Provenance::LastRead, Window::Now));
+    harness.monitors.observe_signal(&mut harness.memory, &Signal::BeginsRequest(0));
+    harness.loses(OTHER);
+    assert!(harness.serves_stale_in(Provenance::LastRead, Window::Request));
 }
 
 #[test]

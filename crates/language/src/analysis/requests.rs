@@ -1,0 +1,153 @@
+//! Where the requests begin that a thread answers with `serve`.
+//!
+//! A served value is stale only if it was replaced before the request began. A later beginning excuses less, so a
+//! request begins wherever a new one could have arrived: where the thread starts, waits, or repeats a loop.
+//!
+//! A replaced snapshot has a *mark* for each serving thread in whose current request it was still current. A write
+//! sets all marks, and a thread removes its own when a request begins. If no snapshot can pass from one thread to
+//! another, all threads use the same mark. It then names no thread, and clients stay interchangeable.
+
+use std::collections::BTreeSet;
+
+use super::protected_values::is_snapshot;
+use crate::program::{
+    Call, CodeId, DataId, Expr, Instruction, Pc, Program, Snapshot, ThreadId, Type,
+};
+
+/// The requests of the threads that have a `serve`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Requests {
+    beginnings: BTreeSet<(CodeId, Pc)>,
+    first_calls: BTreeSet<(CodeId, Pc)>,
+    /// The threads that can serve a snapshot, directly or as their basis.
+    marked: Vec<ThreadId>,
+    shares_snapshots: bool,
+}
+
+impl Requests {
+    /// Whether a request begins whenever a thread reaches a line, or resumes there.
+    #[inline]
+    pub fn begins_at(&self, code: CodeId, pc: Pc) -> bool {
+        self.beginnings.contains(&(code, pc))
+    }
+
+    /// Whether a request begins when a thread makes the call at a line, but not when it takes the answer.
+    #[inline]
+    pub fn begins_with_call(&self, code: CodeId, pc: Pc) -> bool {
+        self.first_calls.contains(&(code, pc))
+    }
+
+    /// The position of a thread's mark.
+    pub fn mark(&self, thread: ThreadId) -> Option<u8> {
+        let (position, _) = (0..=u8::MAX)
+            .zip(&self.marked)
+            .find(|(_, marked)| **marked == thread)?;
+        Some(if self.shares_snapshots { position } else { 0 })
+    }
+
+    /// The marks of a snapshot that has just been replaced.
+    pub fn all_marks(&self) -> u8 {
+        let positions = self.marked.iter().filter_map(|thread| self.mark(*thread));
+        positions.fold(0, |marks, position| marks | 1 << position)
+    }
+
+    /// Whether each thread has a mark of its own, which can be on a snapshot anywhere in the state.
+    pub fn has_shared_marks(&self) -> bool {
+        self.shares_snapshots && !self.marked.is_empty()
+    }
+}
+
+impl Program {
+    /// Fills [`Annotations::requests`](crate::program::annotations::Annotations::requests).
+    pub(crate) fn find_requests(&mut self) {
+        let mut requests = Requests {
+            shares_snapshots: self.shares_snapshots(),
+            ..Requests::default()
+        };
+        for (id, thread) in (0..=ThreadId::MAX).zip(&self.threads) {
+            let code = &self.codes[usize::from(thread.code)];
+            let served = Vec::from_iter(code.lines.iter().filter_map(|line| match line {
+                Instruction::Serve(snapshot) => Some(snapshot),
+                _ => None,
+            }));
+            if served.is_empty() {
+                continue;
+            }
+            let is_copy = |snapshot: &&Snapshot| matches!(snapshot, Snapshot::Copy(_));
+            if served.iter().any(is_copy) || self.passes_on_stored_snapshots() {
+                requests.marked.push(id);
+            }
+            let values = BTreeSet::from_iter(served.into_iter().flat_map(values_of));
+            for (pc, line) in (0..).zip(&code.lines) {
+                let waits = match line {
+                    Instruction::Call(call) => self.waits_for_event(call, &values),
+                    _ => line.can_wait(),
+                };
+                let starts = pc == code.rests_first();
+                if starts && !waits && line.can_wait() {
+                    requests.first_calls.insert((thread.code, pc));
+                } else if starts || waits || repeats_steps(&code.lines, pc) {
+                    requests.beginnings.insert((thread.code, pc));
+                }
+            }
+        }
+        if requests.shares_snapshots {
+            // A thread without a mark must serve current snapshots.
+            requests.marked.truncate(u8::BITS as usize);
+        }
+        self.annotations.requests = requests;
+    }
+
+    /// Whether a thread has only snapshots that were current when its own calls were answered.
+    pub fn snapshots_come_from_own_calls(&self) -> bool {
+        !self.annotations.requests.shares_snapshots && !self.passes_on_stored_snapshots()
+    }
+
+    /// Whether a snapshot can be kept anywhere but in locals and in the messages of a call.
+    fn shares_snapshots(&self) -> bool {
+        let services = self.services.iter();
+        let variables = services
+            .flat_map(|service| service.state.iter().chain(&service.shared))
+            .chain(self.kinds.iter().flat_map(|kind| &kind.state))
+            .chain(self.nodes.iter().flat_map(|node| &node.state));
+        let notices = self.notices.iter().flat_map(|notice| &notice.value);
+        let mut types = variables.map(|variable| &variable.ty).chain(notices);
+        types.any(|ty| ty.count(is_snapshot, self) > 0)
+    }
+
+    /// Whether a call blocks on a condition, as a long poll for the next request does, and is not the read itself.
+    fn waits_for_event(&self, call: &Call, served: &BTreeSet<DataId>) -> bool {
+        let mut lines = self.codes[usize::from(self.callee(call).code)].lines.iter();
+        let is_accessed = |data: &DataId| {
+            self.operations_with(*data)
+                .contains_key(&(call.service, call.operation))
+        };
+        lines.any(|line| matches!(line, Instruction::WaitUntil(_)))
+            && !served.iter().all(is_accessed)
+    }
+}
+
+/// The values that a `serve` can expose. A table or a replicated value is named by its first.
+fn values_of(served: &Snapshot) -> Vec<DataId> {
+    match served {
+        Snapshot::LastRead(data) => vec![*data],
+        Snapshot::Copy(copy) => Vec::from_iter(copy.subexpressions().filter_map(|part| {
+            let (Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _)) = part else {
+                return None;
+            };
+            match place.ty {
+                Type::Copy(data) => Some(data),
+                _ => None,
+            }
+        })),
+    }
+}
+
+/// Whether a line jumps back over code that can end a step.
+fn repeats_steps(lines: &[Instruction], pc: Pc) -> bool {
+    let end = usize::from(pc);
+    lines[end].targets().any(|target| {
+        let mut body = lines.get(usize::from(target)..end).into_iter().flatten();
+        body.any(|line| line.ends_step() || line.can_wait())
+    })
+}
