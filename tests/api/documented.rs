@@ -136,6 +136,7 @@ macro_rules! actor_names {
             let _: System<A> = System::untimed();
             System::new(time)
                 .actors(actors)
+                .start_together()
                 .late_starts([0])
                 .deadlines(|_| true)
                 .assume_no_real_clock()

@@ -88,7 +88,6 @@ fn system() -> System<Node> {
             Sent { src, dst, msg: Msg::Elected, .. } => Some(Event::grant(src, dst, LEASE)),
             _ => None,
         })
-        .skip(["token-order", "stale-overwrite", "lost-update"])
         .invariant("one-leader", |state| {
             !matches!((state.actor(1), state.actor(2)), (Some(Some(_)), Some(Some(_))))
         })

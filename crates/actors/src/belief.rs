@@ -1,4 +1,4 @@
-//! When `belief-overlap` is checked, and when its violation is tolerated. The rules are those of models.
+//! When a violation of `belief-overlap` is tolerated. The rules are those of models.
 
 use crate::plan::{Plan, Property};
 use crate::report::Verdict;
@@ -18,19 +18,19 @@ impl Plan {
         own.any(|property| property.name() == BuiltIn::BeliefOverlap.name())
     }
 
-    /// Whether the property is `belief-overlap`, and nothing asks for it: neither the user nor any step so far.
-    pub(crate) fn is_unasked(&self, property: &Property) -> bool {
-        property.is(BuiltIn::BeliefOverlap)
-            && !self.has_named_properties
-            && !self.machine.handlers.has_work_events()
-    }
-
     /// Whether the check can still pass after a violation of the property with this name.
     pub(crate) fn may_tolerate(&self, name: &str) -> bool {
         name == BuiltIn::BeliefOverlap.name()
             && !self.has_named_properties
             && self.checks(BuiltIn::BeliefOverlap)
             && BuiltIn::HARMS.into_iter().any(|harm| self.checks(harm))
+    }
+
+    /// Whether any step so far has the events of a checked property of the data.
+    pub(crate) fn has_data(&self) -> bool {
+        let is_harm = |property: &Property| BuiltIn::HARMS.iter().any(|harm| property.is(*harm));
+        self.checked()
+            .any(|property| is_harm(property) && !self.is_unasked(property))
     }
 
     /// Whether another property would show the harm of an overlap. A proof of `stale-overwrite` alone

@@ -57,8 +57,7 @@
 //!         Sent { src, dst, msg: Msg::Granted, .. } => Some(Event::grant(src, dst, LEASE)),
 //!         Received { src, dst, msg: Msg::Write, .. } => Some(Event::blind_write(dst, src)),
 //!         _ => None,
-//!     })
-//!     .skip(["token-order", "lost-update"]);
+//!     });
 //!
 //! // Two messages and the pause must take less than the lease.
 //! with_pause(7 * SECOND).check()?.assert_passed();
@@ -79,8 +78,8 @@
 //! | `stale-overwrite` | A write is accepted under an older grant than an earlier write | `grant`, and `write` or `blind_write` |
 //! | `lost-update` | A write replaces a value that its client has not seen | `read`, `write` |
 //!
-//! Without its events, `belief-overlap` is listed as not checked. If the data is checked, its violation is
-//! [tolerated](Report::exit_code).
+//! A property whose events no step has is listed as not checked. If the data is checked, a violation of
+//! `belief-overlap` is [tolerated](Report::exit_code).
 //!
 //! [`System::invariant`], [`System::never_longer_than`] and [`System::sometimes`] add your own.
 
@@ -97,6 +96,7 @@ mod search;
 mod semantics;
 mod state;
 mod system;
+mod unchecked;
 
 pub use command::Command;
 pub use error::Error;

@@ -16,7 +16,7 @@ use crate::system::System;
 pub struct Action(pub(crate) Step);
 
 /// For stateright's other checkers. The model has one property, `safe`: nothing is violated, panics or cannot be judged.
-/// If the data is checked, that leaves out `belief-overlap`.
+/// That leaves out `belief-overlap`, unless `stale-overwrite` and `lost-update` are skipped.
 ///
 /// Time passes tick by tick, so a drift must fit the tick. Only [`System::check`] uses zones and
 /// symmetry, judges `sometimes`, and tells a proof from a vacuous or unfinished search.

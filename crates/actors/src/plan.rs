@@ -135,13 +135,15 @@ impl Plan {
         self.contains(world) == Ok(true) && self.full_link(world).is_none()
     }
 
-    /// The first message of a link that has too many.
+    /// The first message of a link that has too many. In a set, only equal ones count.
     pub(crate) fn full_link<'a>(&self, world: &'a World) -> Option<&'a Message> {
-        world
-            .network
-            .links()
-            .find(|link| link.len() > self.max_in_flight)?
-            .first()
+        let is_full = |link: &&[Message]| {
+            let copies = |one: &Message| link.iter().filter(|other| other.msg == one.msg).count();
+            link.len() > self.max_in_flight
+                && (!self.machine.settings.network_is_set()
+                    || link.iter().any(|sent| copies(sent) > self.max_in_flight))
+        };
+        world.network.links().find(is_full)?.first()
     }
 
     /// Follows each change of the checked properties.

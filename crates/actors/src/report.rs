@@ -5,9 +5,10 @@ use std::fmt;
 use fencepost_escape::printable;
 
 use crate::error::Error;
+use crate::event::Kind;
 use crate::output::timeline::{Detail, Timeline};
 use crate::output::wording::count;
-use crate::output::{assumptions, cause, warnings};
+use crate::output::{assumptions, cause};
 use crate::plan::{PANIC, Plan, Property};
 use crate::search::findings::Findings;
 use crate::search::pass::{OnViolation, search};
@@ -25,7 +26,7 @@ pub enum Verdict {
     /// There is a counterexample, or no execution reaches a `sometimes` condition. This fails a check, unless it is
     /// [tolerated](Report::exit_code).
     Violated,
-    /// Its events never occur, so it says nothing about the system. This fails a check.
+    /// Its events are too rare to violate it, so it says nothing about the system. This fails a check.
     Vacuous,
     /// Something prevented a proof, such as a limit. The report names it.
     Unknown,
@@ -155,17 +156,26 @@ impl Execution {
 pub(crate) type Paths = Vec<Option<Path>>;
 
 impl Report {
-    /// Shortens the plan's tick if a drift needs that.
+    /// Adapts the plan to what the search finds: a shorter tick, a `Need`, or a property without events.
     pub(crate) fn check(
         plan: &mut Plan,
         on_violation: OnViolation,
     ) -> Result<(Self, Paths), Error> {
         plan.validate()?;
+        plan.machine.settings.needs.get_or_insert_default();
         let findings = search(plan, on_violation);
         let mut decisions = Vec::new();
         match &findings.confirmed.failure {
             Some((Failure::DriftNeedsShorterTick, _)) => {
                 plan.shorten_tick()?;
+                return Self::check(plan, on_violation);
+            }
+            Some((Failure::Needs(need), _)) => {
+                plan.machine
+                    .settings
+                    .needs
+                    .get_or_insert_default()
+                    .push(*need);
                 return Self::check(plan, on_violation);
             }
             Some((Failure::Invalid(message), path)) => {
@@ -175,7 +185,10 @@ impl Report {
                 )));
             }
             Some((Failure::Panic(message), path)) => {
-                decisions.push((PANIC, (Verdict::Violated, message.clone(), Some(path))));
+                decisions.push((
+                    PANIC.to_owned(),
+                    (Verdict::Violated, message.clone(), Some(path)),
+                ));
             }
             None if findings.is_complete && findings.states == 0 => {
                 return Err(Error(
@@ -184,19 +197,31 @@ impl Report {
             }
             None => {}
         }
+        let has_failed = findings.confirmed.has_violation(plan);
+        let mut unchecked = Vec::new();
         for (index, property) in plan.checked().enumerate() {
-            if !plan.is_unasked(property) {
-                decisions.push((property.name(), decide(plan, &findings, index, property)));
+            // The events may lie beyond an obstacle, so a check cannot pass without them.
+            let is_settled = || has_failed || obstacle(plan, &findings, index).is_none();
+            if let Property::BuiltIn(built_in) = property
+                && plan.is_unasked(property)
+                && is_settled()
+            {
+                unchecked.push(*built_in);
+            } else {
+                let decision = decide(plan, &findings, index, property);
+                decisions.push((property.name().to_owned(), decision));
             }
         }
-        if decisions.is_empty() {
-            return Err(Error(
-                "there is no property to check, since no step had an `Event::start_work`; `skip` \
-                 less, or add an `invariant`"
-                    .to_owned(),
-            ));
+        plan.properties
+            .retain(|property| !unchecked.iter().any(|built_in| property.is(*built_in)));
+        if let (None, Some(first)) = (decisions.first(), unchecked.first()) {
+            return Err(Error(format!(
+                "there is no property to check, since no step had an `Event::{}`; correct the \
+                 `events`, `skip` less, or add an `invariant`",
+                first.event()
+            )));
         }
-        if plan.has_own_belief_overlap() && plan.machine.handlers.has_work_events() {
+        if plan.has_own_belief_overlap() && plan.machine.handlers.has_event(Kind::is_work) {
             return Err(Error(
                 "the name \"belief-overlap\" is taken; rename the property".to_owned(),
             ));
@@ -212,18 +237,9 @@ impl Report {
             )
         });
         let (entries, paths): (Vec<_>, _) = entries.unzip();
-        let mut warnings = warnings::early_sends(plan);
-        warnings.extend(warnings::common_start(plan));
-        if findings.is_complete {
-            let settings = &plan.machine.settings;
-            warnings.extend(warnings::cut_timers(
-                settings,
-                &findings.cut_timers.never_fired(settings),
-            ));
-        }
         let report = Report {
             entries,
-            assumptions: assumptions::describe(plan, warnings),
+            assumptions: assumptions::describe(plan, &unchecked),
             states: findings.states,
         };
         if plan.tests_for_real_clock && (findings.is_complete || report.has(Verdict::Proved)) {
@@ -354,9 +370,12 @@ fn obstacle<'a>(
         });
         let message = plan.full_link(&last).expect("the fact has replayed");
         let names = &machine.settings.names;
+        let unbounded = match machine.settings.unlimited_duplicates() {
+            Some(_) => "the duplicates",
+            None => "the pauses and the delay",
+        };
         let reason = format!(
-            "over {} messages from {} wait for {}; bound the pauses and the delay, or raise \
-             `max_in_flight`",
+            "over {} messages from {} wait for {}; bound {unbounded}, or raise `max_in_flight`",
             plan.max_in_flight, names[message.src], names[message.dst]
         );
         Some((reason, Some(path)))

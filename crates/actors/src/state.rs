@@ -31,6 +31,9 @@ impl<A: Checkable> State<A> {
     }
 
     /// The state of an actor, or `None` while it is down. Panics if there is no such actor.
+    ///
+    /// An actor that has not started has the state that it will start with, unless it is down until a
+    /// [late start](crate::System::late_starts).
     pub fn actor(&self, id: impl Into<Id>) -> Option<&A::State> {
         let process = &self.world.actors[usize::from(id.into())];
         process.state.as_ref().map(Value::get)

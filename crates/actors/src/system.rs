@@ -44,7 +44,8 @@ impl<A: Checkable> System<A> {
 
     /// A system without a clock, in which timers and messages take any time.
     ///
-    /// Unlike in stateright's default `ActorModel`, messages keep their order and arrive once.
+    /// Messages keep their order and arrive once. For the network of stateright's default `ActorModel`, add
+    /// `.reordering().duplicates(Unlimited)`.
     pub fn untimed() -> Self {
         Self::with(Settings::new(None))
     }
@@ -97,9 +98,18 @@ impl<A: Checkable> System<A> {
         self.with_new_handlers()
     }
 
-    /// Lets these actors start at any time or never, instead of together with the others.
+    /// Assumes that the actors start in the same instant, as if `on_start` described a system that is already running.
     ///
-    /// Until then an actor is down, and misses its messages. A further call adds actors.
+    /// Otherwise each starts at any time, and at the latest when its first message arrives. A common start can hide a
+    /// race, and the report says that it is assumed. It does not apply to [late starts](Self::late_starts).
+    pub fn start_together(mut self) -> Self {
+        self.plan.machine.settings.starts_together = true;
+        self
+    }
+
+    /// Lets these actors be down until they start, which is at any time or never. So they can miss messages.
+    ///
+    /// A further call adds actors.
     pub fn late_starts(mut self, actors: impl IntoIterator<Item = impl Into<Id>>) -> Self {
         let late = &mut self.plan.machine.settings.late_starters;
         *late = indices(late.iter().copied().chain(indices(actors)));
@@ -179,8 +189,9 @@ impl<A: Checkable> System<A> {
         self
     }
 
-    /// Lets these actors crash between two handlers, and restart from their storage at any time or never.
+    /// Lets these actors crash, and restart from their storage at any time or never.
     ///
+    /// A crash falls between two handlers, or just before a `save` that follows a `send`.
     /// An actor loses its state, its timers, its random choices, and the messages that arrive while it is down.
     pub fn crashes(
         self,
@@ -190,10 +201,8 @@ impl<A: Checkable> System<A> {
         self.fault(FaultKind::Crash(indices(actors)), count.into())
     }
 
-    /// Lets the [crashes](Self::crashes) also happen within a handler, just before each `save` that
-    /// follows a `send`. Without this, such a handler gets a warning.
-    pub fn crashes_before_saves(mut self) -> Self {
-        self.plan.machine.settings.crashes_before_saves = true;
+    /// Changes nothing, since [`crashes`](Self::crashes) includes the crash between a `send` and a `save`.
+    pub fn crashes_before_saves(self) -> Self {
         self
     }
 
@@ -257,7 +266,8 @@ impl<A: Checkable> System<A> {
     }
 
     /// Adds a condition that must never hold for longer than `longest` without a break, such as
-    /// "A waits for the lock". It is vacuous if the condition never holds.
+    /// "A waits for the lock". The time counts once all actors have started. It is vacuous if the
+    /// condition never holds after that.
     pub fn never_longer_than(
         self,
         name: &str,
@@ -304,7 +314,7 @@ impl<A: Checkable> System<A> {
         self
     }
 
-    /// Leaves out properties, such as `token-order` for a lock without tokens. The report lists them.
+    /// Leaves out properties. The report lists them, and also those whose events no step has.
     pub fn skip<'a>(mut self, properties: impl IntoIterator<Item = &'a str>) -> Self {
         self.plan
             .skipped

@@ -1,5 +1,7 @@
 //! JUnit XML, with a test case for each property. A library for it would add a dozen crates to every user's build.
 
+use std::path::Path;
+
 use fencepost_escape::markup;
 
 use crate::error::Error;
@@ -10,6 +12,21 @@ struct Case<'a> {
     element: &'static str,
     message: &'a str,
     details: String,
+}
+
+/// A slip of the shell's completion must not cost the user a file of their project.
+pub(super) fn require_no_source(file: &Path) -> Result<(), Error> {
+    let existing = file.canonicalize().unwrap_or_default();
+    let extension = existing.extension().unwrap_or_default();
+    if ["rs", "toml", "lock"]
+        .iter()
+        .any(|source| extension.eq_ignore_ascii_case(source))
+    {
+        return Err(Error(format!(
+            "cannot write {file:?}: that would overwrite a source file; give it another name"
+        )));
+    }
+    Ok(())
 }
 
 pub(super) fn xml(suite: &str, result: &Result<Report, Error>) -> String {

@@ -154,6 +154,7 @@ impl<O: Args> Command<O> {
 }
 
 fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Result<u8, Error> {
+    junit.as_deref().map_or(Ok(()), junit::require_no_source)?;
     let result = search.check(&mut plan).map(|(report, _)| report);
     if let Some(file) = junit {
         let program = PathBuf::from(env::args_os().next().unwrap_or_default());

@@ -1,7 +1,7 @@
 //! Runs a check, and prints its counterexamples while the search goes on.
 
 use std::io::{self, Write};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, MutexGuard};
 
 use crate::error::Error;
 use crate::output::timeline::Detail;
@@ -10,11 +10,17 @@ use crate::report::{COUNTEREXAMPLE, Execution, Paths, Report, Verdict};
 use crate::semantics::property::BuiltIn;
 use crate::semantics::step::Path;
 
-/// Whether the standard output, which the process shares, has the one counterexample of a brief report.
-static HAS_COUNTEREXAMPLE: AtomicBool = AtomicBool::new(false);
+/// The properties whose counterexamples are on the standard output, which the process shares. A search that starts again
+/// finds them again.
+static PRINTED: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+fn printed() -> MutexGuard<'static, Vec<String>> {
+    PRINTED.lock().expect("no code panics with this lock")
+}
 
 pub(super) fn check(plan: &mut Plan, is_verbose: bool) -> Result<(Report, Paths), Error> {
-    HAS_COUNTEREXAMPLE.store(false, Relaxed);
+    printed().clear();
+    let postponed = Some(BuiltIn::BeliefOverlap.name()).filter(|name| plan.may_tolerate(name));
     let (report, paths) = Report::check(
         plan,
         if is_verbose {
@@ -28,7 +34,7 @@ pub(super) fn check(plan: &mut Plan, is_verbose: bool) -> Result<(Report, Paths)
         if entry.is_tolerated {
             !is_brief
         } else if entry.verdict == Verdict::Violated {
-            entry.name == PANIC || plan.may_tolerate(&entry.name)
+            entry.name == PANIC || Some(entry.name.as_str()) == postponed
         } else {
             !(is_brief && report.has(Verdict::Violated))
         }
@@ -38,13 +44,14 @@ pub(super) fn check(plan: &mut Plan, is_verbose: bool) -> Result<(Report, Paths)
 }
 
 fn print_each(plan: &Plan, names: &[&str], path: &Path) {
-    print_counterexample(plan, &failing(plan, names), path, Detail::Steps);
+    print_counterexample(plan, &to_print(plan, names), path, Detail::Steps);
 }
 
 /// Prints only the first counterexample, unless the user has named the properties.
 fn print_briefly(plan: &Plan, names: &[&str], path: &Path) {
-    let names = failing(plan, names);
-    if names.is_empty() || (HAS_COUNTEREXAMPLE.swap(true, Relaxed) && !plan.has_named_properties) {
+    let has_counterexample = !printed().is_empty();
+    let names = to_print(plan, names);
+    if names.is_empty() || (has_counterexample && !plan.has_named_properties) {
         return;
     }
     // Tokens, reads and writes explain these. For the others, any message can be the cause.
@@ -66,14 +73,13 @@ fn print_briefly(plan: &Plan, names: &[&str], path: &Path) {
     print_counterexample(plan, &names, path, detail);
 }
 
-/// Whether the others are tolerated is known only after the search.
-fn failing<'a>(plan: &Plan, names: &[&'a str]) -> Vec<&'a str> {
-    Vec::from_iter(
-        names
-            .iter()
-            .copied()
-            .filter(|name| !plan.may_tolerate(name)),
-    )
+/// Notes and returns the new failures. Whether the others are tolerated is known only after the search.
+fn to_print<'a>(plan: &Plan, names: &[&'a str]) -> Vec<&'a str> {
+    let mut printed = printed();
+    let mut names = names.to_vec();
+    names.retain(|name| !plan.may_tolerate(name) && !printed.iter().any(|known| known == name));
+    printed.extend(names.iter().copied().map(str::to_owned));
+    names
 }
 
 fn print_counterexample(plan: &Plan, names: &[&str], path: &Path, detail: Detail) {

@@ -10,7 +10,7 @@ use crate::plan::{Plan, Property};
 use crate::semantics::property::BuiltIn;
 use crate::semantics::settings::{FaultKind, Settings};
 
-pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
+pub(crate) fn describe(plan: &Plan, without_events: &[BuiltIn]) -> String {
     let settings = &plan.machine.settings;
     let (faults, absent) = faults(settings);
     let actors = format!(
@@ -22,12 +22,20 @@ pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
     if !plan.skipped.is_empty() {
         unchecked.push(plan.skipped.join(", "));
     }
-    let belief = BuiltIn::BeliefOverlap.name();
-    let is_unasked = plan.checked().any(|property| plan.is_unasked(property));
-    if is_unasked || !(settings.has_events || plan.has_own_belief_overlap()) {
-        unchecked.push(format!(
-            "{belief} (two clients at work at once): no step had an `Event::start_work`"
-        ));
+    let never_at_work = !(settings.has_events || plan.has_own_belief_overlap());
+    let without_events = if never_at_work {
+        &[BuiltIn::BeliefOverlap]
+    } else {
+        without_events
+    };
+    for alike in without_events.chunk_by(|one, other| one.event() == other.event()) {
+        let names = Vec::from_iter(alike.iter().map(|property| property.name())).join(", ");
+        let meaning = match alike {
+            [BuiltIn::BeliefOverlap] => " (two clients at work at once)",
+            _ => "",
+        };
+        let event = alike[0].event();
+        unchecked.push(format!("{names}{meaning}: no step had an `Event::{event}`"));
     }
     let boundaries = plan
         .machine
@@ -35,7 +43,6 @@ pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
         .iter()
         .map(|boundary| format!("boundary: {}", boundary.name));
     let sections = [
-        ("Warning", warnings),
         (
             "Bounds",
             [vec![actors], faults, boundaries.collect()].concat(),
@@ -109,33 +116,44 @@ fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
     (lines, absent)
 }
 
+fn starts(plan: &Plan) -> Vec<String> {
+    let settings = &plan.machine.settings;
+    let late = &settings.late_starters;
+    let mut lines = Vec::new();
+    if !late.is_empty() {
+        let names = settings.list(late);
+        lines.push(format!(
+            "{names} can start at any time, and miss earlier messages"
+        ));
+    }
+    if late.len() < settings.names.len() {
+        let others = if late.is_empty() { "" } else { "other " };
+        lines.push(if settings.starts_together {
+            format!("all {others}actors start together, which can hide a race")
+        } else {
+            format!(
+                "each {others}actor starts at any time, and at the latest with its first message"
+            )
+        });
+    }
+    if !plan.machine.watchdogs.is_empty() {
+        lines.push("a time limit counts once all actors have started".to_owned());
+    }
+    lines
+}
+
 fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     let settings = &plan.machine.settings;
-    let atomic = if settings.crashes_before_saves {
-        "can crash between a send and a save"
-    } else {
+    let atomic = if absent_faults.contains(&"crashes") {
         "is atomic"
-    };
-    let starters = if settings.late_starters.is_empty() {
-        "all actors"
     } else {
-        "the other actors"
+        "can crash between a send and a later save"
     };
     let mut lines = vec![match settings.tick {
-        Some(tick) => format!(
-            "a tick is {tick:?}; {starters} start together; a handler {atomic} and takes no time"
-        ),
+        Some(tick) => format!("a tick is {tick:?}; a handler takes no time, and {atomic}"),
         None => format!("a timer can fire at any time; a handler {atomic}"),
     }];
-    if !settings.late_starters.is_empty() {
-        lines.insert(
-            0,
-            format!(
-                "{} can start at any time",
-                settings.list(&settings.late_starters)
-            ),
-        );
-    }
+    lines.extend(starts(plan));
     if settings.tick.is_some() && !absent_faults.contains(&"pauses") {
         lines.push("a pause keeps back all of a handler's messages, or none".to_owned());
     }

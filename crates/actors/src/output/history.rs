@@ -19,6 +19,7 @@ pub(super) struct Record {
     pub(super) changes_state: bool,
     /// Whether its actor has saved anything before.
     pub(super) has_storage: bool,
+    pub(super) sends: Vec<(usize, Value)>,
     /// The timers that it sets. No range cancels the timer.
     pub(super) timers: Vec<(Value, Option<Range<Duration>>)>,
     /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
@@ -52,6 +53,10 @@ impl Record {
                 .iter()
                 .any(|reaction| state != Some(&reaction.state)),
             has_storage: actors[made.actor].storage.is_some(),
+            sends: reactions
+                .iter()
+                .flat_map(|reaction| reaction.effects.commands.sends.iter().cloned())
+                .collect(),
             timers: reactions
                 .iter()
                 .flat_map(|reaction| reaction.effects.commands.timers.values().cloned())
@@ -61,7 +66,11 @@ impl Record {
         }
     }
 
-    /// Whether it is a fault or the end of one, or receives a message out of order or in vain.
+    pub(super) fn is_late_start(&self) -> bool {
+        self.made.input == Input::Start && !self.time.is_zero()
+    }
+
+    /// Whether it is a fault, the end of one or a late start, or receives a message out of order or in vain.
     pub(super) fn is_unusual(&self) -> bool {
         let Move {
             input,
@@ -73,6 +82,7 @@ impl Record {
             || crash.is_some()
             || matches!(input, Input::Resume | Input::Restart | Input::Lose(_))
             || input.envelope().is_some_and(|sent| sent.position > 0)
+            || self.is_late_start()
             || self.ignores_answer
     }
 }

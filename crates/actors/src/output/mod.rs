@@ -3,11 +3,11 @@
 pub(crate) mod assumptions;
 pub(crate) mod cause;
 mod columns;
+mod copies;
 pub(crate) mod drawing;
 mod history;
 mod repeats;
 pub(crate) mod report;
 mod result;
 pub(crate) mod timeline;
-pub(crate) mod warnings;
 pub(crate) mod wording;

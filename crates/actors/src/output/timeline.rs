@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fencepost_escape::printable;
 
+use super::copies::Unreceived;
 use super::history::{End, Record, Tenure};
 use super::repeats::{self, Repeat};
 use super::wording::{self, Made, count, sentences};
@@ -38,6 +39,7 @@ pub(crate) struct Timeline<'a> {
     /// The ticks that the last row stands for.
     idle_ticks: u32,
     violated: Vec<&'a str>,
+    unreceived: Unreceived,
 }
 
 pub(crate) struct Row {
@@ -68,11 +70,12 @@ impl<'a> Timeline<'a> {
             now: Duration::ZERO,
             idle_ticks: 0,
             violated: Vec::new(),
+            unreceived: Unreceived::default(),
         };
-        for step in path {
+        for (index, step) in path.iter().enumerate() {
             match step {
                 Step::Wait(ticks) => timeline.add_wait(*ticks),
-                Step::Moves(_) => timeline.add_moves(step),
+                Step::Moves(_) => timeline.add_moves(step, index == 0),
             }
             timeline.add_violations();
         }
@@ -130,7 +133,8 @@ impl<'a> Timeline<'a> {
             }));
     }
 
-    fn add_moves(&mut self, step: &Step) {
+    fn add_moves(&mut self, step: &Step, is_first: bool) {
+        let settings = &self.plan.machine.settings;
         let mut made: Vec<Made> = Vec::new();
         let after = self
             .plan
@@ -138,8 +142,12 @@ impl<'a> Timeline<'a> {
             .next_with(&self.world, step, &mut |next, events| {
                 made.push((next.clone(), events.to_vec()));
             });
-        for (next, events) in &made {
-            let record = Record::new(&self.plan.machine, &self.world, self.now, next, events);
+        for (next, events) in &mut made {
+            let mut record = Record::new(&self.plan.machine, &self.world, self.now, next, events);
+            if settings.network_is_set() {
+                self.unreceived.follow(settings, next, &record.sends);
+                record.made = next.clone();
+            }
             self.history.push(record);
         }
         self.world = after;
@@ -151,21 +159,13 @@ impl<'a> Timeline<'a> {
             }
             return;
         }
-        // A start is worth a row only if it is late, has events, crashes or fails.
+        // A start in the first step is worth a row only if it has events, crashes or fails.
         let failed = made.pop_if(|_| self.world.failure.is_some());
         made.retain(|(next, events)| {
-            next.input != Input::Start
-                || self
-                    .plan
-                    .machine
-                    .settings
-                    .late_starters
-                    .contains(&next.actor)
-                || next.crash.is_some()
-                || !events.is_empty()
+            !is_first || next.input != Input::Start || next.crash.is_some() || !events.is_empty()
         });
         made.extend(failed);
-        let sentences = sentences(&self.plan.machine.settings, &made);
+        let sentences = sentences(settings, &made);
         let moves_per_row = if sentences.len() == 1 { made.len() } else { 1 };
         for (text, moves) in sentences.into_iter().zip(made.chunks(moves_per_row)) {
             self.add(text).moves = moves.iter().map(|(next, _)| next.clone()).collect();

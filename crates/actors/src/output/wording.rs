@@ -54,8 +54,10 @@ pub(crate) fn step(settings: &Settings, step: &Step) -> String {
 pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
     let mut names: Vec<_> = settings.names.iter().map(String::as_str).collect();
     let separate = made.iter().map(|it| sentence(&names, it)).collect();
-    let has_hold = made.iter().any(|(next, _)| next.is_hold());
-    if has_hold || made.len() < 2 || made.len() != settings.lockstep.len() {
+    let has_fault = made
+        .iter()
+        .any(|(next, _)| next.is_hold() || next.crash.is_some());
+    if has_fault || made.len() < 2 || made.len() != settings.lockstep.len() {
         return separate;
     }
     for server in &settings.lockstep {
@@ -125,6 +127,7 @@ pub(super) fn event_phrase(client: &str, event: &Event) -> String {
 pub(crate) fn actor_state(name: &str, process: &Process) -> String {
     match &process.state {
         Some(state) if process.pause.is_some() => format!("{name} (paused): {state:?}"),
+        Some(state) if process.is_unstarted => format!("{name} (not started): {state:?}"),
         Some(state) => format!("{name}: {state:?}"),
         None if process.is_unstarted => format!("{name} has not started"),
         None => format!("{name} is down"),

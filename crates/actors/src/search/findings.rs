@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use super::cut_timers::CutTimers;
 use crate::plan::{Plan, Property};
 use crate::semantics::failure::Failure;
 use crate::semantics::property::{BuiltIn, Evidence};
@@ -168,10 +167,11 @@ impl Confirmed {
         }
     }
 
-    /// Whether a violation is sure to fail the check. One that may be tolerated is not.
-    pub(super) fn has_violation(&self, plan: &Plan) -> bool {
+    /// Whether a violation fails the check, as far as the search has come. One is tolerated only once the data has events.
+    pub(crate) fn has_violation(&self, plan: &Plan) -> bool {
         plan.checked().enumerate().any(|(index, property)| {
-            self.worst(index) == Some(Evidence::Violated) && !plan.may_tolerate(property.name())
+            self.worst(index) == Some(Evidence::Violated)
+                && !(plan.may_tolerate(property.name()) && plan.has_data())
         })
     }
 
@@ -180,7 +180,9 @@ impl Confirmed {
         let is_decided = |(index, property): (usize, &Property)| match property {
             Property::Sometimes(_) => self.worst(index).is_some(),
             // A check that has failed does not go on to look for work events.
-            _ if plan.is_unasked(property) => self.has_violation(plan),
+            Property::BuiltIn(BuiltIn::BeliefOverlap) if plan.is_unasked(property) => {
+                self.has_violation(plan)
+            }
             _ => self.worst(index) == Some(Evidence::Violated),
         };
         self.failure.is_some() || plan.checked().enumerate().all(is_decided)
@@ -208,7 +210,6 @@ pub(crate) struct Findings {
     /// Whether every reachable state was covered, up to the full links.
     pub(crate) is_complete: bool,
     pub(crate) states: usize,
-    pub(crate) cut_timers: CutTimers,
 }
 
 impl Findings {

@@ -1,6 +1,5 @@
 //! The search. It merges zones, and counts only those facts that replay with exact times.
 
-mod cut_timers;
 pub(crate) mod findings;
 mod limits;
 pub(crate) mod pass;

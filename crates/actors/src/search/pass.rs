@@ -73,8 +73,10 @@ struct Node {
 impl Pass {
     pub(super) fn new(plan: &Plan, precision: Precision, on_violation: OnViolation) -> Self {
         let mut plan = plan.clone();
-        plan.machine.folds_resends =
-            precision == Precision::Merged && plan.machine.settings.lockstep.is_empty();
+        let settings = &plan.machine.settings;
+        plan.machine.folds_resends = precision == Precision::Merged
+            && settings.lockstep.is_empty()
+            && !settings.network_is_set();
         Pass {
             findings: Findings {
                 confirmed: Confirmed::new(&plan),
@@ -228,8 +230,6 @@ impl Pass {
             if is_cut || self.findings.confirmed.stopped_clock.is_some() {
                 return None;
             }
-        } else if let Some(step) = step {
-            self.findings.cut_timers.add_step(step);
         }
         if let Some(from) = from
             && step.is_some_and(|step| is_instant_delivery(&self.plan.machine, step))
@@ -269,9 +269,6 @@ impl Pass {
     }
 
     fn leave_boundary(&mut self, from: &Node, outside: &World) {
-        if !from.world.is_beyond_boundary {
-            self.findings.cut_timers.add_cut(&from.world);
-        }
         if self.findings.confirmed.lacks(&Fact::StoppedClock)
             && keeps_delivering(&self.plan.machine, outside)
         {
@@ -284,9 +281,12 @@ impl Pass {
     /// Returns whether the limits allow another state.
     fn count_state(&mut self) -> bool {
         let states = self.findings.states;
+        let has_failed = self.findings.confirmed.has_violation(&self.plan);
+        self.failed_at = self.failed_at.or(Some(states)).filter(|_| has_failed);
         if let AtMost(further) = self.plan.states_after_failure
-            && self.findings.confirmed.has_violation(&self.plan)
-            && states >= *self.failed_at.get_or_insert(states) + further
+            && self
+                .failed_at
+                .is_some_and(|failed_at| states >= failed_at + further)
         {
             self.findings.limit = Some(format!(
                 "stopped {further} states after the first counterexample"

@@ -84,7 +84,8 @@ fn signatures(servers: &[usize], world: &World, zone: &Zone) -> SmallVec<[Signat
     };
     for &server in servers {
         let process = &world.actors[server];
-        let part = hash(&(&process.state, &process.storage, process.pause.is_some()));
+        let is_waiting = process.pause.is_some() || process.is_unstarted;
+        let part = hash(&(&process.state, &process.storage, is_waiting));
         add(server, part, Countdown::Never);
     }
     for timer in &world.timers {

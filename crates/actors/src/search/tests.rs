@@ -1,5 +1,7 @@
 //! Seeded random actors give the same evidence with ticks, exact zones, merged zones and symmetry.
 
+mod duplicates;
+
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
@@ -16,8 +18,12 @@ use crate::event::{Event, Observation};
 use crate::limit::Limit::Unlimited;
 use crate::plan::{Plan, Property};
 use crate::semantics::enabled::{can_wait, enabled, starts};
+use crate::semantics::reaction::Call;
+use crate::semantics::start::waiting_for;
 use crate::semantics::step::Step;
+use crate::semantics::transition::Machine;
 use crate::semantics::value::hash;
+use crate::semantics::world::World;
 use crate::system::System;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -70,7 +76,10 @@ impl Actor for Random {
 
     fn on_start(&self, id: Id, saved: &Option<u32>, o: &mut Out<Self>) -> u32 {
         let mut state = saved.unwrap_or(0);
-        self.react(id, &mut state, 9, None, o);
+        // Four actors that all start at their own time are too many for most searches in ticks.
+        if usize::from(id) < SERVERS[0] || self.seed.is_multiple_of(3) {
+            self.react(id, &mut state, 9, None, o);
+        }
         state
     }
 
@@ -105,7 +114,7 @@ fn random_system(seed: u64) -> System<Random> {
         .never_longer_than("odd", roll(4) * SECOND, |state| {
             state.actor(0).is_some_and(|own| own % 2 == 1)
         });
-    system = match roll(10) {
+    system = match roll(13) {
         0 => system.pauses([0, 1], 2, SECOND),
         1 => system.pauses(0..4, 1, Unlimited),
         2 => system
@@ -114,15 +123,21 @@ fn random_system(seed: u64) -> System<Random> {
         3 => system
             .pauses([0, 1], 1, 2 * SECOND)
             .deadlines(|timer| *timer < 2),
-        4 => system.crashes(SERVERS, 1).crashes_before_saves(),
+        4 => system.crashes(SERVERS, 1),
         5 => system.losses(1).drift([0], 100),
         6 => system.duplicates(1).reordering(),
         7 => system.lockstep(SERVERS).pauses([0], 1, SECOND),
         8 => system.delay(Unlimited).reordering(),
+        9 => system.delay(Unlimited).reordering().duplicates(Unlimited),
+        10 => system.duplicates(Unlimited),
+        11 => system.lockstep(SERVERS).crashes([0], 1),
         _ => system.pauses([0], 1, 3 * SECOND).crashes([0], 1),
     };
     if roll(5) == 0 {
         system = system.late_starts([1]);
+    }
+    if roll(4) == 0 {
+        system = system.start_together();
     }
     (0..8).fold(system, |system, number| {
         system.invariant(&number.to_string(), move |state| {
@@ -131,11 +146,25 @@ fn random_system(seed: u64) -> System<Random> {
     })
 }
 
+/// Unlike in a check, no actor starts at once unless it must.
+fn initial_worlds(machine: &Machine) -> Vec<World> {
+    let mut world = machine.before_start();
+    if machine.settings.starts_together {
+        let started = |start| machine.next(&world, &start);
+        return starts(machine).into_iter().map(started).collect();
+    }
+    for (actor, process) in world.actors.iter_mut().enumerate() {
+        if !process.is_unstarted {
+            *process = waiting_for(&machine.call(actor, Call::Start { storage: None }).unwrap());
+        }
+    }
+    vec![world]
+}
+
 /// Takes every step, tick by tick and without any reduction.
 fn search_ticks(plan: &Plan) -> Option<Confirmed> {
     let machine = &plan.machine;
-    let started = |start| machine.next(&machine.before_start(), &start);
-    let mut open = Vec::from_iter(starts(machine).into_iter().map(started));
+    let mut open = initial_worlds(machine);
     let (mut visited, mut confirmed) = (HashSet::new(), Confirmed::new(plan));
     while let Some(world) = open.pop() {
         if visited.len() > MAX_STATES {

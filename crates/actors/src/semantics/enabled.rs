@@ -1,5 +1,6 @@
 //! Which moves a state allows.
 
+use std::borrow::Cow;
 use std::slice;
 
 use super::countdown::Countdown;
@@ -50,13 +51,16 @@ pub(crate) fn enabled(machine: &Machine, world: &World) -> Vec<Step> {
     let settings = &machine.settings;
     let mut moves = ordinary_moves(settings, world);
     moves.extend(faults(settings, world, &moves));
-    if settings.crashes_before_saves {
-        let crashes = moves
-            .iter()
-            .flat_map(|whole| crashes_within(machine, world, whole));
-        moves.extend(Vec::from_iter(crashes));
-    }
+    // An actor must start before it receives anything, but its message can be lost before that.
+    moves.retain(|made| {
+        !world.actors[made.actor].is_unstarted
+            || matches!(made.input, Input::Start | Input::Lose(_))
+    });
     let mut groups = group(settings, moves);
+    let crashed = groups
+        .iter()
+        .flat_map(|moves| with_crashes(machine, world, moves));
+    groups.extend(Vec::from_iter(crashed));
     let held = groups
         .iter()
         .flat_map(|moves| with_holds(machine, world, moves));
@@ -71,7 +75,9 @@ fn group(settings: &Settings, moves: Vec<Move>) -> Vec<Vec<Move>> {
     }
     let mut groups: Vec<Vec<Move>> = Vec::new();
     for next in moves {
-        let matches = |member: &Move| member.matches(&next, &settings.lockstep);
+        // A copy arrives alone, and a set does not tell a copy from its original.
+        let is_alone = settings.network_is_set() && next.input.envelope().is_some();
+        let matches = |member: &Move| !is_alone && member.matches(&next, &settings.lockstep);
         match groups.iter_mut().find(|group| group.iter().all(matches)) {
             Some(group) => group.push(next),
             None => groups.push(vec![next]),
@@ -141,7 +147,7 @@ fn can_postpone_pause(settings: &Settings, world: &World, actor: usize) -> bool 
 pub(crate) fn can_pause(settings: &Settings, world: &World, actor: usize) -> bool {
     let mut faults = settings.faults.iter().zip(&world.faults_left);
     settings.tick.is_some()
-        && world.actors[actor].state.is_some()
+        && world.actors[actor].is_up()
         && !world.is_paused(actor)
         && faults.any(|(fault, left)| !left.is_zero() && fault.pauses(actor))
 }
@@ -171,11 +177,14 @@ fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
                 msg: message.msg.clone(),
             };
             if world.actors[dst].state.is_none() {
-                moves.push(Move::new(dst, Input::Lose(envelope())));
+                if !settings.network_is_set() {
+                    moves.push(Move::new(dst, Input::Lose(envelope())));
+                }
                 continue;
             }
             moves.push(Move::new(dst, Input::Receive(envelope())));
-            if message.is_repeated {
+            // The copies that a fault allows are real, so they replay.
+            if message.is_repeated && settings.unlimited_duplicates().is_none() {
                 moves.push(Move::new(dst, Input::ReceiveCopy(envelope())));
             }
         }
@@ -226,13 +235,14 @@ fn faults(settings: &Settings, world: &World, moves: &[Move]) -> Vec<Move> {
         };
         match &fault.kind {
             _ if world.faults_left[index].is_zero() => {}
+            FaultKind::Loss | FaultKind::Duplicate if settings.network_is_set() => {}
             FaultKind::Loss => deliveries().for_each(|(dst, lost)| add(dst, Input::Lose(lost))),
             FaultKind::Duplicate => {
                 deliveries().for_each(|(dst, copy)| add(dst, Input::ReceiveCopy(copy)));
             }
             FaultKind::Crash(actors) => {
                 for &actor in actors {
-                    if world.actors[actor].state.is_some() {
+                    if world.actors[actor].is_up() {
                         add(actor, Input::Crash);
                     }
                 }
@@ -249,12 +259,32 @@ fn faults(settings: &Settings, world: &World, moves: &[Move]) -> Vec<Move> {
     faults
 }
 
+/// The moves of one step, up to each crash within one of them.
+fn with_crashes(machine: &Machine, world: &World, moves: &[Move]) -> Vec<Vec<Move>> {
+    let mut steps = Vec::new();
+    if !machine.settings.can_crash(moves[0].actor) {
+        return steps;
+    }
+    for (index, whole) in moves.iter().enumerate() {
+        let earlier = &moves[..index];
+        let world = if earlier.is_empty() {
+            Cow::Borrowed(world)
+        } else {
+            Cow::Owned(machine.next(world, &Step::Moves(earlier.to_vec())))
+        };
+        for crash in crashes_within(machine, &world, whole) {
+            steps.push([earlier, &[crash]].concat());
+        }
+    }
+    steps
+}
+
 /// The move, cut short before each `save` that follows a `send`.
 fn crashes_within(machine: &Machine, world: &World, whole: &Move) -> Vec<Move> {
     let (settings, actor) = (&machine.settings, whole.actor);
     let mut moves = Vec::new();
     let is_deferred = world.is_paused(actor) && whole.input != Input::Resume;
-    if !settings.crashes_before_saves || is_deferred || world.failure.is_some() {
+    if is_deferred || world.failure.is_some() {
         return moves;
     }
     for (fault, left) in world.faults_left.iter().enumerate() {

@@ -9,6 +9,17 @@ pub(crate) enum Failure {
     Invalid(String),
     /// A drifting timer falls between two ticks. A check then starts again with a shorter tick.
     DriftNeedsShorterTick,
+    /// An event depends on what the network has forgotten. A check then starts again, and keeps that.
+    Needs(Need),
+}
+
+/// What the ledger may need to know of the messages, if the network is a set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Need {
+    /// Their order on each link to this actor, or to one that is interchangeable with it.
+    Order(usize),
+    /// The grants that they announce.
+    Grants,
 }
 
 pub(crate) fn invalid<T>(message: impl Into<String>) -> Result<T, Failure> {

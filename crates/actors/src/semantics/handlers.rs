@@ -1,9 +1,9 @@
 //! Caches the reactions of the actors, and checks that they are deterministic and symmetric.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
-use std::{iter, thread};
+use std::{iter, mem, thread};
 
 use foldhash::fast::FixedState;
 
@@ -11,7 +11,7 @@ use super::failure::{Failure, asymmetric, catch_panic, invalid};
 use super::reaction::{Call, Checkable, Mapping, Reaction, react};
 use super::settings::Settings;
 use super::value::Interner;
-use crate::event::{Event, Kind};
+use crate::event::Kind;
 
 /// Long enough for a clock that counts whole seconds to advance.
 const CLOCK_TEST_GAP: Duration = Duration::from_millis(1020);
@@ -28,7 +28,8 @@ struct Cache {
     values: Interner,
     reactions: HashMap<(usize, Call), Result<Arc<Reaction>, Failure>, FixedState>,
     last_new_call: Option<Instant>,
-    has_work_events: bool,
+    /// One example of each variant that has occurred.
+    kinds: Vec<Kind>,
 }
 
 impl Handlers {
@@ -52,7 +53,7 @@ impl Handlers {
             values,
             reactions,
             last_new_call,
-            has_work_events,
+            kinds,
         } = &mut *self.cache();
         let result = reactions
             .entry((actor, call))
@@ -65,7 +66,12 @@ impl Handlers {
                     self.require_symmetry(settings, actor, call, &reaction, values)?;
                 }
                 *last_new_call = Some(Instant::now());
-                *has_work_events |= reaction.has_event(Kind::is_work);
+                for event in &reaction.effects.events {
+                    let variant = mem::discriminant(&event.kind);
+                    if kinds.iter().all(|kind| mem::discriminant(kind) != variant) {
+                        kinds.push(event.kind);
+                    }
+                }
                 Ok(Arc::new(reaction))
             });
         result.clone()
@@ -93,27 +99,9 @@ impl Handlers {
         })
     }
 
-    /// The actors that have sent before they saved, in any call so far.
-    pub(crate) fn early_senders(&self) -> BTreeSet<usize> {
-        let cache = self.cache();
-        let early = cache.reactions.iter().filter(|(_, result)| {
-            result
-                .as_ref()
-                .is_ok_and(|reaction| !reaction.before_saves.is_empty())
-        });
-        early.map(|((actor, _), _)| *actor).collect()
-    }
-
-    /// Whether any call so far starts or ends work.
-    pub(crate) fn has_work_events(&self) -> bool {
-        self.cache().has_work_events
-    }
-
-    /// The events of all calls so far, in no order.
-    pub(crate) fn events(&self) -> Vec<Event> {
-        let cache = self.cache();
-        let reactions = cache.reactions.values().flatten();
-        Vec::from_iter(reactions.flat_map(|reaction| reaction.effects.events.iter().copied()))
+    /// Whether any call so far has an event of a wanted variant.
+    pub(crate) fn has_event(&self, is_wanted: fn(Kind) -> bool) -> bool {
+        self.cache().kinds.iter().copied().any(is_wanted)
     }
 
     /// Whether a resource has accepted a message as a write in one call, and not in another.

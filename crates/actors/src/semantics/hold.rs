@@ -15,15 +15,12 @@ use crate::event::{Event, Kind};
 /// The moves of one step, followed by each pause that can keep their messages back.
 pub(super) fn with_holds(machine: &Machine, world: &World, moves: &[Move]) -> Vec<Vec<Move>> {
     let Move {
-        actor,
-        ref input,
-        crash,
-        ..
+        actor, ref input, ..
     } = moves[0];
     let mut steps = Vec::new();
     let is_deferred = world.is_paused(actor) && *input != Input::Resume;
-    if machine.settings.tick.is_none() || is_deferred || crash.is_some() || world.failure.is_some()
-    {
+    let has_crash = moves.iter().any(|made| made.crash.is_some());
+    if machine.settings.tick.is_none() || is_deferred || has_crash || world.failure.is_some() {
         return steps;
     }
     let sends = || {

@@ -20,6 +20,12 @@ pub(crate) struct Message {
     pub(crate) context: Context,
 }
 
+impl Message {
+    pub(crate) fn shares_link(&self, other: &Self) -> bool {
+        (self.src, self.dst) == (other.src, other.dst)
+    }
+}
+
 /// Messages are most of a state, so their small fields are hashed as one word.
 impl Hash for Message {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
@@ -79,7 +85,7 @@ pub(crate) struct GrantRef {
 }
 
 /// What the ledger knows about a message. Actors cannot see it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Context {
     /// The grant that the sender was under.
     pub(crate) under: Option<GrantRef>,
@@ -103,7 +109,7 @@ pub(crate) struct Context {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Network {
-    /// Sorted by link, and then in the order sent.
+    /// Sorted by link, and then in the order sent, unless `message_set` has forgotten that.
     pub(crate) messages: Vec<Message>,
 }
 
@@ -115,8 +121,7 @@ impl Network {
     }
 
     pub(crate) fn links(&self) -> impl Iterator<Item = &[Message]> {
-        self.messages
-            .chunk_by(|a, b| (a.src, a.dst) == (b.src, b.dst))
+        self.messages.chunk_by(Message::shares_link)
     }
 
     pub(crate) fn send(&mut self, message: Message) {

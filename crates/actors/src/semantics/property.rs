@@ -55,6 +55,16 @@ impl BuiltIn {
         }
     }
 
+    /// The event without which it is not checked.
+    pub(crate) fn event(self) -> &'static str {
+        match self {
+            Self::GrantOverlap | Self::DoubleGrant => "grant",
+            Self::TokenOrder => "token",
+            Self::BeliefOverlap => "start_work",
+            Self::StaleOverwrite | Self::LostUpdate => "write",
+        }
+    }
+
     pub(crate) fn vacuity(self) -> &'static str {
         match self {
             Self::GrantOverlap => "no server has an `Event::grant` for two clients",

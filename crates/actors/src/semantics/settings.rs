@@ -6,7 +6,7 @@ use std::time::Duration;
 use stateright::actor::model_timeout;
 
 use super::countdown::{Countdown, Window};
-use super::failure::{Failure, asymmetric, invalid};
+use super::failure::{Failure, Need, asymmetric, invalid};
 use crate::limit::Limit::{self, AtMost, Unlimited};
 
 /// The ledger keeps sets of actors in a `u64`.
@@ -22,11 +22,13 @@ pub(crate) struct Settings {
     pub(crate) faults: Vec<Fault>,
     /// Actors, and the percentage by which their timers can be wrong.
     pub(crate) drifts: Vec<(Vec<usize>, u32)>,
+    pub(crate) starts_together: bool,
     pub(crate) late_starters: Vec<usize>,
     pub(crate) lockstep: Vec<usize>,
     pub(crate) interchangeable: Vec<usize>,
-    pub(crate) crashes_before_saves: bool,
     pub(crate) has_events: bool,
+    /// What the events have needed so far. `None` outside a check, which keeps everything.
+    pub(crate) needs: Option<Vec<Need>>,
     pub(crate) quorum: usize,
 }
 
@@ -65,11 +67,12 @@ impl Settings {
             reordering: false,
             faults: Vec::new(),
             drifts: Vec::new(),
+            starts_together: false,
             late_starters: Vec::new(),
             lockstep: Vec::new(),
             interchangeable: Vec::new(),
-            crashes_before_saves: false,
             has_events: false,
+            needs: None,
             quorum: 1,
         }
     }
@@ -97,16 +100,8 @@ impl Settings {
         for actor in &self.interchangeable {
             self.require_actor("`interchangeable`", *actor)?;
         }
-        if !self.lockstep.is_empty()
-            && (!self.interchangeable.is_empty() || self.crashes_before_saves)
-        {
-            return invalid(
-                "`lockstep` excludes `interchangeable` and `crashes_before_saves`; remove it",
-            );
-        }
-        let is_crash = |fault: &Fault| matches!(fault.kind, FaultKind::Crash(_));
-        if self.crashes_before_saves && !self.faults.iter().any(is_crash) {
-            return invalid("`crashes_before_saves` affects no actor; add `crashes`");
+        if !self.lockstep.is_empty() && !self.interchangeable.is_empty() {
+            return invalid("`lockstep` excludes `interchangeable`; remove one of them");
         }
         for fault in &self.faults {
             match &fault.kind {
@@ -232,6 +227,19 @@ impl Settings {
         self.faults
             .iter()
             .any(|fault| fault.crashes(actor) && !fault.count.is_zero())
+    }
+
+    /// The index of a fault that can repeat each message for ever.
+    pub(crate) fn unlimited_duplicates(&self) -> Option<usize> {
+        let mut faults = self.faults.iter();
+        faults.position(|fault| {
+            matches!(fault.kind, FaultKind::Duplicate) && fault.count == Unlimited
+        })
+    }
+
+    /// Whether the rules of `message_set` apply.
+    pub(crate) fn network_is_set(&self) -> bool {
+        self.reordering && self.delay == Unlimited && self.unlimited_duplicates().is_some()
     }
 
     /// The actor, or the first one that is interchangeable with it.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::value::Value;
 use crate::limit::Limit;
 
-/// An execution. Its first step starts the actors.
+/// An execution. Its first step starts those actors that start at once.
 pub(crate) type Path = Vec<Step>;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -104,6 +104,7 @@ impl Move {
     pub(crate) fn matches(&self, other: &Move, servers: &[usize]) -> bool {
         let are_peers = |a, b| a != b && servers.contains(&a) && servers.contains(&b);
         match (&self.input, &other.input) {
+            (Input::Start, Input::Start) => are_peers(self.actor, other.actor),
             (Input::Timeout(a), Input::Timeout(b)) => a == b && are_peers(self.actor, other.actor),
             (Input::Receive(a), Input::Receive(b)) => {
                 let is_call = a.src == b.src && are_peers(self.actor, other.actor);

@@ -10,9 +10,11 @@ use super::countdown::{Countdown, Window};
 use super::failure::{Failure, catch_panic, invalid};
 use super::handlers::Handlers;
 use super::ledger::{Lease, Ledger};
+use super::message_set;
 use super::network::Message;
 use super::reaction::{Call, Commands, Effects, Reaction};
 use super::settings::Settings;
+use super::start::before_first_step;
 use super::step::{Envelope, Input, Move, Step};
 use super::value::Value;
 use super::world::{Choice, Process, Timer, World};
@@ -41,9 +43,10 @@ pub(crate) type Listener<'a> = &'a mut dyn FnMut(&Move, &[Event]);
 impl Machine {
     pub(crate) fn before_start(&self) -> World {
         let actors = self.settings.names.len();
-        let process = |actor| Process {
-            is_unstarted: self.settings.late_starters.contains(&actor),
-            ..Process::default()
+        let failure = self.validate().err();
+        let process = |actor| match failure {
+            None => before_first_step(self, actor),
+            Some(_) => Process::default(),
         };
         World {
             actors: (0..actors).map(process).collect(),
@@ -55,7 +58,7 @@ impl Machine {
                 .map(|fault| fault.count)
                 .collect(),
             ledger: Ledger::new(if self.settings.has_events { actors } else { 0 }),
-            failure: self.validate().err(),
+            failure,
             ..World::default()
         }
     }
@@ -93,7 +96,14 @@ impl Machine {
             });
             world.failure = result.and_then(|()| self.set_watchdogs(&mut world)).err();
             world.ledger.judge_work(&before.ledger);
+            let is_set = self.settings.network_is_set();
+            if is_set {
+                message_set::forget_unneeded(&self.settings, &mut world.network);
+            }
             world.ledger.forget_unused_grants(&mut world.network);
+            if is_set {
+                message_set::merge_copies(&self.settings, &mut world.network);
+            }
         }
         world
     }
@@ -120,10 +130,13 @@ impl Machine {
         Ok(true)
     }
 
-    /// Beyond a boundary no watchdog starts, so an execution goes on there for a limited time.
+    /// No watchdog starts before all actors have. Beyond a boundary none starts either, so an execution goes on there for a limited time.
     fn set_watchdogs(&self, world: &mut World) -> Result<(), Failure> {
         if !self.watchdogs.is_empty() && !world.is_beyond_boundary {
             world.is_beyond_boundary = !self.is_within_boundaries(world)?;
+        }
+        if world.actors.iter().any(|process| process.is_unstarted) {
+            return Ok(());
         }
         for (index, (condition, longest)) in self.watchdogs.iter().enumerate() {
             let is_idle = matches!(world.watchdogs[index], Countdown::Never | Countdown::ZERO);
@@ -172,10 +185,13 @@ impl Machine {
                     continue; // `defer` has recorded it.
                 }
                 self.require_actors(actor, event)?;
+                message_set::require_needs(&self.settings, event, received.is_some())?;
                 self.record(world, event, received, &effects.commands)?;
                 events.push(*event);
             }
-            if let (Some(index), Input::Receive(_)) = (received, &next.input) {
+            if let (Some(index), Input::Receive(_)) = (received, &next.input)
+                && !self.settings.network_is_set()
+            {
                 world.network.remove(index);
             }
             self.send(world, actor, effects, is_repeated, is_held)?;
@@ -197,7 +213,8 @@ impl Machine {
         }
         let index = |sent: &Envelope| world.network.link(sent.src, actor).start + sent.position;
         match &next.input {
-            Input::Start | Input::Restart => world.actors[actor].is_unstarted = false,
+            Input::Start => world.actors[actor] = Process::default(),
+            Input::Restart => {}
             Input::Receive(sent) | Input::ReceiveCopy(sent) => return Ok(Some(index(sent))),
             Input::Lose(sent) => world.network.remove(index(sent)),
             Input::Timeout(timer) => world.cancel_timer(actor, timer),
@@ -261,7 +278,10 @@ impl Machine {
             let window = self.settings.timer(next.actor, range);
             return window.is_ok_and(|window| window.earliest.is_zero());
         }
-        received.is_some_and(|index| world.network.messages[index].is_repeated)
+        received.is_some_and(|index| {
+            world.network.messages[index].is_repeated
+                || self.settings.unlimited_duplicates().is_some()
+        })
     }
 
     fn require_actors(&self, actor: usize, event: &Event) -> Result<(), Failure> {
@@ -429,7 +449,8 @@ pub(crate) fn handlers_of(world: &World, actor: usize, input: &Input) -> SmallVe
     let process = &world.actors[actor];
     let state = || process.state.clone().expect("the actor is up");
     match input.clone() {
-        Input::Start | Input::Restart => smallvec![Call::Start {
+        Input::Start => smallvec![Call::Start { storage: None }],
+        Input::Restart => smallvec![Call::Start {
             storage: process.storage.clone()
         }],
         Input::Receive(sent) | Input::ReceiveCopy(sent) => {

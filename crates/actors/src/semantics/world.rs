@@ -38,8 +38,15 @@ pub(crate) struct Process {
     pub(crate) state: Option<Value>,
     pub(crate) storage: Option<Value>,
     pub(crate) pause: Option<Window>,
-    /// Whether it is down because it starts late.
+    /// Whether it has yet to start. Unless it is down until then, it has the state that it will start with.
     pub(crate) is_unstarted: bool,
+}
+
+impl Process {
+    /// Whether it has started, and is not down.
+    pub(crate) fn is_up(&self) -> bool {
+        self.state.is_some() && !self.is_unstarted
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -10,16 +10,23 @@ use fencepost_actors::{Limit::Unlimited, System};
 use stateright::Model;
 use stateright::actor::{ActorModel, Id, LossyNetwork, Network, model_timeout};
 
+use crate::toy::Input::Msg;
 use crate::toy::{SECOND, Toy, toy};
 
 type Reached = BTreeSet<Vec<(u32, Option<u32>)>>;
 
 /// Each reacts three times. The tens of its state count that, and the rest depends on all its inputs.
-fn random_actors(seed: u64, timer: &Range<Duration>) -> [Toy; 2] {
-    [0, 1].map(|actor| {
+/// If it `answers_again`, it then still answers each message, without a change of its state.
+fn random_actors(seed: u64, timer: &Range<Duration>, answers_again: bool) -> [Toy; 2] {
+    [0_usize, 1].map(|actor| {
         let timer = timer.clone();
         toy(move |input, state, o| {
             if *state >= 30 {
+                if let Msg(number @ 1..) = input
+                    && answers_again
+                {
+                    o.send(Id::from(1 - actor), number - 1);
+                }
                 return;
             }
             let mut hasher = DefaultHasher::new();
@@ -80,7 +87,7 @@ fn ours(system: System<Toy>) -> Reached {
 fn compare(seeds: Range<u64>) {
     let mut compared = 0;
     for seed in seeds.clone() {
-        let actors = || random_actors(seed, &(SECOND..2 * SECOND));
+        let actors = || random_actors(seed, &(SECOND..2 * SECOND), false);
         let model = |network| {
             ActorModel::new((), ())
                 .actors(actors())
@@ -98,7 +105,7 @@ fn compare(seeds: Range<u64>) {
             ordered,
             "seed {seed}"
         );
-        let at_any_time = System::new(SECOND).actors(random_actors(seed, &model_timeout()));
+        let at_any_time = System::new(SECOND).actors(random_actors(seed, &model_timeout(), false));
         assert_eq!(ours(at_any_time), ordered, "seed {seed}");
 
         let lossy = model(Network::new_ordered([])).lossy_network(LossyNetwork::Yes);
@@ -117,6 +124,13 @@ fn compare(seeds: Range<u64>) {
         assert_eq!(
             ours(untimed().reordering().duplicates(Unlimited)),
             theirs(duplicating),
+            "seed {seed}"
+        );
+        let answering = || random_actors(seed, &model_timeout(), true);
+        let default = System::untimed().reordering().duplicates(Unlimited);
+        assert_eq!(
+            ours(default.actors(answering())),
+            theirs(ActorModel::new((), ()).actors(answering())),
             "seed {seed}"
         );
     }

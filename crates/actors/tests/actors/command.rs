@@ -9,7 +9,7 @@ use clap::Parser;
 use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
 use stateright::actor::Id;
 
-use crate::designs::beliefs::writing;
+use crate::designs::beliefs::{overlapping_without_data, writing};
 use crate::toy::{SECOND, Toy, assert_contains, counter, idle, system, toy};
 
 fn program(arguments: &[&str]) -> process::Command {
@@ -184,6 +184,33 @@ fn check_has_an_exit_code_and_a_test_case_for_each_result() {
         run(&["check", "--junit", env!("CARGO_TARGET_TMPDIR")]),
         Some(2)
     );
+}
+
+#[test]
+fn junit_replaces_no_source_file() {
+    for name in ["main.rs", "Cargo.toml", "Cargo.LOCK"] {
+        let file = format!("{}/actors-{name}", env!("CARGO_TARGET_TMPDIR"));
+        let mut check = program(&["check", "--junit", &file]);
+        fs::write(&file, "source").unwrap();
+        let output = check.output().unwrap();
+        assert_eq!(output.status.code(), Some(2));
+        assert_contains(String::from_utf8_lossy(&output.stderr), "a source file");
+        assert_eq!(fs::read_to_string(file).unwrap(), "source");
+    }
+}
+
+#[test]
+fn a_lock_without_data_shows_its_overlap_once() {
+    let system = overlapping_without_data();
+    let output = program_of(system, &["check"]).output().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    assert_eq!(
+        text.matches("^ violates belief-overlap").count(),
+        1,
+        "{text}"
+    );
+    assert_contains(text, "The data is not checked");
 }
 
 #[test]

@@ -157,14 +157,7 @@ fn a_crash_between_a_send_and_its_save_repeats_a_token() {
                 *last = if token > *last { token } else { BAD };
             }
         });
-        let system = system([issuer, taker]).crashes([0], 1);
-        let atomic = system.check().unwrap();
-        atomic.assert_passed();
-        assert_eq!(
-            atomic.to_string().contains("actor 0 sends before it saves"),
-            !saves_first
-        );
-        let report = system.crashes_before_saves().check().unwrap();
+        let report = system([issuer, taker]).crashes([0], 1).check().unwrap();
         if saves_first {
             report.assert_passed();
         } else {

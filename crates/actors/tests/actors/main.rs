@@ -5,12 +5,14 @@
 mod actor_model;
 mod command;
 mod designs;
+mod duplicates;
 mod faults;
 mod partial_order;
 mod properties;
 mod protocols;
 mod reductions;
 mod search;
+mod starts;
 mod time;
 mod toy;
 mod verdicts;

@@ -73,6 +73,7 @@ fn script(lines: &[Line]) -> System<Scripted> {
     let actors = (0..=S3).map(|_| Scripted(lines.to_vec()));
     System::new(SECOND)
         .actors(actors)
+        .start_together()
         .assume_no_real_clock()
         .events(|seen| match seen {
             Sent { src, dst, msg, .. } => match *msg {
@@ -378,7 +379,57 @@ fn one_grant_and_one_write_prove_nothing() {
 #[test]
 #[should_panic = "\"lost-update\" is vacuous"]
 fn a_vacuous_property_fails_an_assertion() {
-    handover(&[]).check().unwrap().assert_proved("lost-update");
+    let report = handover(&[(2, A, STORE, Write)]).check().unwrap();
+    report.assert_proved("lost-update");
+}
+
+#[test]
+fn a_property_whose_events_no_step_has_is_not_checked() {
+    let leases = [(1, S1, A, Lock), (2, S1, A, Unlock), (3, S1, B, Lock)];
+    let report = script(&leases).check().unwrap();
+    report.assert_passed();
+    assert_eq!(report.verdicts().count(), 2);
+    for line in [
+        "token-order: no step had an `Event::token`",
+        "stale-overwrite, lost-update: no step had an `Event::write`",
+    ] {
+        assert_contains(&report, line);
+    }
+    let blind = handover(&[(2, A, STORE, BlindWrite), (5, B, STORE, BlindWrite)]);
+    let report = blind.check().unwrap();
+    report.assert_passed();
+    report.assert_proved("stale-overwrite");
+    assert_eq!(report.verdict("lost-update"), None);
+}
+
+#[test]
+fn a_mapping_without_any_event_or_with_only_reads_of_the_data_is_vacuous() {
+    let silent = script(&[]).invariant("true", |_| true).check().unwrap();
+    assert_eq!(silent.verdict("grant-overlap"), Some(Verdict::Vacuous));
+    let reading = handover(&[(2, A, STORE, Read)]).check().unwrap();
+    assert_eq!(reading.verdict("lost-update"), Some(Verdict::Vacuous));
+}
+
+#[test]
+fn events_that_may_lie_beyond_a_limit_leave_their_property_unknown() {
+    let system = handover(&[(9, B, STORE, Write)])
+        .skip(["grant-overlap", "double-grant", "token-order"])
+        .sometimes("starts", |_| true);
+    let report = system.max_states(5).check().unwrap();
+    assert_eq!(report.verdict("lost-update"), Some(Verdict::Unknown));
+}
+
+#[test]
+fn a_failed_check_still_finds_the_later_events() {
+    let lines = [
+        (2, S1, B, Grant(1, 1)),
+        (5, B, STORE, Write),
+        (6, A, STORE, Write),
+    ];
+    handover(&lines)
+        .check()
+        .unwrap()
+        .assert_violated("lost-update");
 }
 
 #[test]

@@ -168,7 +168,6 @@ fn a_mistake_gets_an_error() {
             plain().boundary("nothing", |_| false),
             "start outside the boundary",
         ),
-        (plain().crashes_before_saves(), "add `crashes`"),
         (
             plain().interchangeable([3]),
             "`interchangeable` names Id(3)",

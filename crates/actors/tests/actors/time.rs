@@ -24,6 +24,7 @@ fn alarm(seconds: u32) -> Toy {
 fn race(system: System<Toy>) -> System<Toy> {
     system
         .actors([alarm(15), alarm(16)])
+        .start_together()
         .assume_no_real_clock()
         .invariant("in-order", |state| state.actor(0) >= state.actor(1))
 }

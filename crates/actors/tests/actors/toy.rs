@@ -44,9 +44,12 @@ pub(crate) fn after(seconds: u32) -> Range<Duration> {
     seconds * SECOND..seconds * SECOND
 }
 
+/// Its actors start together, so that their timers name absolute times.
 pub(crate) fn system(toys: impl IntoIterator<Item = Toy>) -> System<Toy> {
-    let system = System::new(SECOND).actors(toys).assume_no_real_clock();
-    system.invariant("good", |state| state.actors().all(|it| *it != BAD))
+    let system = System::new(SECOND).actors(toys).start_together();
+    system
+        .assume_no_real_clock()
+        .invariant("good", |state| state.actors().all(|it| *it != BAD))
 }
 
 #[track_caller]

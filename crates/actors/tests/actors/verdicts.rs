@@ -1,4 +1,4 @@
-//! Bugs that a pause, a boundary, a late message or a common start could hide, and their reports.
+//! Bugs that a pause, a boundary or a late message could hide, and their reports.
 
 use fencepost_actors::Observation::{Received, Sent};
 use fencepost_actors::{Event, Limit::Unlimited};
@@ -13,14 +13,6 @@ fn closes_after(seconds: u32) -> Toy {
         Timeout(_) => *state = 1,
         _ if *state == 1 => *state = BAD,
         _ => {}
-    })
-}
-
-fn asker() -> Toy {
-    toy(|input, _, o| {
-        if let Start(_) = input {
-            o.send(0.into(), 0);
-        }
     })
 }
 
@@ -79,8 +71,6 @@ fn a_boundary_cuts_off_everything_but_a_running_time_limit() {
     };
     check(5).assert_violated("wait");
     check(6).assert_passed();
-    assert_contains(check(6), "the timer 1 of actor 0 never fires");
-    assert!(!check(6).to_string().contains("the timer 0"));
 }
 
 #[test]
@@ -90,25 +80,6 @@ fn advice_leaves_out_what_is_set_or_absent() {
         bounded.max_states(20).check().unwrap(),
         "tighten the `boundary`, use fewer actors, or raise",
     );
-}
-
-#[test]
-fn a_common_start_warns_and_can_be_lifted() {
-    let together = || system([closes_after(1), asker(), asker()]);
-    let report = together().check().unwrap();
-    report.assert_passed();
-    assert_contains(report, "add `late_starts([0, 1, 2])`");
-    together()
-        .late_starts([1, 2])
-        .check()
-        .unwrap()
-        .assert_violated("good");
-    let report = system([idle(), asker(), asker()])
-        .late_starts(0..3)
-        .check()
-        .unwrap();
-    report.assert_passed();
-    assert!(!report.to_string().contains("Warning"));
 }
 
 #[test]

@@ -34,11 +34,9 @@ pub(crate) fn explain(timeline: &Timeline<'_>, name: &str) -> Option<String> {
         Property::NeverLongerThan(_, longest) => story.wait(name, *longest),
         Property::Invariant(_) | Property::Sometimes(_) => story.invariant(name),
     };
-    let mut text = field(
-        "Cause",
-        8,
-        &format!("{}. {}.", story.faults(), causes.join(". ")),
-    );
+    let sentences = [story.faults()].into_iter().chain(story.late_starts());
+    let sentences = Vec::from_iter(sentences.chain(causes));
+    let mut text = field("Cause", 8, &format!("{}.", sentences.join(". ")));
     if let Some(repair) = plan.repairs.get(name).or(repair.as_ref()) {
         text += &field("Fix", 8, &format!("{repair} (unchecked)."));
     }
@@ -118,6 +116,16 @@ impl Story<'_> {
     fn restarts_after(&self, actor: usize, index: usize) -> bool {
         let mut later = self.timeline.history[index..].iter();
         later.any(|Record { made, .. }| made.actor == actor && made.input == Input::Restart)
+    }
+
+    fn late_starts(&self) -> Option<String> {
+        let late = self
+            .timeline
+            .history
+            .iter()
+            .filter(|record| record.is_late_start());
+        let starts = Vec::from_iter(late.map(|record| self.step(record)));
+        (!starts.is_empty()).then(|| starts.join("; "))
     }
 
     fn faults(&self) -> String {

@@ -72,7 +72,7 @@ struct Outcome {
     acted_on: Set,
     /// The messages that were taken as a release.
     releases: Set,
-    /// `None` if the actor is down.
+    /// `None` if the actor is down, or has not started.
     state: Option<Value>,
 }
 
@@ -108,7 +108,8 @@ impl<'a> Inbox<'a> {
             Set::from_iter((0..items.len()).filter(|index| ends(items[*index].latest)))
         };
         let mut empty = Sequence::default();
-        empty.outcome.state.clone_from(&world.actors[actor].state);
+        let process = &world.actors[actor];
+        empty.outcome.state = process.state.clone().filter(|_| process.is_up());
         let mut inbox = Inbox {
             machine,
             world,

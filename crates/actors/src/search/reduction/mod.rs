@@ -45,6 +45,8 @@ impl Reduction {
         let applies = plan.uses_reduction
             // With another delay, each postponed message keeps a clock, which adds zones.
             && matches!(machine.settings.delay, AtMost(Duration::ZERO) | Unlimited)
+            // In a set, no delivery uses its message up.
+            && !machine.settings.network_is_set()
             && machine.settings.lockstep.is_empty()
             && machine.boundaries.is_empty()
             && machine.watchdogs.is_empty();
@@ -130,7 +132,7 @@ fn contested_releases(world: &World, inboxes: &[Inbox]) -> Set {
     // An inbox shows what messages and timers lead to, but not what these handlers do.
     let has_other_handlers = !world.choices.is_empty()
         || !world.deferred.is_empty()
-        || world.actors.iter().any(|process| process.state.is_none());
+        || world.actors.iter().any(|process| !process.is_up());
     let mut contested = Set::default();
     for own in inboxes.iter().filter(|inbox| !inbox.released.is_empty()) {
         if has_other_handlers {

@@ -50,7 +50,7 @@ impl Random {
     fn react(&self, id: Id, state: &mut u32, input: u32, src: Option<Id>, o: &mut Out<Self>) {
         let mut roll = dice((self.seed, usize::from(id).min(SERVERS[0]), *state, input));
         let is_ignored = if input == START {
-            is_server(id)
+            is_server(id) && !self.seed.is_multiple_of(5)
         } else {
             roll(8) == 0
         };
@@ -161,8 +161,12 @@ fn random_system(seed: u64) -> System<Random> {
             7 => system.duplicates(1),
             8 => system.reordering(),
             9 => system.late_starts([1]),
+            10 => system.duplicates(Unlimited),
             _ => system,
         };
+    }
+    if roll(3) == 0 {
+        system = system.start_together();
     }
     (0..4 * roll(2)).fold(system, |system, number| {
         system.invariant(&number.to_string(), move |state| {
@@ -252,11 +256,11 @@ fn worlds(states: Vec<State>) -> HashSet<u64> {
 }
 
 /// Requires that silent steps lead from the reduced search to each world of the full one.
-/// Returns whether anything was postponed, unless the system is too large.
+/// Returns whether anything was postponed, unless the system is too large or its network is a set.
 fn compare_worlds(plan: &Plan, seed: u64, max_states: usize) -> Option<bool> {
     let machine = &plan.machine;
     let full = reach(machine, Vec::new(), Selection::All, |_, _| true, max_states)?;
-    let reduction = Reduction::new(plan).unwrap();
+    let reduction = Reduction::new(plan)?;
     let selection = Selection::Reduced(&reduction);
     let reduced = reach(machine, Vec::new(), selection, |_, _| true, usize::MAX)?;
     let is_smaller = reduced.len() < full.len();

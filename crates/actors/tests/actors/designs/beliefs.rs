@@ -117,31 +117,33 @@ fn giving_up(compares_attempt: bool) -> Design {
 }
 
 fn with_grants(system: Design) -> Design {
-    system
-        .events(|seen| match seen {
-            Sent {
-                src,
-                dst,
-                msg: Msg::Granted(_),
-                ..
-            } => Some(Event::grant(src, dst, Unlimited)),
-            Received {
-                src,
-                dst,
-                msg: &Msg::Release(attempt),
-                state,
-                ..
-            } if state.holder == Some((src, attempt)) => Some(Event::release(dst, src)),
-            _ => None,
-        })
-        .skip(["token-order"])
-        .skip(DATA)
+    system.events(|seen| match seen {
+        Sent {
+            src,
+            dst,
+            msg: Msg::Granted(_),
+            ..
+        } => Some(Event::grant(src, dst, Unlimited)),
+        Received {
+            src,
+            dst,
+            msg: &Msg::Release(attempt),
+            state,
+            ..
+        } if state.holder == Some((src, attempt)) => Some(Event::release(dst, src)),
+        _ => None,
+    })
+}
+
+pub(crate) fn overlapping_without_data() -> Design {
+    with_work(giving_up(false), false)
 }
 
 #[test]
 fn a_late_answer_to_an_abandoned_attempt_lets_two_clients_work() {
-    let report = assert_overlaps(with_work(giving_up(false), false));
-    assert_contains(report, "has not ended the work");
+    let report = assert_overlaps(overlapping_without_data());
+    assert_contains(&report, "has not ended the work");
+    assert_contains(report, "^ violates belief-overlap");
     assert_excludes(with_work(giving_up(true), true));
 }
 
@@ -291,8 +293,6 @@ fn renewing(counts_from_request: bool) -> Design {
             } if state.holder == Some((lock(), attempt)) => Some(Event::end_work(id)),
             _ => None,
         })
-        .skip(["token-order"])
-        .skip(DATA)
 }
 
 #[test]
@@ -332,34 +332,32 @@ pub(crate) fn writing(work: u64, writes_last: bool, has_fence: bool) -> Design {
             _ => {}
         },
     );
-    timed(actors)
-        .events(|seen| match seen {
-            Sent {
-                src,
-                dst,
-                msg: Msg::Granted(_),
-                ..
-            } => Some(Event::grant(src, dst, ms(10_000))),
-            Received {
-                dst,
-                msg: Msg::Granted(_),
-                ..
-            } => Some(Event::start_work(dst)),
-            Timeout {
-                id,
-                timer: Timer::Done,
-                ..
-            } => Some(Event::end_work(id)),
-            Received {
-                src,
-                dst,
-                msg: Msg::Write(token),
-                state,
-                ..
-            } if *token >= state.attempt => Some(Event::blind_write(dst, src)),
-            _ => None,
-        })
-        .skip(["token-order", "lost-update"])
+    timed(actors).events(|seen| match seen {
+        Sent {
+            src,
+            dst,
+            msg: Msg::Granted(_),
+            ..
+        } => Some(Event::grant(src, dst, ms(10_000))),
+        Received {
+            dst,
+            msg: Msg::Granted(_),
+            ..
+        } => Some(Event::start_work(dst)),
+        Timeout {
+            id,
+            timer: Timer::Done,
+            ..
+        } => Some(Event::end_work(id)),
+        Received {
+            src,
+            dst,
+            msg: Msg::Write(token),
+            state,
+            ..
+        } if *token >= state.attempt => Some(Event::blind_write(dst, src)),
+        _ => None,
+    })
 }
 
 #[test]

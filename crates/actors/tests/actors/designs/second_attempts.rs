@@ -100,7 +100,9 @@ fn late_write(requests: &[(u64, usize)], token: u64) -> Design {
             _ => {}
         },
     );
-    with_events(timed(actors)).quorum(2).skip(["lost-update"])
+    with_events(timed(actors).start_together())
+        .quorum(2)
+        .skip(["lost-update"])
 }
 
 #[test]
@@ -249,9 +251,11 @@ fn the_cause_names_a_timer_that_drifts() {
                 Receive(..) => {}
             },
         );
-        timed(actors).invariant("in-turn", |state| {
-            state.actor(0).map(|a| a.token) >= state.actor(1).map(|b| b.token)
-        })
+        timed(actors)
+            .start_together()
+            .invariant("in-turn", |state| {
+                state.actor(0).map(|a| a.token) >= state.actor(1).map(|b| b.token)
+            })
     };
     system().check().unwrap().assert_passed();
     let fast = failure(system().drift([1], 100), "in-turn");

@@ -9,7 +9,6 @@ use stateright::actor::model_timeout;
 
 use super::Input::{Fire, Receive, Start};
 use super::{DATA, after, lock, ms, nodes, timed};
-use crate::toy::assert_contains;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Msg {
@@ -34,7 +33,7 @@ struct State {
 
 /// The job takes 15 s under a lease of 10 s, so one that starts 12 s after the other reads the old value.
 #[test]
-fn a_common_start_of_scheduled_jobs_gets_a_warning() {
+fn scheduled_jobs_need_not_start_together() {
     let system = |first_of_b: Range<Duration>, lease| {
         let actors = nodes(
             &["Db", "A", "B"],
@@ -59,49 +58,28 @@ fn a_common_start_of_scheduled_jobs_gets_a_warning() {
                 Receive(_, Msg::Acquire) => {}
             },
         );
-        timed(actors)
-            .events(move |seen| match seen {
-                Sent {
-                    src,
-                    dst,
-                    msg: Msg::Granted(_),
-                    ..
-                } => vec![Event::grant(src, dst, ms(lease)), Event::read(src, dst)],
-                Received {
-                    src,
-                    dst,
-                    msg: Msg::Write(_),
-                    ..
-                } => vec![Event::write(dst, src)],
-                _ => vec![],
-            })
-            .skip(["token-order"])
+        timed(actors).events(move |seen| match seen {
+            Sent {
+                src,
+                dst,
+                msg: Msg::Granted(_),
+                ..
+            } => vec![Event::grant(src, dst, ms(lease)), Event::read(src, dst)],
+            Received {
+                src,
+                dst,
+                msg: Msg::Write(_),
+                ..
+            } => vec![Event::write(dst, src)],
+            _ => vec![],
+        })
     };
     for first_of_b in [after(60_000), after(90_000), ms(59_000)..ms(61_000)] {
-        let report = system(first_of_b, 10_000).check().unwrap();
-        report.assert_passed();
-        assert_contains(report, "add `late_starts([1, 2])`");
+        let short = system(first_of_b.clone(), 10_000);
+        short.check().unwrap().assert_violated("lost-update");
+        short.start_together().check().unwrap().assert_passed();
+        system(first_of_b, 20_000).check().unwrap().assert_passed();
     }
-    // A second of jitter is not any time, and the warning does not depend on the verdicts.
-    let jitter = system(ms(0)..ms(1000), 10_000).check().unwrap();
-    assert_contains(jitter, "add `late_starts([1, 2])`");
-    let unproved =
-        system(after(72_000), 10_000).skip(["grant-overlap", "double-grant", "stale-overwrite"]);
-    let unproved = unproved.check().unwrap();
-    unproved.assert_violated("lost-update");
-    assert_contains(unproved, "add `late_starts([1, 2])`");
-    let any_time = system(model_timeout(), 20_000).check().unwrap().to_string();
-    assert!(!any_time.contains("Warning"), "{any_time}");
-    let late = |lease| {
-        system(after(60_000), lease)
-            .late_starts([2])
-            .check()
-            .unwrap()
-    };
-    late(10_000).assert_violated("lost-update");
-    let report = late(20_000);
-    report.assert_passed();
-    assert!(!report.to_string().contains("Warning"), "{report}");
 }
 
 /// The holder's second request can arrive in the tick in which its lease expires.

@@ -150,5 +150,4 @@ pub(crate) fn system(count: usize, checks_elapsed_time: bool) -> System<Node> {
             } => Some(Event::blind_write(dst, src)),
             _ => None,
         })
-        .skip(["token-order", "lost-update"])
 }

@@ -1,5 +1,6 @@
 //! Three Raft peers with an election timeout of 10 to 11 s. The leader, at first actor 0, serves
 //! reads for `lease` ms after an answer. That takes up to 100 ms, so it is safe below 9900.
+//! The peers start together, since they begin in the middle of a term.
 
 use std::borrow::Cow;
 
@@ -129,6 +130,7 @@ impl Actor for Node {
 pub(crate) fn system(lease: u64) -> System<Node> {
     System::new(ms(1))
         .actors(vec![Node { lease }; 3])
+        .start_together()
         .delay(ms(100))
         .losses(Unlimited)
         .deadlines(|timer| matches!(timer, Timer::Contact | Timer::Loyalty))
