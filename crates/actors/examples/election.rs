@@ -165,5 +165,5 @@ fn a_narrow_margin_is_proved_with_merged_zones() {
     let options = Options::parse_from(["", "--renew-deadline=14900ms"]);
     let report = system(options).check().expect("a valid system");
     report.assert_passed();
-    assert!(report.states().abs_diff(98_953) < 9_895, "{report}");
+    assert!(report.states().abs_diff(64_546) < 6_455, "{report}");
 }

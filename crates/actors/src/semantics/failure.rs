@@ -16,10 +16,20 @@ pub(crate) enum Failure {
 /// What the ledger may need to know of the messages, if the network is a set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Need {
-    /// Their order on each link to this actor, or to one that is interchangeable with it.
-    Order(usize),
+    /// Whether such a message predates a lease, since it can be a release.
+    Release(Request),
+    /// The grant and the basis of such a message, since it can be a write.
+    Write(Request),
     /// The grants that they announce.
     Grants,
+}
+
+/// The messages of one variant to an actor, or to one that is interchangeable with it. There are few variants, so a check
+/// does not start again for each new number in a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Request {
+    pub(crate) recipient: usize,
+    pub(crate) variant: u64,
 }
 
 pub(crate) fn invalid<T>(message: impl Into<String>) -> Result<T, Failure> {

@@ -227,10 +227,10 @@ impl Ledger {
         let request = received.filter(|index| link.contains(index));
         let is_extension = self.find_lease(lease.server, lease.client).is_some();
         for index in link {
+            let precedes_request = request.map(|request| network.follows(request, index));
             let context = &mut network.messages[index].context;
             context.predates_lease &= is_extension;
-            context.predates_lease |=
-                request.map_or(context.is_overtaken, |request| index < request);
+            context.predates_lease |= precedes_request.unwrap_or(context.is_overtaken);
         }
     }
 
@@ -470,7 +470,7 @@ impl Ledger {
             }
         }
         for earlier in network.link(src, dst).start..index {
-            network.messages[earlier].context.is_overtaken = true;
+            network.messages[earlier].context.is_overtaken |= network.follows(index, earlier);
         }
     }
 

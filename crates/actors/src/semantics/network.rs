@@ -124,6 +124,11 @@ impl Network {
         self.messages.chunk_by(Message::shares_link)
     }
 
+    /// Whether the message at `later` was sent after another of its link. A resend is as old as its original.
+    pub(crate) fn follows(&self, later: usize, other: usize) -> bool {
+        other < later && self.messages[other].msg != self.messages[later].msg
+    }
+
     pub(crate) fn send(&mut self, message: Message) {
         let end = self.link(message.src, message.dst).end;
         self.messages.insert(end, message);

@@ -185,7 +185,8 @@ impl Machine {
                     continue; // `defer` has recorded it.
                 }
                 self.require_actors(actor, event)?;
-                message_set::require_needs(&self.settings, event, received.is_some())?;
+                let message = received.map(|index| &world.network.messages[index]);
+                message_set::require_needs(&self.settings, event, message)?;
                 self.record(world, event, received, &effects.commands)?;
                 events.push(*event);
             }

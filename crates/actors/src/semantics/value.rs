@@ -7,13 +7,20 @@ use std::any::Any;
 use std::collections::HashMap;
 use std::fmt::{self, Debug};
 use std::hash::{BuildHasher, Hash, Hasher};
+use std::mem;
 use std::sync::Arc;
 
 use foldhash::quality::FixedState;
 
-pub(crate) trait Content: Any + Debug + Send + Sync {}
+pub(crate) trait Content: Any + Debug + Send + Sync {
+    fn variant(&self) -> u64;
+}
 
-impl<T: Any + Debug + Send + Sync> Content for T {}
+impl<T: Any + Debug + Send + Sync> Content for T {
+    fn variant(&self) -> u64 {
+        hash(&mem::discriminant(self))
+    }
+}
 
 #[derive(Clone)]
 pub(crate) struct Value(Arc<(u64, Box<dyn Content>)>);
@@ -21,6 +28,11 @@ pub(crate) struct Value(Arc<(u64, Box<dyn Content>)>);
 impl Value {
     pub(crate) fn key(&self) -> u64 {
         self.0.0
+    }
+
+    /// Tells the variants of an enum apart. Equal values of any type have the same.
+    pub(crate) fn variant(&self) -> u64 {
+        (*self.0.1).variant()
     }
 
     pub(crate) fn get<T: Any>(&self) -> &T {

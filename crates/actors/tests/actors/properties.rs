@@ -355,7 +355,7 @@ fn what_cannot_be_judged_is_unknown() {
     let report = handover(&[]).quorum(2).check().unwrap();
     assert_contains(
         report,
-        "token-order      unknown: a client takes a token without a quorum",
+        "token-order    unknown: a client takes a token without a quorum",
     );
     let report = handover(&[(2, A, STORE, Write)])
         .crashes([STORE], 1)

@@ -25,6 +25,16 @@ const START: u32 = 9;
 const MAX_STATES: usize = 4_000;
 const LONGEST_LINK: usize = 4;
 
+/// The network tells variants apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Msg {
+    AcquireOrGrant,
+    ReleaseOrValue,
+    Write,
+}
+
+const MESSAGES: [Msg; 3] = [Msg::AcquireOrGrant, Msg::ReleaseOrValue, Msg::Write];
+
 /// The tens of the state count its changes. A reaction without a change can repeat for ever.
 struct Random {
     seed: u64,
@@ -46,13 +56,13 @@ impl Random {
             (false, false) => roll(6) / 5,
         };
         for _ in 0..messages {
-            o.send(src, roll(3));
+            o.send(src, MESSAGES[roll(3) as usize]);
         }
     }
 }
 
 impl Actor for Random {
-    type Msg = u32;
+    type Msg = Msg;
     type State = u32;
     type Timer = ();
     type Random = ();
@@ -64,8 +74,8 @@ impl Actor for Random {
         state
     }
 
-    fn on_msg(&self, id: Id, state: &mut Cow<u32>, src: Id, msg: u32, o: &mut Out<Self>) {
-        self.react(id, state.to_mut(), msg, src, o);
+    fn on_msg(&self, id: Id, state: &mut Cow<u32>, src: Id, msg: Msg, o: &mut Out<Self>) {
+        self.react(id, state.to_mut(), msg as u32, src, o);
     }
 }
 
@@ -74,17 +84,20 @@ fn event(seed: u64, seen: Observation<Random>) -> Option<Event> {
     let has = |kind: &str| dice((seed, kind))(3) > 0;
     match seen {
         Observation::Sent { src, dst, msg, .. } if src == SERVER.into() => match msg {
-            0 => Some(Event::grant(src, dst, Unlimited)),
-            1 => has("read").then(|| Event::read(src, dst)),
-            _ => None,
+            Msg::AcquireOrGrant => Some(Event::grant(src, dst, Unlimited)),
+            Msg::ReleaseOrValue => has("read").then(|| Event::read(src, dst)),
+            Msg::Write => None,
         },
         Observation::Sent {
-            src, msg: 2, state, ..
+            src,
+            msg: Msg::Write,
+            state,
+            ..
         } => has("token").then(|| Event::token(src, u64::from(state % 10))),
         Observation::Received { src, dst, msg, .. } if dst == SERVER.into() => match msg {
-            1 => has("release").then(|| Event::release(dst, src)),
-            2 => has("write").then(|| Event::write(dst, src)),
-            _ => None,
+            Msg::ReleaseOrValue => has("release").then(|| Event::release(dst, src)),
+            Msg::Write => has("write").then(|| Event::write(dst, src)),
+            Msg::AcquireOrGrant => None,
         },
         _ => None,
     }

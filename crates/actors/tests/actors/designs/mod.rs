@@ -2,6 +2,7 @@
 
 mod advice;
 pub(crate) mod beliefs;
+mod retries;
 mod second_attempts;
 mod starts_and_tokens;
 
