@@ -17,7 +17,7 @@ pub fn report(audit: &Audit) -> String {
                 Property::GrantOverlap | Property::BeliefOverlap => overlap(audit, &finding.events),
                 _ => finding.events.iter().map(|it| step(audit, *it)).collect(),
             };
-            let kind = if result.property.is_note() {
+            let kind = if result.is_note {
                 Kind::Plain
             } else {
                 Kind::Violation

@@ -67,7 +67,7 @@ fn property(audit: &Audit, result: &PropertyResult) -> Value {
     json!({
         "name": result.property.name(),
         "verdict": result.verdict.name(),
-        "note": result.property.is_note(),
+        "note": result.is_note,
         "accepted": audit.accepted.contains(&result.property),
         "needs": (result.verdict == Verdict::NotAsked).then(|| result.property.needs()),
         "violations": result.violations,

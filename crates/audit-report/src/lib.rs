@@ -86,9 +86,9 @@ impl Request {
             examples: self.examples,
             ..Options::default()
         };
-        let mut report = fencepost_audit::check(&history, &options)?;
-        let summary = Summary::of(&history, self.ttl.as_deref())?;
-        report.warnings.extend(summary.warning.clone());
+        let ttl = self.ttl.as_deref();
+        let summary = Summary::of(&history, ttl)?;
+        let mut report = fencepost_audit::check_in_likely_units(&history, &options, ttl)?;
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
         if let Some(property) = self.properties.iter().find(is_not_asked) {
             return Err(Error::new(format!(
@@ -128,9 +128,7 @@ impl Audit {
 
     fn conclusion_of(&self, result: &PropertyResult) -> Conclusion {
         match result.verdict {
-            _ if result.property.is_note() || self.accepted.contains(&result.property) => {
-                Conclusion::Holds
-            }
+            _ if result.is_note || self.accepted.contains(&result.property) => Conclusion::Holds,
             Verdict::Violated => Conclusion::Fails,
             Verdict::Possible => Conclusion::Unknown,
             Verdict::NotSeen | Verdict::NotAsked => Conclusion::Holds,

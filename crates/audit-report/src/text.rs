@@ -58,7 +58,7 @@ fn row(audit: &Audit, result: &PropertyResult, paint: Paint) -> String {
     let (word, remark) = match result.verdict {
         Verdict::NotAsked => (word, format!("needs {}", result.property.needs())),
         Verdict::NotSeen => (paint.good(&word), legal_order(audit, result).to_owned()),
-        _ if result.property.is_note() || audit.accepted.contains(&result.property) => {
+        _ if result.is_note || audit.accepted.contains(&result.property) => {
             (paint.note(&word), counts(result) + " (tolerated)")
         }
         _ => (

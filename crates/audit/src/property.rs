@@ -21,7 +21,7 @@ pub enum Property {
     StaleOverwrite,
     /// Two accepted writes were computed from the same version.
     LostUpdate,
-    /// A write is accepted from a client without a lease. This is a note, never a failure.
+    /// A write is accepted from a client without a lease.
     UnlockedWrite,
 }
 
@@ -57,11 +57,6 @@ impl Property {
     /// The property with this name.
     pub fn named(name: &str) -> Option<Property> {
         Property::ALL.into_iter().find(|it| it.name() == name)
-    }
-
-    /// Whether it is only reported, and never fails an audit.
-    pub fn is_note(self) -> bool {
-        self == Property::UnlockedWrite
     }
 
     /// What a history must have for the property to be asked.

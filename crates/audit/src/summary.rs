@@ -5,10 +5,7 @@ use std::collections::HashSet;
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Name, Record};
-use crate::time::{MILLISECOND, Nanos, SECOND, is_plain_number, show};
-
-/// Later times are those of a real clock, and not counted from the start of a test.
-const YEAR: Nanos = 365 * 86_400 * SECOND;
+use crate::time::{MILLISECOND, Nanos};
 
 /// The size of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,15 +18,13 @@ pub struct Summary {
     pub span: Option<Nanos>,
     /// The median lease of the successful acquisitions and renewals.
     pub typical_lease: Option<Nanos>,
-    /// A sign that the leases are in another unit.
-    pub warning: Option<String>,
 }
 
 impl Summary {
     /// `ttl` is the lease of grants that state none, as the user wrote it.
     ///
     /// # Errors
-    /// If `ttl` is no duration, or the assumed unit of the times or of the leases is clearly wrong.
+    /// If `ttl` is no duration, or the assumed unit of the times is clearly wrong.
     pub fn of(history: &History, ttl: Option<&str>) -> Result<Summary, Error> {
         let records = &history.records;
         if history.has_assumed_unit && counts_days(history) {
@@ -39,14 +34,7 @@ impl Summary {
         }
         let default = ttl.map(|it| history.ttl_unit().duration(it));
         let default = default.transpose().map_err(Error::new)?;
-        let leases = || records.iter().filter_map(|it| lease(it, default));
-        let typical_lease = median(leases());
-        let has_assumed_unit = history.ttl_unit.is_none()
-            && (history.has_plain_ttl || ttl.is_some_and(is_plain_number));
-        let warning = match typical_lease {
-            Some(typical) if has_assumed_unit => check_unit(history, default, typical)?,
-            _ => None,
-        };
+        let typical_lease = typical_lease(history, default);
         let bounds = history
             .extents
             .values()
@@ -66,7 +54,6 @@ impl Summary {
             clients: distinct(records.iter().map(|it| it.client)),
             span: start.zip(end).map(|(start, end)| end.saturating_sub(start)),
             typical_lease,
-            warning,
         })
     }
 }
@@ -81,40 +68,17 @@ fn counts_days(history: &History) -> bool {
         && records.iter().any(|it| it.start % 1_000 != 0)
 }
 
-/// Leases that are too short hide overlaps. Returns a warning if they may be, and an error if they clearly are.
-fn check_unit(
-    history: &History,
-    default: Option<Nanos>,
-    typical: Nanos,
-) -> Result<Option<String>, Error> {
-    let length = |it: &Record| it.end.saturating_sub(it.start);
-    let is_short = |it: &Record| lease(it, default).is_some_and(|ttl| ttl < length(it));
-    // A coarse clock gives many calls no length.
-    let calls = || history.records.iter().filter(|it| length(it) > 0);
-    let short = calls().filter(|it| is_short(it)).count();
-    let are_most_short = 2 * short > calls().filter_map(|it| lease(it, default)).count();
-    // One call can be slow, and every acquisition can wait for its turn.
-    let other_call = median(calls().filter(|it| it.op != Op::Acquire).map(length));
-    let is_wrong = are_most_short && other_call.map_or(short > 1, |it| typical < it);
-
-    let message = format!(
-        "in {}, the typical lease is only {}{}; give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`",
-        history.ttl_unit().name(),
-        show(typical),
-        if are_most_short {
-            ", and most leases are shorter than their own calls"
-        } else {
-            ""
-        }
-    );
-    if is_wrong && let Some(first) = history.records.iter().position(is_short) {
-        return Err(Error::at(history.place(first), message));
-    }
-    let is_unusual = typical < SECOND && history.start().is_some_and(|it| it > YEAR);
-    Ok((are_most_short || is_unusual).then_some(message))
+/// See [`Summary::typical_lease`]. `default` is the lease of grants that state none.
+pub(crate) fn typical_lease(history: &History, default: Option<Nanos>) -> Option<Nanos> {
+    median(
+        history
+            .records
+            .iter()
+            .filter_map(|record| lease(record, default)),
+    )
 }
 
-fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
+pub(crate) fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
     match (record.op, record.result) {
         (Op::Acquire, Outcome::Ok) => record.ttl().or(default),
         (Op::Renew, Outcome::Ok) => record.ttl(),
@@ -122,7 +86,7 @@ fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
     }
 }
 
-fn median(values: impl Iterator<Item = Nanos>) -> Option<Nanos> {
+pub(crate) fn median(values: impl Iterator<Item = Nanos>) -> Option<Nanos> {
     let mut values = Vec::from_iter(values);
     let middle = values.len().checked_sub(1)? / 2;
     Some(*values.select_nth_unstable(middle).1)

@@ -52,6 +52,10 @@ impl Unit {
         3 * self as u32
     }
 
+    pub(crate) fn nanos(self) -> Nanos {
+        10_i64.pow(self.places())
+    }
+
     /// Reads a number in this unit, a duration with a unit of its own, or `forever`.
     ///
     /// # Errors

@@ -32,6 +32,7 @@ pub(super) struct Evidence {
 #[derive(Default)]
 struct Tally {
     is_asked: bool,
+    is_note: bool,
     violations: usize,
     possible: usize,
     earliest: BTreeMap<(Verdict, Point, Id), Evidence>,
@@ -46,6 +47,8 @@ pub(super) struct Collector<'a> {
     near_misses: BTreeMap<NearMissKind, NearMiss>,
     /// The number of lines of each kind, and the first.
     unmatched: BTreeMap<Unmatched, (usize, Id)>,
+    /// Each release that may have ended another client's grant, with an event of that grant.
+    pub(super) foreign_releases: Vec<(Id, Id)>,
 }
 
 impl<'a> Collector<'a> {
@@ -53,15 +56,33 @@ impl<'a> Collector<'a> {
         Collector {
             timeline,
             examples,
-            tallies: Default::default(),
+            tallies: Property::ALL.map(|property| Tally {
+                is_note: property == Property::UnlockedWrite,
+                ..Tally::default()
+            }),
             culprits: vec![(0, 0); timeline.history.len()],
             near_misses: BTreeMap::new(),
             unmatched: BTreeMap::new(),
+            foreign_releases: Vec::new(),
         }
     }
 
     pub(super) fn ask(&mut self, property: Property) {
         self.tallies[property as usize].is_asked = true;
+    }
+
+    pub(super) fn is_violation(&self, property: Property, culprit: Id) -> bool {
+        let (violated, _) = self.culprits[culprit as usize];
+        violated & 1 << property as u16 != 0
+    }
+
+    /// Forgets the findings of a property that is a note. Those that follow count for the exit code.
+    pub(super) fn stop_tolerating(&mut self, property: Property) {
+        self.tallies[property as usize] = Tally::default();
+        let others = !(1 << property as u16);
+        for (violated, possible) in &mut self.culprits {
+            (*violated, *possible) = (*violated & others, *possible & others);
+        }
     }
 
     /// Adds a finding. Each event counts once as the culprit of a property, with its strongest verdict.
@@ -161,25 +182,51 @@ impl<'a> Collector<'a> {
             PropertyResult {
                 property,
                 verdict,
+                is_note: tally.is_note,
                 violations: tally.violations,
                 possible: tally.possible,
-                findings: kept.map(|(key, it)| self.finding(key.2, it)).collect(),
+                findings: kept
+                    .map(|(key, it)| self.finding(property, key.2, it))
+                    .collect(),
             }
         };
         let tallies = Property::ALL.into_iter().zip(&self.tallies);
         tallies.map(result).collect()
     }
 
-    fn finding(&self, culprit: Id, evidence: &Evidence) -> Finding {
+    fn finding(&self, property: Property, culprit: Id, evidence: &Evidence) -> Finding {
         let mut events = [&evidence.events[..], &[culprit]].concat();
+        let mut message = evidence.message.clone();
+        if matches!(property, Property::GrantOverlap | Property::BeliefOverlap)
+            && let Some(release) = self.release_between(evidence.events.first(), culprit)
+        {
+            let (client, place) = (
+                self.timeline.client(release),
+                self.timeline.history.place(release as usize),
+            );
+            message += &format!(". {client}'s release at {place} may have freed the lock");
+            events.push(release);
+        }
         events.sort_by_key(|id| (self.timeline.start(*id), *id));
         events.dedup();
         Finding {
-            message: evidence.message.clone(),
+            message,
             events: events.into_iter().map(|id| id as usize).collect(),
             culprit: culprit as usize,
             skew: evidence.skew,
         }
+    }
+
+    /// A foreign release of the hold that begins at `old`, before the one that begins at `new`.
+    fn release_between(&self, old: Option<&Id>, new: Id) -> Option<Id> {
+        let (timeline, old) = (self.timeline, *old?);
+        let holder = |id: Id| (timeline.client_name(id), timeline.record(id).lock);
+        let between = timeline.start(old)..=timeline.end(new);
+        let mut releases = self.foreign_releases.iter();
+        releases.find_map(|&(release, hold)| {
+            (holder(hold) == holder(old) && between.contains(&timeline.start(release)))
+                .then_some(release)
+        })
     }
 
     pub(super) fn near_misses(&self) -> Vec<NearMiss> {

@@ -83,6 +83,8 @@ pub(super) struct Lock {
     pub(super) writes: Vec<(Write, Option<usize>)>,
     /// For a write that has the same time as its grant, the oldest grant that it may be under instead.
     pub(super) older_grants: BTreeMap<Id, usize>,
+    /// The releases that name no `owner`, and the writes without `token` and `based-on`, of clients that lack the lock.
+    pub(super) outside_calls: Vec<Id>,
     /// Whether the history shows what the lock service granted. Otherwise each `hold` stands for a grant.
     pub(super) has_calls: bool,
     /// Whether clients act as holder from `hold` to `drop`, rather than from acquisition to release.
@@ -263,6 +265,9 @@ impl Client<'_, '_> {
                 self.hold(id);
             }
         }
+        if self.is_outside_call(id) {
+            self.lock.outside_calls.push(id);
+        }
         if let (Some(grant), Op::Drop | Op::Lost | Op::Release) = (self.grant, record.op) {
             self.lock.grants[grant].given_up = self.timeline.start(id);
         }
@@ -277,6 +282,25 @@ impl Client<'_, '_> {
         if matches!(record.op, Op::Drop | Op::Lost) || record.op == Op::Release && !has_holds {
             self.lock.beliefs.extend(self.belief.take());
         }
+    }
+
+    /// See [`Lock::outside_calls`].
+    fn is_outside_call(&self, id: Id) -> bool {
+        let record = self.timeline.record(id);
+        let is_unchecked = match (record.op, record.result) {
+            (Op::Release, Outcome::Ok) => record.owner.is_none(),
+            (Op::Write, Outcome::Ok | Outcome::Unknown) => {
+                record.token().is_none() && record.based_on.is_none()
+            }
+            _ => false,
+        };
+        is_unchecked
+            && match record.op {
+                _ if self.lock.has_calls => !(self.is_open && self.is_unexpired(id)),
+                // A release follows the `drop`.
+                Op::Release => self.grant.is_none(),
+                _ => self.belief.is_none(),
+            }
     }
 
     fn acquire(&mut self, id: Id) {

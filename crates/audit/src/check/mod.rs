@@ -9,7 +9,9 @@ mod cursor;
 mod grant_order;
 mod lease;
 mod lock;
+mod longest;
 mod near_misses;
+mod outsiders;
 mod overlap;
 mod prefix;
 mod renewals;
@@ -59,7 +61,7 @@ impl Default for Options {
 /// # Errors
 /// If it has several hosts and no skew is given, or one client uses a lock from two hosts.
 pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
-    let mut terms = Vec::new();
+    let (mut terms, mut intrusions) = (Vec::new(), Vec::new());
     let timeline = &Timeline::of(history, options)?;
     let mut found = Collector::new(timeline, options.examples);
     let versions = Versions::of(timeline);
@@ -87,7 +89,9 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);
         stale_overwrite::find(&lock, &versions, tokens_rise, &mut found);
+        intrusions.extend(outsiders::find(timeline, &lock));
     }
+    outsiders::report(intrusions, &mut found);
     if history.has_one_client && !history.is_empty() {
         found.add(Property::BeliefOverlap, Verdict::Possible, 0, || Evidence {
             message: format!(

@@ -6,6 +6,7 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lease::Lease;
 use super::lock::{Lock, Span};
+use super::longest::Longest;
 use crate::event::Op;
 use crate::history::{Begins, Id, Lacks, Name};
 use crate::property::Property;
@@ -392,27 +393,4 @@ pub(super) fn has_legal_order(timeline: &Timeline<'_>, lock: &Lock) -> bool {
             begin <= claim.latest
         })
     })
-}
-
-/// The latest end of some spans, and the latest among those of other clients, each with the index of its span.
-#[derive(Clone, Copy, Default)]
-struct Longest([Option<(Name, Point, u32)>; 2]);
-
-impl Longest {
-    fn with(self, client: Name, until: Point, index: u32) -> Longest {
-        let ([first, second], new) = (self.0, Some((client, until, index)));
-        let beats = |old: Option<(Name, Point, u32)>| old.is_none_or(|it| it.1 < until);
-        let leads = first.is_some_and(|it| it.0 == client);
-        Longest(match (beats(first), leads) {
-            (true, true) => [new, second],
-            (true, false) => [new, first],
-            (false, false) if beats(second) => [first, new],
-            (false, _) => [first, second],
-        })
-    }
-
-    fn except(&self, client: Name) -> Option<(Point, u32)> {
-        let other = self.0.into_iter().flatten().find(|it| it.0 != client);
-        other.map(|it| (it.1, it.2))
-    }
 }

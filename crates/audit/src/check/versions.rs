@@ -187,7 +187,7 @@ impl<'a> Versions<'a> {
         let (verdict, doubt) = match (second.is_accepted, is_rewritten) {
             _ if timeline.history.text(basis.1).is_empty() => (
                 Verdict::Possible,
-                ", if an empty `based-on` is a version. Give the initial version a name, or write `null` for none",
+                ", if an empty or null `based-on` is the initial version. Give that a name, and leave the field out of a write without a basis. If the log does not use the field, pass `--map based-on=-`",
             ),
             (true, false) => (Verdict::Violated, ""),
             (true, true) => (Verdict::Possible, ", but that version is not unique"),
@@ -196,11 +196,14 @@ impl<'a> Versions<'a> {
         found.add(Property::LostUpdate, verdict, second.event, || {
             let [a, b] = [first, second].map(|it| timeline.client(it.event));
             let version = timeline.history.text(basis.1);
+            let version = if version.is_empty() {
+                "one version".to_owned()
+            } else {
+                format!("version `{version}`")
+            };
             let events = [Some(first.event), first.seen_by, second.seen_by];
             Evidence {
-                message: format!(
-                    "{a}'s and {b}'s writes are both based on version `{version}`{doubt}"
-                ),
+                message: format!("{a}'s and {b}'s writes are both based on {version}{doubt}"),
                 events: events.into_iter().flatten().collect(),
                 skew: None,
             }

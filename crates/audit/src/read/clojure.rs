@@ -3,13 +3,24 @@
 
 use clojure_reader::edn;
 
+use super::{BadLine, syntax};
+
+/// The reader needs some hundred bytes for each level. A nested exception has about ten levels.
+const DEEPEST: usize = 1_000;
+
 /// The text with the same lines. Numbers lose their suffix, and those that still cannot be read become strings.
-pub(super) fn to_edn(mut text: &str) -> String {
+///
+/// # Errors
+/// If it is nested too deeply. `line` is the number of its first line.
+pub(super) fn to_edn(mut text: &str, line: u32) -> Result<String, BadLine> {
     let mut output = String::with_capacity(text.len());
+    // A tag or a `#_` is a level too, until a value follows it.
+    let (mut brackets, mut tags) = (0_usize, 0);
     while let Some(first) = text.chars().next() {
         let length = match first {
             '"' => {
                 text = copy_string(&text[1..], &mut output);
+                tags = 0;
                 continue;
             }
             ';' => text.find('\n'),
@@ -19,6 +30,18 @@ pub(super) fn to_edn(mut text: &str) -> String {
         };
         let token;
         (token, text) = text.split_at(length.unwrap_or(text.len()));
+        match first {
+            '(' | '[' | '{' => brackets += 1,
+            ')' | ']' | '}' => (brackets, tags) = (brackets.saturating_sub(1), 0),
+            '#' if !token.starts_with("##") => tags += token.matches('#').count(),
+            _ if is_delimiter(first) => {}
+            _ => tags = 0,
+        }
+        if brackets + tags > DEEPEST {
+            let message =
+                format!("the EDN is nested more than {DEEPEST} levels deep; remove the value");
+            return Err((syntax::line_after(line, output.as_bytes()), message));
+        }
         if token
             .trim_start_matches(['-', '+'])
             .starts_with(|it: char| it.is_ascii_digit())
@@ -33,7 +56,7 @@ pub(super) fn to_edn(mut text: &str) -> String {
             output.push_str(token.strip_prefix("##").unwrap_or(token));
         }
     }
-    output
+    Ok(output)
 }
 
 fn is_delimiter(character: char) -> bool {

@@ -1,14 +1,17 @@
 //! Turns lines into events, and keeps account of what is left out.
 
-use super::BadLine;
+use std::borrow::Cow;
+
+use super::binary::Garbled;
 use super::dialect::Dialect;
 use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::listed::Listed;
-use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TTL};
+use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TTL, VERSION};
 use super::profile::import::Import;
 use super::profile::{self, Line, Profile};
 use super::unwrap::{self, Batch};
+use super::{BadLine, input};
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::History;
@@ -32,7 +35,8 @@ pub(super) struct Events {
     pub(super) history: History,
     pub(super) other: OtherLines,
     /// Whether the current file has bytes that are not UTF-8.
-    pub(super) is_lossy: bool,
+    is_lossy: bool,
+    garbled: Garbled,
     /// Whether it has events with an `op`, and so needs no profile.
     has_events: bool,
     pub(super) import: Import,
@@ -40,8 +44,10 @@ pub(super) struct Events {
     quiet_files: Vec<(String, Error)>,
     has_plain_times: bool,
     has_empty_lock: bool,
-    /// Whether some line has each field.
+    /// Whether some event has a value for each field.
     seen: [bool; NAMES.len()],
+    /// Whether some event has its key.
+    keys: [bool; NAMES.len()],
     ignored: Listed,
     /// The values of `op` that `--map` neither translates nor skips.
     unmapped: Listed,
@@ -60,6 +66,30 @@ impl Events {
     /// Whether the current file has a line about a lock.
     pub(super) fn has_lines(&self) -> bool {
         self.has_events || self.import.has_lines()
+    }
+
+    /// The text of a line without its colours.
+    pub(super) fn plain<'a>(&mut self, line: &'a [u8]) -> Result<Cow<'a, str>, String> {
+        let text = input::as_str(line);
+        self.is_lossy |= self.garbled.add(text)?;
+        Ok(unwrap::without_colours(text))
+    }
+
+    /// Adds a line of a library's log without parsing it, if it is about something else and has a known header.
+    pub(super) fn add_familiar(
+        &mut self,
+        text: &str,
+        line: u32,
+        dialect: &Dialect,
+    ) -> Result<bool, BadLine> {
+        let added = self
+            .import
+            .add_familiar(text, line, &mut self.history, dialect);
+        let is_added = added.map_err(|why| (line, why))?;
+        if is_added {
+            self.other.add(line);
+        }
+        Ok(is_added)
     }
 
     /// Adds a line or a batch of lines, given the entries of its text.
@@ -197,6 +227,9 @@ impl Events {
             return Err("the line is not UTF-8; convert the file".to_owned());
         }
         fields.ignored.iter().for_each(|it| self.ignored.add(it));
+        for (seen, has_key) in self.keys.iter_mut().zip(fields.has_key) {
+            *seen |= has_key;
+        }
         for (seen, value) in self.seen.iter_mut().zip(&fields.values) {
             *seen |= value.is_present();
         }
@@ -221,8 +254,8 @@ impl Events {
             })
         })?;
         self.has_empty_lock |= matches!(fields.values[LOCK], Scalar::Empty);
-        if event.op == Op::Write && matches!(fields.values[BASED_ON], Scalar::Empty) {
-            event.based_on = Some("".into());
+        if event.op == Op::Write && fields.has_key[BASED_ON] {
+            event.based_on.get_or_insert_default();
         }
         let is_unfinished = event.end.is_none() && event.result != Outcome::Unknown;
         self.unfinished += usize::from(is_unfinished);
@@ -238,6 +271,10 @@ impl Events {
     ) -> Result<(), BadLine> {
         let has_events = self.has_lines() || is_jepsen;
         (self.has_events, self.is_lossy) = (false, false);
+        let garbled = std::mem::take(&mut self.garbled);
+        if !has_events {
+            garbled.require_text().map_err(|why| (1, why))?;
+        }
         let is_recognised = self.import.has_lines() && dialect.profile.is_none();
         self.import.end_file(name, &mut self.history, dialect)?;
         let other = std::mem::take(&mut self.other);
@@ -298,12 +335,28 @@ impl Events {
         Ok(())
     }
 
+    /// A misspelt name would leave its field out of every verdict.
+    pub(super) fn require_mapped_fields(&self, dialect: &Dialect) -> Result<(), Error> {
+        let has_events = self.seen[OP] || self.import.has_matches();
+        let is_unused = |&(field, name): &(usize, &str)| {
+            has_events && name != "-" && !self.keys[field] && !self.import.mapped_fields[field]
+        };
+        let Some((field, name)) = dialect.renamed().find(is_unused) else {
+            return Ok(());
+        };
+        Err(Error::new(format!(
+            "no event has the field of `--map {}={name}`; correct its name, or leave it out{}",
+            NAMES[field],
+            self.ignored.titled(". Unused fields").unwrap_or_default()
+        )))
+    }
+
     /// The history, with what was assumed and what is doubtful.
-    pub(super) fn finish(self, has_unit: bool, dialect: &Dialect) -> History {
+    pub(super) fn finish(self, has_unit: bool, dialect: &Dialect) -> Result<History, Error> {
         let mut history = self.history;
-        self.import.finish(&mut history, dialect);
+        self.import.finish(&mut history, dialect)?;
         history.has_assumed_unit = self.has_plain_times && !has_unit;
-        if !self.seen[BASED_ON] {
+        if !self.seen[BASED_ON] && !self.seen[VERSION] {
             ignore_empty_bases(&mut history);
         }
         let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
@@ -344,19 +397,10 @@ impl Events {
             let what = "calls that count as `unknown` because they have no `end`";
             warnings.push(format!("{what}: {}", self.unfinished));
         }
-        for (field, name) in dialect
-            .renamed()
-            .filter(|it| self.seen[OP] && !self.seen[it.0] && it.1 != "-")
-        {
-            warnings.push(format!(
-                "no event has the field of `--map {}={name}`",
-                NAMES[field]
-            ));
-        }
         warnings.extend(self.ignored.titled("ignored fields"));
         history.assumptions.extend(assumptions);
         history.warnings.extend(warnings);
-        history
+        Ok(history)
     }
 }
 
@@ -384,15 +428,10 @@ fn profile_hint(text: &str, dialect: &Dialect) -> Option<String> {
     ))
 }
 
-/// A logger that writes every field leaves `based-on` empty if the program does not use it.
+/// A logger that writes every field leaves `based-on` empty if the program has no versions.
 fn ignore_empty_bases(history: &mut History) {
-    let (empty, records) = (history.name(""), history.records.iter_mut());
-    let count = records
-        .filter_map(|it| it.based_on.take_if(|it| *it == empty))
-        .count();
-    if count > 1 {
-        history.warnings.push(format!(
-            "writes whose empty `based-on` counts as absent: {count}. If it is the initial version, give it a name, or a lost update stays hidden"
-        ));
+    let empty = history.name("");
+    for record in &mut history.records {
+        record.based_on.take_if(|basis| *basis == empty);
     }
 }

@@ -16,6 +16,8 @@ const EXACT: f64 = (1_u64 << 53) as f64;
 #[derive(Default)]
 pub(super) struct Fields<'a> {
     pub(super) values: [Scalar<'a>; NAMES.len()],
+    /// Whether the line has the key of each, even without a value.
+    pub(super) has_key: [bool; NAMES.len()],
     /// A field that the line has twice.
     repeated: Option<usize>,
     /// The names of other fields.
@@ -69,6 +71,7 @@ impl<'a> Fields<'a> {
     }
 
     fn set(&mut self, field: usize, value: Scalar<'a>) {
+        self.has_key[field] = true;
         if !self.values[field].is_present() {
             self.values[field] = value;
         } else if value.is_present() {

@@ -1,5 +1,6 @@
 //! Reads files into a history, and tells their formats apart by content.
 
+mod binary;
 mod clojure;
 mod compression;
 mod dialect;
@@ -8,6 +9,7 @@ mod events;
 mod fields;
 mod input;
 mod jepsen;
+mod joined;
 mod lines;
 mod listed;
 mod logfmt;
@@ -15,10 +17,10 @@ mod names;
 mod profile;
 mod syntax;
 mod table;
+mod templates;
 mod unclear_zones;
 mod unwrap;
 
-use std::borrow::Cow;
 use std::io::BufRead;
 
 use crate::error::Error;
@@ -130,13 +132,15 @@ impl Reader {
     /// The history of all files.
     ///
     /// # Errors
-    /// If a file has no lock event. Beside the logs of a library, it only gets a warning.
+    /// If a file has no lock event. Beside the logs of a library, it only gets a warning. Also if no event has a
+    /// mapped field, or if times with a zone would be compared with times without one.
     pub fn finish(mut self) -> Result<History, Error> {
         self.events.require_events()?;
-        Ok(self.events.finish(self.unit.is_some(), &self.dialect))
+        self.events.require_mapped_fields(&self.dialect)?;
+        self.events.finish(self.unit.is_some(), &self.dialect)
     }
 
-    /// JSON Lines, logfmt and free text are streamed. A line before the first event can begin another format, which is read into
+    /// JSON Lines, logfmt, CSV and free text are streamed. A line before the first event can begin another format, which is read into
     /// memory first.
     fn read_text(&mut self, name: &str, mut input: impl BufRead) -> Result<(), BadLine> {
         let (mut bytes, mut is_first) = (Vec::new(), true);
@@ -145,7 +149,7 @@ impl Reader {
             .read(&mut input, &mut bytes, &mut self.events.history.memory)
             .map_err(|it| (lines.count, it))?
         {
-            let buffer = self.plain(&bytes);
+            let buffer = self.events.plain(&bytes).map_err(|why| (line, why))?;
             let text = buffer.trim_start_matches(BYTE_ORDER_MARK).trim();
             if self.is_probing && self.events.has_lines() {
                 break;
@@ -161,7 +165,7 @@ impl Reader {
             }
             // A document can begin with comments.
             is_first &= text.starts_with([';', '#']) || text.starts_with("//");
-            if is_undecided && syntax::log_operation(text).is_some() {
+            if is_undecided && syntax::log_operation(text, line)?.is_some() {
                 let text = self.read_rest(&buffer, input, line)?;
                 return self.read_jepsen_log(name, &text, line);
             }
@@ -169,16 +173,38 @@ impl Reader {
                 && !text.contains(['{', '='])
                 && let Some(delimiter) = table::delimiter(text, line == 1, &self.dialect)
             {
-                let text = self.read_rest(&buffer, input, line)?;
-                input::require_for_values(&text, &mut self.events.history.memory)
-                    .map_err(|it| (line, it))?;
-                return table::rows(&text, line, delimiter, |row, line| {
-                    self.events.add(row, "", line, &self.dialect)
-                });
+                let header = buffer.trim_start_matches(BYTE_ORDER_MARK);
+                return table::read(
+                    header,
+                    input,
+                    line,
+                    delimiter,
+                    &mut self.events,
+                    &self.dialect,
+                );
             }
-            let entries =
-                unwrap::entries(text, &self.dialect).map_err(|it| syntax::json_error(line, &it))?;
-            self.events.add(entries, text, line, &self.dialect)?;
+            self.read_line(text, line)?;
+        }
+        Ok(())
+    }
+
+    /// Adds a line, and those that it runs into.
+    fn read_line(&mut self, mut text: &str, line: u32) -> Result<(), BadLine> {
+        let (events, dialect) = (&mut self.events, &self.dialect);
+        while !text.is_empty() && !events.add_familiar(text, line, dialect)? {
+            let next = if !text.starts_with('{') {
+                joined::in_text(text)
+            } else if let Ok(entries) = serde_json::from_str(text) {
+                return events.add(entries, text, line, dialect);
+            } else {
+                joined::in_json(text)
+            };
+            let (own, rest) = text.split_at(next.unwrap_or(text.len()));
+            let own = own.trim_end();
+            let entries = unwrap::entries(own, dialect);
+            let entries = entries.map_err(|error| syntax::json_error(line, &error))?;
+            events.add(entries, own, line, dialect)?;
+            text = rest.trim_start();
         }
         Ok(())
     }
@@ -200,15 +226,8 @@ impl Reader {
             if bytes.is_empty() {
                 return Ok(text);
             }
-            text += &self.plain(&bytes);
+            text += &self.events.plain(&bytes).map_err(|why| (line, why))?;
         }
-    }
-
-    /// The text of a line without its colours.
-    fn plain<'a>(&mut self, line: &'a [u8]) -> Cow<'a, str> {
-        let text = input::as_str(line);
-        self.events.is_lossy |= !text.is_ascii() && text.contains(char::REPLACEMENT_CHARACTER);
-        unwrap::without_colours(text)
     }
 
     fn read_document(&mut self, name: &str, text: &str, line: u32) -> Result<(), BadLine> {
@@ -224,7 +243,7 @@ impl Reader {
     fn read_jepsen_log(&mut self, name: &str, text: &str, first: u32) -> Result<(), BadLine> {
         self.import(name, text, |import, other| {
             for (line, text) in (first..).zip(text.lines()) {
-                match syntax::log_operation(text) {
+                match syntax::log_operation(text, line)? {
                     Some(operation) => import.add(&operation, line)?,
                     None if text.trim().is_empty() => {}
                     None => other.add(line),

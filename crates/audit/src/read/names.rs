@@ -11,6 +11,7 @@ pub(super) const LOCK: usize = 4;
 pub(super) const START: usize = 6;
 pub(super) const END: usize = 7;
 pub(super) const TTL: usize = 8;
+pub(super) const VERSION: usize = 10;
 pub(super) const BASED_ON: usize = 11;
 
 /// The index of a field. Case and word separators do not matter, so `based_on` and `BasedOn` are `based-on`.
@@ -27,9 +28,10 @@ pub(super) fn index_of(key: &str) -> Option<usize> {
 }
 
 /// The fields in which collectors and loggers keep the text of a line.
-pub(super) const MESSAGES: [&str; 12] = [
+pub(super) const MESSAGES: [&str; 13] = [
     "log",
     "message",
+    "formattedMessage",
     "short_message",
     "msg",
     "line",

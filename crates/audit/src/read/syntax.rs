@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 
-use super::{BadLine, clojure, jepsen};
+use super::{BadLine, clojure, jepsen, joined};
 
 /// The loggers of the operations in Jepsen's text log, in older and newer versions.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
@@ -66,7 +66,7 @@ impl<'a> Values<'a> {
         if !self.is_edn() {
             return self.each_json(add);
         }
-        let rest = &clojure::to_edn(self.rest);
+        let rest = &clojure::to_edn(self.rest, self.line)?;
         Values { rest, ..self }.each(read_edn, add)
     }
 
@@ -192,24 +192,47 @@ fn to_json(value: &Edn<'_>, levels: u8) -> Value {
     }
 }
 
-/// Reads a line such as `3 :ok :acquire nil`, alone or after the name of a logger.
-pub(super) fn log_operation(line: &str) -> Option<Value> {
+/// The operation in a line such as `3 :ok :acquire nil`, alone or after the name of a logger.
+fn operation_text(line: &str) -> Option<&str> {
     let logged = LOGGERS.iter().find_map(|it| line.split_once(it));
     let text = logged
         .map_or(line, |it| it.1)
         .trim_start_matches([' ', '-', ':']);
     let mut words = text.split_whitespace();
-    let (process, kind) = (words.next()?, words.next()?.trim_start_matches(':'));
+    let (process, kind) = (words.next()?, words.next()?);
     let is_process = process == "nemesis" || process.parse::<i64>().is_ok();
     let is_jepsen = logged.is_some() || words.next()?.starts_with(':');
-    (is_process && is_jepsen && matches!(kind, "invoke" | "ok" | "fail" | "info")).then_some(())?;
-    let text = clojure::to_edn(text);
+    (is_process && is_jepsen && is_kind(kind.trim_start_matches(':'))).then_some(text)
+}
+
+fn is_kind(word: &str) -> bool {
+    matches!(word, "invoke" | "ok" | "fail" | "info")
+}
+
+/// Reads the operation in a line of Jepsen's text log, if it has one.
+pub(super) fn log_operation(text: &str, line: u32) -> Result<Option<Value>, BadLine> {
+    let Some(text) = operation_text(text) else {
+        return Ok(None);
+    };
+    let text = clojure::to_edn(text, line)?;
+    let words = text.split_whitespace().skip(2);
+    let mut later = words.clone().zip(words.clone().skip(1)).zip(words.skip(2));
+    if later.any(|((process, kind), function)| {
+        process.ends_with(|last: char| last.is_ascii_digit())
+            && kind.strip_prefix(':').is_some_and(is_kind)
+            && function.starts_with(':')
+    }) {
+        return Err((line, joined::RUNS_ON.to_owned()));
+    }
     let mut rest = text.as_str();
     let mut next = || {
         let (value, length) = read_edn(rest, 0).ok()?;
         rest = &rest[length..];
         Some(value)
     };
-    let (process, kind, function) = (next()?, next()?, next()?);
-    Some(json!({"process": process, "type": kind, "f": function, "value": next()}))
+    let mut operation = || {
+        let (process, kind, function) = (next()?, next()?, next()?);
+        Some(json!({"process": process, "type": kind, "f": function, "value": next()}))
+    };
+    Ok(operation())
 }

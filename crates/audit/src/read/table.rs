@@ -1,13 +1,16 @@
 //! CSV, as spreadsheets and databases export it.
 
+use std::io::{self, BufRead, Read};
+
 use csv::{ReaderBuilder, StringRecord, Trim};
 
-use super::BadLine;
 use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
+use super::events::Events;
 use super::names::{CLIENT, OP, START};
 use super::names::{MESSAGES, TIMES, is_named};
 use super::syntax::line_after;
+use super::{BadLine, input};
 
 /// The delimiter, if the line is a header: it names `op`, and `client` or `start`. The header of a collector's export
 /// names a message and, unless it is the first line, a time.
@@ -27,32 +30,81 @@ pub(super) fn delimiter(line: &str, is_first: bool, dialect: &Dialect) -> Option
     })
 }
 
-/// Passes on each row of a text that starts with its header.
-pub(super) fn rows(
-    text: &str,
-    mut line: u32,
+/// Hands the CSV reader one line at a time, so that it never reads beyond a row.
+struct Rows<'a, R> {
+    input: R,
+    events: &'a mut Events,
+    /// The lines of the current row, and how many of their bytes have been handed over.
+    text: String,
+    taken: usize,
+    /// The number of the last of these lines.
+    line: u32,
+    bytes: Vec<u8>,
+}
+
+impl<R: BufRead> Rows<'_, R> {
+    fn add_line(&mut self) -> Result<(), String> {
+        input::line(
+            &mut self.input,
+            &mut self.bytes,
+            &mut self.events.history.memory,
+        )?;
+        self.line = self.line.saturating_add((!self.bytes.is_empty()).into());
+        let line = self.events.plain(&self.bytes)?;
+        let memory = &mut self.events.history.memory;
+        input::require_for_values(&line, memory)?;
+        self.text += &line;
+        input::require_for_line(self.text.as_bytes(), memory)
+    }
+}
+
+impl<R: BufRead> Read for Rows<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.taken == self.text.len() {
+            self.add_line().map_err(io::Error::other)?;
+        }
+        let length = (&self.text.as_bytes()[self.taken..]).read(buffer)?;
+        self.taken += length;
+        Ok(length)
+    }
+}
+
+/// Adds each row of a table. `header` is its first line, which has the number `line`.
+pub(super) fn read(
+    header: &str,
+    input: impl BufRead,
+    line: u32,
     delimiter: u8,
-    mut add: impl FnMut(Entries<'_>, u32) -> Result<(), BadLine>,
+    events: &mut Events,
+    dialect: &Dialect,
 ) -> Result<(), BadLine> {
+    input::require_for_values(header, &mut events.history.memory).map_err(|why| (line, why))?;
     let mut reader = ReaderBuilder::new()
         .delimiter(delimiter)
         .has_headers(false)
         .flexible(true)
         .trim(Trim::All)
-        .from_reader(text.as_bytes());
-    let (mut header, mut row, mut from) = (None, StringRecord::new(), 0);
+        .from_reader(Rows {
+            input,
+            events,
+            text: header.to_owned(),
+            taken: 0,
+            line,
+            bytes: Vec::new(),
+        });
+    let (mut header, mut row) = (None, StringRecord::new());
     while reader
         .read_record(&mut row)
-        .map_err(|it| (line, it.to_string()))?
+        .map_err(|error| (reader.get_ref().line, error.to_string()))?
     {
-        // The reader's own line numbers point at the line breaks before a row.
-        let to = usize::try_from(reader.position().byte()).unwrap_or(text.len());
-        let written = text[from..to].trim_start_matches('\n');
-        let first = line_after(line, &text.as_bytes()[from..to - written.len()]);
-        (line, from) = (line_after(first, written.as_bytes()), to);
+        let rows = reader.get_mut();
+        let written = rows.text.trim_start_matches('\n');
+        let breaks = line_after(0, written.strip_suffix('\n').unwrap_or(written).as_bytes());
+        let first = rows.line.saturating_sub(breaks);
         if written.trim_end().contains('\n') && written.matches('"').count() % 2 == 1 {
             return Err((first, "a cell is missing its closing quote".to_owned()));
         }
+        rows.text.drain(..std::mem::take(&mut rows.taken));
         let header = header.get_or_insert_with(|| row.clone());
         if row.iter().skip(header.len()).any(|it| !it.is_empty()) {
             return Err((
@@ -69,7 +121,8 @@ pub(super) fn rows(
         if row != *header && row.iter().any(|it| !it.is_empty()) {
             let cells = header.iter().zip(&row).filter(|it| !it.0.is_empty());
             let entry = |(key, cell)| (unquoted(key).into(), value(unquoted(cell), delimiter));
-            add(Entries(cells.map(entry).collect()), first)?;
+            rows.events
+                .add(Entries(cells.map(entry).collect()), "", first, dialect)?;
         }
     }
     Ok(())

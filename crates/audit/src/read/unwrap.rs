@@ -9,7 +9,7 @@ use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::names::{MESSAGES, OP, is_named};
 use super::syntax::{self, Values};
-use super::{BadLine, logfmt};
+use super::{BadLine, logfmt, templates};
 
 /// The fields on the way from a batch to its lines.
 const BATCHES: [&str; 10] = [
@@ -95,8 +95,9 @@ pub(super) fn flatten(all: &mut Entries<'_>, dialect: &Dialect) -> Result<bool, 
 
 /// Opens JSON level by level. With a dialect, it begins at the messages instead, since the JSON is already open.
 fn open(all: &mut Entries<'_>, dialect: Option<&Dialect>, room: &mut usize) -> Result<(), String> {
-    let mut level = 0;
-    for _ in 0..DEPTH {
+    let (mut level, mut depth) = (0, 0);
+    while level < all.0.len() && depth < DEPTH {
+        templates::fill(&mut all.0[level..]);
         let (mut next, count) = (Vec::new(), all.0.len());
         for (outer, value) in &mut all.0[level..] {
             let (Scalar::Object(text) | Scalar::Text(text)) = value else {
@@ -121,7 +122,7 @@ fn open(all: &mut Entries<'_>, dialect: Option<&Dialect>, room: &mut usize) -> R
                 next.push(([outer, ".", &key].concat().into(), value.into_owned()));
             }
         }
-        level = count;
+        (level, depth) = (count, depth + 1);
         all.0.extend(next);
     }
     Ok(())

@@ -21,6 +21,7 @@ use patterns::{LATER_DATE, OTHER_DATE, SHORT_TIME, STAMP};
 use suffix::Suffix;
 pub(crate) use word::starts_with_level;
 
+pub(crate) const CLOCK_LENGTH: usize = "00:00:00".len();
 pub(crate) const NOT_VALID: &str =
     "it is ambiguous or not valid; log times such as `2026-03-04 10:00:00.250+01:00`";
 
@@ -70,6 +71,28 @@ impl From<Refusal> for String {
     fn from(Refusal { text, why, .. }: Refusal) -> String {
         format!("cannot read the time `{text}`: {why}")
     }
+}
+
+/// The start of each `00:00:00` in a text. This is much faster than [`in_text`].
+pub(crate) fn clocks(text: &str) -> impl Iterator<Item = usize> {
+    let bytes = text.as_bytes();
+    let starts = memchr::memchr_iter(b':', bytes).filter_map(|colon| colon.checked_sub(2));
+    starts.filter(|start| {
+        matches!(
+            bytes[*start..],
+            [
+                b'0'..=b'2',
+                b'0'..=b'9',
+                _,
+                b'0'..=b'5',
+                b'0'..=b'9',
+                b':',
+                b'0'..=b'5',
+                b'0'..=b'9',
+                ..
+            ]
+        )
+    })
 }
 
 /// The timestamps in free text, with their places. `given` is the user's zone, which settles an abbreviation.

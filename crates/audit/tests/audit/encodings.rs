@@ -67,3 +67,35 @@ fn what_is_not_text_is_refused_with_its_cause() {
         assert!(error.message.contains(cause), "{error}");
     }
 }
+
+#[test]
+fn binary_data_is_refused_but_text_in_another_encoding_is_not() {
+    // These have no NUL byte, and no known signature.
+    let noise = |length: u32| {
+        let bytes = (1..=length).map(|index| index.wrapping_mul(2_654_435_761).to_be_bytes()[0]);
+        Vec::from_iter(bytes.filter(|byte| *byte != 0))
+    };
+    let beside_a_log = |file: &[u8]| {
+        let mut reader = fencepost_audit::Reader::new(None, Default::default());
+        reader.read("a", LOG.as_bytes()).unwrap();
+        reader.read("b", file)
+    };
+    let log = LOG.as_bytes();
+    for file in [
+        noise(20),
+        noise(2000),
+        [log, &noise(200)].concat(),
+        [&noise(200), log].concat(),
+    ] {
+        let error = beside_a_log(&file).unwrap_err();
+        assert!(error.message.contains("binary data"), "{error}");
+    }
+    let header = b"I0304 10:00:10.000000 1 main.go:1] ";
+    let cyrillic = b"\xee\xf8\xe8\xe1\xea\xe0 ".repeat(20);
+    for file in [
+        [header, &cyrillic[..], b"\n", &cyrillic].concat(),
+        [log, header, &noise(32)].concat(),
+    ] {
+        assert_eq!(beside_a_log(&file), Ok(()), "{}", file.escape_ascii());
+    }
+}

@@ -3,7 +3,10 @@
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
 use fencepost_audit::{History, Options, Profile, Summary, check};
 
-use crate::profiles::{Log, files, files_with, finding, python, samples, two_logs, verdict};
+use crate::profiles::{
+    ACQUIRED, ATTEMPT, FAILED, Log, files, files_with, finding, klog, python, samples, two_logs,
+    verdict,
+};
 
 const LEADS: &str = "no action.  i am the leader with the lock";
 const OWNER: &str = "Lock owner: b; I am a";
@@ -208,5 +211,27 @@ fn a_switchover_may_log_its_release_after_the_promotion() {
         let log = [&start, between, &end].concat();
         let history = two_logs(python, &log, &[(35, promoted), (45, LEADS)]);
         assert_eq!(verdict(&history), expected, "{log:?}");
+    }
+}
+
+#[test]
+fn a_leader_of_client_go_may_work_until_its_release_has_failed() {
+    let history = samples("release", None);
+    assert_eq!(verdict(&history), Possible);
+    assert!(finding(&history).ends_with("may still be stepping down at release-a.log:4"));
+
+    let no_lock = "error retrieving resource lock ns/job: timeout";
+    let cases: [(Log<'_>, _); 6] = [
+        (&[(25, no_lock)], Possible),
+        (&[(25, no_lock), (25, ATTEMPT)], Possible),
+        (&[(18, no_lock), (25, "work")], NotSeen),
+        (&[(16, ATTEMPT), (25, no_lock)], NotSeen),
+        (&[(25, ATTEMPT), (25, no_lock)], NotSeen),
+        (&[(24, "Golang settings"), (25, no_lock)], NotSeen),
+    ];
+    for (rest, expected) in cases {
+        let log = [&[(1, ACQUIRED), (15, FAILED)], rest].concat();
+        let history = two_logs(klog, &log, &[(20, ACQUIRED)]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
     }
 }

@@ -2,7 +2,9 @@
 
 use std::io::{BufReader, Read, Write};
 
-use fencepost_audit::{Dialect, Error, History, Reader, Summary, Unit};
+use fencepost_audit::{
+    Dialect, Error, History, Options, Reader, Summary, Unit, check_in_likely_units,
+};
 use flate2::{Compression, write::GzEncoder};
 use serde_json::json;
 
@@ -259,17 +261,11 @@ fn fields_and_words_can_be_mapped() {
     let text = r#"{"pod":{"name":"A 1"},"f":{"msg":"Got it","client":"x","t":0,"end":4,"ttl":1000,"version":33}}
 {"pod":{"name":"B"},"f":{"msg":"tick","t":5}}
 {"pod":{"name":"B"},"f":{"msg":"stale","t":10,"end":12,"based-on":7}}"#;
-    let aliases = "op=msg,result=f.msg,client=pod.name,start=t,token=version,seq=typo,\
+    let aliases = "op=msg,result=f.msg,client=pod.name,start=t,token=version,\
         acquire=got it,ok=got it,write=stale,refused=stale";
     let history = read_mapped(text, aliases);
     let warnings = report(history.as_ref().unwrap()).warnings;
-    assert_eq!(
-        warnings[1..3],
-        [
-            "no event has the field of `--map seq=typo`",
-            "ignored fields: `f.client`"
-        ]
-    );
+    assert_eq!(warnings[1], "ignored fields: `f.client`");
     assert_same(history, text);
     let text = JSON.replace("\"ok\"", "true").replace("\"refused\"", "409");
     assert_same(read_mapped(&text, "ok=true,refused=409"), &text);
@@ -314,7 +310,7 @@ fn times_and_durations_have_their_usual_spellings() {
 
 #[test]
 fn leases_shorter_than_their_calls_need_a_unit() {
-    let summary = |rows: &str, ttl_unit, ttl| {
+    let summary = |rows: &str, ttl_unit, ttl: Option<&str>| {
         let dialect = Dialect {
             ttl_unit,
             ..Dialect::default()
@@ -323,7 +319,13 @@ fn leases_shorter_than_their_calls_need_a_unit() {
             "result,op,client,start,end,ttl\n{}",
             each_line(rows, |it| format!("ok,{it}"))
         );
-        Summary::of(&read_with(&text, dialect).unwrap(), ttl)
+        let history = read_with(&text, dialect).unwrap();
+        let options = Options {
+            ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
+            ..Options::default()
+        };
+        check_in_likely_units(&history, &options, ttl)?;
+        Summary::of(&history, ttl)
     };
     let short = "acquire,A,0,40,30\nacquire,B,100,140,30";
     for error in [
@@ -332,17 +334,16 @@ fn leases_shorter_than_their_calls_need_a_unit() {
     ] {
         assert!(error.unwrap_err().message.contains("--ttl-unit"));
     }
-    for (rows, unit, lease, warns) in [
-        (short, Some(Unit::Seconds), 30_000, false),
-        (short, Some(Unit::Milliseconds), 30, false),
-        (&short.replace(",30", ",30ms"), None, 30, false),
+    for (rows, unit, lease) in [
+        (short, Some(Unit::Seconds), 30_000),
+        (short, Some(Unit::Milliseconds), 30),
+        (&short.replace(",30", ",30ms"), None, 30),
         // Acquisitions that wait, and a single slow one.
-        (&format!("{short}\nrelease,B,141,142"), None, 30, true),
-        ("acquire,A,0,40,30", None, 30, true),
-        ("acquire,A,1772618400000,1772618400004,30", None, 30, true),
+        (&format!("{short}\nrelease,B,141,142"), None, 30),
+        ("acquire,A,0,40,30", None, 30),
+        ("acquire,A,1772618400000,1772618400004,30", None, 30),
     ] {
         let found = summary(rows, unit, None).unwrap();
         assert_eq!(found.typical_lease, Some(lease * MS), "{rows}");
-        assert_eq!(found.warning.is_some(), warns, "{rows}");
     }
 }

@@ -212,3 +212,35 @@ fn a_value_is_used_or_reported() {
     let error = read_mapped(&acquisitions(named("1", "2")), "lock=value.id").unwrap_err();
     assert!(error.message.contains("matches nothing"));
 }
+
+#[test]
+fn deeply_nested_edn_is_refused_at_its_line() {
+    let nested = |depth: usize| "[".repeat(depth) + &"]".repeat(depth);
+    let edn = |value: &str| {
+        format!(
+            "{{:type :invoke, :f :acquire, :process 0}}\n{{:type :ok, :f :acquire, :process 0, :error {value}}}"
+        )
+    };
+    let text = |value: &str| format!("0 :invoke :acquire nil\n0 :ok :acquire {value}");
+    for value in [
+        nested(1001),
+        "#a ".repeat(1001) + "1",
+        "#_".repeat(1001),
+        "(#{".repeat(501),
+    ] {
+        for history in [edn(&value), text(&value)] {
+            let error = crate::read(history).unwrap_err().to_string();
+            assert!(
+                error.starts_with("log:2: the EDN is nested more than 1000"),
+                "{error}"
+            );
+        }
+    }
+    for value in [
+        nested(999),
+        format!("\"{}\"", nested(2000)),
+        format!("[{}]", "#a 1 #{} ".repeat(2000)),
+    ] {
+        assert_eq!(crate::read(edn(&value)).unwrap().len(), 1);
+    }
+}

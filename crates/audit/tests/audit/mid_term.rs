@@ -136,7 +136,9 @@ fn a_leader_goes_on_in_a_round_of_the_election_but_maybe_not_in_a_release() {
             let open = two_logs(klog, &[(1, ACQUIRED), (25, line)], &rival);
             assert_eq!(verdict(&open), expected, "{line}");
             let ended = two_logs(klog, &[(1, ACQUIRED), (15, FAILED), (25, line)], &rival);
-            assert_eq!(verdict(&ended), NotSeen, "{line}");
+            let is_release = expected == Possible && !line.starts_with("healthz");
+            let expected = if is_release { Possible } else { NotSeen };
+            assert_eq!(verdict(&ended), expected, "{line}");
         }
     }
 }

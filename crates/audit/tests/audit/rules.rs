@@ -437,15 +437,98 @@ fn a_seq_that_contradicts_the_times_gets_a_warning() {
 }
 
 #[test]
-fn an_empty_basis_is_named_as_ambiguous() {
-    let writes = "A write 0 1 version=1 based-on=; B write 2 3 version=2 based-on=";
-    assert_verdict(
-        LostUpdate,
-        Possible,
-        &format!("{writes}; B write 4 5 based-on=2"),
-    );
-    assert_verdict(LostUpdate, NotAsked, writes);
-    assert!(
-        audit(writes).warnings[0].starts_with("writes whose empty `based-on` counts as absent: 2")
-    );
+fn a_release_without_a_grant_during_another_hold_may_be_foreign() {
+    for (verdict, calls) in [
+        (
+            Possible,
+            "A acquire 0 1 ttl=forever; B acquire 2 3 result=refused; B release 4 5; A release 9 9",
+        ),
+        (Possible, "A acquire 0 1 ttl=99; B release 4 5"),
+        (Possible, "A acquire 0 1; B release 4 5"),
+        (Possible, "A hold 0 0; B release 4 5; A drop 9 9"),
+        (
+            Possible,
+            "B acquire 0 1; B release 2 3 result=unknown; A acquire 4 5; B release 6 7",
+        ),
+        (
+            Possible,
+            "B acquire 0 1; B lost 2 2; A acquire 4 5; B release 6 7",
+        ),
+        (
+            Possible,
+            "B acquire 0 1 ttl=2; B hold 1 1; B drop 2 2; A acquire 4 5 ttl=99; B release 6 7",
+        ),
+        (
+            NotAsked,
+            "A acquire 0 1 ttl=99; B release 4 5 result=refused",
+        ),
+        (NotAsked, "A acquire 0 1 ttl=2; B release 4 5"),
+        (NotAsked, "A acquire 0 1; A release 2 3; B release 4 5"),
+        (NotAsked, "A acquire 0 1 lock=x; B release 4 5 lock=y"),
+        (
+            NotAsked,
+            "A acquire 0 1; B acquire 2 3; B release 4 5; B release 6 7",
+        ),
+        // The grant began before the log.
+        (NotAsked, "B release 0 9; A acquire 2 3 ttl=99"),
+        (
+            NotAsked,
+            "B hold 0 0; B drop 1 1; A hold 2 2; B release 3 4; A drop 9 9",
+        ),
+        (NotSeen, "A acquire 0 1 ttl=99; B release 4 5 owner=B"),
+    ] {
+        assert_verdict(ForeignRelease, verdict, calls);
+    }
+}
+
+#[test]
+fn an_overlap_quotes_the_release_that_may_have_caused_it() {
+    let report = audit("A acquire 0 1 ttl=99; B release 4 5; C acquire 6 7 ttl=99; A release 8 9");
+    for property in [GrantOverlap, BeliefOverlap] {
+        let finding = &report.property(property).findings[0];
+        assert!(finding.events.contains(&1) && finding.message.contains("B's release at log:2"));
+    }
+}
+
+#[test]
+fn an_unlocked_write_is_tolerated_unless_it_is_blind_and_another_client_holds() {
+    let holder = "A acquire 10 11 ttl=forever; A release 90 91";
+    for (verdict, is_note, calls) in [
+        (
+            Possible,
+            false,
+            "B acquire 12 13 result=refused; B write 20 21",
+        ),
+        (Possible, false, "B write 5 21"),
+        (Possible, false, "B write 20 21 result=unknown"),
+        (Possible, false, "B acquire 0 1; B lost 2 2; B write 20 21"),
+        (
+            Violated,
+            false,
+            "B acquire 0 1; B release 2 3; B write 20 21",
+        ),
+        (Violated, false, "B acquire 0 1 ttl=3; B write 20 21"),
+        // The certain write is the tolerated one.
+        (
+            Possible,
+            false,
+            "B acquire 0 1; B release 2 3; B write 4 5; C write 20 21",
+        ),
+        (Possible, true, "B write 20 21 token=1"),
+        (Possible, true, "B write 20 21 based-on=1"),
+        (Possible, true, "B write 95 96"),
+        (Violated, true, "B acquire 0 1; B release 2 3; B write 4 5"),
+        (NotSeen, true, "A write 20 21; B write 20 21 result=refused"),
+    ] {
+        let report = audit(&format!("{holder}; {calls}"));
+        let result = report.property(UnlockedWrite);
+        assert_eq!(
+            (result.verdict, result.is_note),
+            (verdict, is_note),
+            "{calls}"
+        );
+    }
+    let holds = audit("A hold 0 0; A write 1 2; B write 3 4; A drop 9 9");
+    let result = holds.property(UnlockedWrite);
+    assert_eq!((result.possible, result.is_note), (1, false));
 }

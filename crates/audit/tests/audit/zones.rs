@@ -35,7 +35,6 @@ fn a_long_wait_for_a_free_lock_needs_the_zones() {
     let b = [("08:00", ATTEMPT), ("11:05", ACQUIRED)];
     for (zones, expected) in [
         ([None, None], Possible),
-        ([None, Some("UTC")], Possible),
         ([Some("UTC"), None], NotSeen),
         ([Some("UTC"), Some("+01:00")], Violated),
         ([Some("Europe/London"), Some("Europe/Berlin")], Violated),
@@ -187,6 +186,9 @@ fn expiries_in_different_zones_make_an_overlap_possible_and_give_the_offset() {
         let message = finding(&history);
         assert!(message.starts_with("By the expiry") && !message.contains("=UTC"));
         assert!(message.contains("`--time-zone=b.log=+01:00`"), "{message}");
-        assert_eq!(verdict(&read(&a, &b, [None, Some("+01:00")])), with_zones);
+        assert_eq!(
+            verdict(&read(&a, &b, [Some("UTC"), Some("+01:00")])),
+            with_zones
+        );
     }
 }

@@ -50,12 +50,6 @@ impl Report {
             true => format!(" This is only {} of the search.", self.options.partition()),
             false => String::new(),
         };
-        let uncontested = match self.findings.gave_up.len() {
-            count if count > 0 && count == self.schedules() && self.status() == Status::Passed => {
-                " This is no evidence, because the rival gave up."
-            }
-            _ => "",
-        };
         let refused = match joined(&self.findings.refused, ", ").as_str() {
             "" => String::new(),
             addresses => format!(" Connections to {addresses} were refused."),
@@ -65,7 +59,7 @@ impl Report {
             .filter(|_| self.status() == Status::Failed);
         let undecided = joined(undecided.map(|it| format!(" Also {it}.")), "");
         format!(
-            "{}{undecided}{part}{}{}{uncontested}{stopped}{refused}{}",
+            "{}{undecided}{part}{}{}{stopped}{refused}{}",
             self.outcome(),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
             labelled("Notes", rules.defects_with(Standing::Note)),

@@ -172,7 +172,8 @@ impl Report {
 
     fn worker_warnings(&self) -> Vec<String> {
         let findings = &self.findings;
-        let gave_up = findings.gave_up.first().map(|(worker, schedule)| {
+        let gave_up = findings.gave_up.first();
+        let gave_up = gave_up.filter(|_| self.missing_rival().is_none()).map(|(worker, schedule)| {
             format!(
                 "Warning: worker {} gives up in {schedule}, without a fault of its own. A schedule without a rival \
                  is no evidence for a pass ({} of {}). Let workers wait without a limit, and ask again after an error.",

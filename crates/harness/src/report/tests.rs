@@ -177,6 +177,28 @@ fn a_schedule_in_which_the_rival_gave_up_is_not_counted() {
 }
 
 #[test]
+fn a_rival_that_gives_up_needlessly_or_always_makes_the_test_unknown() {
+    for (schedule, count, expected) in [
+        ("short,short", 1, Status::Unknown),
+        ("long,short/A:2:yield", 1, Status::Unknown),
+        ("endless,short", 1, Status::Passed),
+        ("long,short/A:1:restart", 9, Status::Passed),
+        ("long,short/A:1:pause", 10, Status::Unknown),
+    ] {
+        let mut report = report("", &[]);
+        report.findings.gave_up = vec![(1, schedule.parse().unwrap()); count];
+        assert_eq!(report.status(), expected, "{schedule}");
+        let is_unknown = expected == Status::Unknown;
+        let line = report.first_line();
+        assert_eq!(line.contains("worker B gives up"), is_unknown, "{line}");
+        assert_eq!(report.warnings().concat().contains("gives up"), !is_unknown);
+    }
+    let mut failed = report("", &["delay hung-renewal"]);
+    failed.findings.gave_up = vec![(1, "short,short".parse().unwrap())];
+    assert_eq!(failed.status(), Status::Failed);
+}
+
+#[test]
 fn every_property_and_fault_is_explained() {
     let text = [
         include_str!("../../../../src/explain/properties.toml"),

@@ -13,8 +13,10 @@ use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::expectations::Expected;
 use crate::findings::{EarlyEnd, Example, Lifetime, UndelayedCommit};
-use crate::names::name_of;
+use crate::names::{name_of, worker_name};
 use crate::property::{Cause, Property};
+use crate::schedule::Schedule;
+use crate::workload::Work;
 
 pub(super) enum Verdict {
     Violated,
@@ -72,9 +74,27 @@ impl Report {
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         unconfirmed
             .or_else(|| self.early_end())
+            .or_else(|| self.missing_rival())
             .or_else(|| self.divergence())
             .or_else(|| self.unconfirmed_lease(property))
             .or_else(|| self.undelayed_commit())
+    }
+
+    /// A worker that gives up although no fault has happened and its turn would come, or that never competes.
+    pub(super) fn missing_rival(&self) -> Option<String> {
+        let gave_up = &self.findings.gave_up;
+        let is_needless = |schedule: &Schedule| {
+            schedule.fault_count() == 0 && !schedule.workload.0.contains(&Work::Endless)
+        };
+        let needless = gave_up.iter().find(|(_, schedule)| is_needless(schedule));
+        let (worker, schedule) = needless.or(gave_up
+            .first()
+            .filter(|_| gave_up.len() == self.schedules()))?;
+        Some(format!(
+            "worker {} gives up in {schedule} without a fault of its own, so the workers do not compete. \
+             Let it ask for the lock in a loop until it holds",
+            worker_name(*worker)
+        ))
     }
 
     /// An excuse that rests on an expiry which no probe has confirmed.

@@ -151,3 +151,15 @@ fn the_fork_server_has_the_syntax_of_python_3_6() {
     let status = Command::new("python3").args(["-c", parse, source]).status();
     assert!(status.unwrap().success() && !source.contains("__future__"));
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_that_does_not_wait_for_the_lock_makes_the_test_unknown() {
+    for (habit, start) in [
+        ("tries-once", "Unknown: worker B gives up"),
+        ("none", "Passed"),
+    ] {
+        let report = with_habits("--faults 0 --workload short --workers 2", habit).unwrap();
+        assert!(report.text().starts_with(start), "{}", report.text());
+    }
+}

@@ -63,7 +63,7 @@ fn a_legitimate_design_passes_and_a_similar_defect_fails() {
             "Failed: acquire-error.",
             "[]",
         ),
-        ("exits", "short,short", "Failed: acquire-error.", "gives up"),
+        ("exits", "short,short", "Failed: acquire-error.", "[]"),
         ("fills-pool", "short,short", PASSED, "[]"),
         ("spins", "short,short", "Failed: spinning-waiter.", "[]"),
         ("polls-slowly", "short,short", PASSED, "slow polling"),

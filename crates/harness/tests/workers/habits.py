@@ -38,6 +38,8 @@ if "probe" in on:
 while lock("SET", "job", name, "NX", "PX", lease) != "+OK":
     if "c-barges-in" in on and name == "C":
         break
+    if "tries-once" in on:
+        sys.exit()
     time.sleep(0.3)
 if "label" in on:  # Says who works, for a dashboard.
     lock("SET", "current-worker", name, "PX", lease)

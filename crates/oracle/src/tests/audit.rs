@@ -203,7 +203,7 @@ fn the_audit_agrees_with_the_oracle_and_widening_adds_no_violation() {
                         (exact.property(ours), expected.contains_key(&theirs));
                     // A history cannot tell a client without any grant from one whose grant precedes the log.
                     let is_found = result.verdict == Verdict::Violated
-                        || ours.is_note() && result.verdict == Verdict::Possible;
+                        || result.is_note && result.verdict == Verdict::Possible;
                     assert_eq!(is_found, is_violated, "{}", context());
                     exact_finds.extend(is_found.then_some(ours));
                     if wide.property(ours).verdict == Verdict::Violated {

@@ -1,12 +1,13 @@
 //! Places the lines that are no events on the clock of the events. They never move an event.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Meaning;
 use super::calendar::{nearest, zone_of};
-use super::log::{Activity, Log, Mark, Stamps};
+use super::log::{Activity, Log, Mark, Shows, Stamps};
+use super::other_lines::OtherLines;
 use crate::date::Missing;
-use crate::history::History;
+use crate::history::{History, Name};
 use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos};
 use crate::zone::{Offset, Zone};
@@ -121,15 +122,34 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
                 ..other
             })
         });
-        for Activity {
-            time,
-            pid,
-            line,
-            shows,
-            is_skipped,
-        } in std::mem::take(&mut log.other_lines)
-        {
-            match reference.and_then(|reference| reference.time_of(time)) {
+        let OtherLines {
+            timed,
+            omissions,
+            mut untimed,
+            ..
+        } = std::mem::take(&mut log.other_lines);
+        log.has_local_lines = log.given_zone.is_none()
+            && timed
+                .first()
+                .is_some_and(|line| line.time.first.zone.is_none());
+        log.activity.reserve_exact(timed.len());
+        let mut omissions = omissions.into_iter().peekable();
+        let mut previous = None;
+        for (index, other) in timed.into_iter().enumerate() {
+            let Activity {
+                time,
+                pid,
+                line,
+                shows,
+                is_skipped,
+            } = other;
+            let time = reference.and_then(|reference| reference.time_of(time));
+            if omissions.next_if_eq(&index).is_some() {
+                log.omissions
+                    .extend(time.and(previous).map(|from| (from, log.activity.len())));
+            }
+            previous = time;
+            match time {
                 Some(time) => log.activity.push(Activity {
                     time,
                     pid,
@@ -137,20 +157,54 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
                     shows,
                     is_skipped,
                 }),
-                None => log.untimed_lines.push(line),
+                None => untimed.push(line),
             }
         }
-        attach_untimed_lines(log);
+        attach_untimed_lines(log, untimed);
     }
 }
 
-fn attach_untimed_lines(log: &mut Log) {
+fn attach_untimed_lines(log: &mut Log, untimed: Vec<u32>) {
     let mut timed = Vec::from_iter(log.activity.iter().map(|activity| activity.line));
     timed.sort_unstable();
-    for line in std::mem::take(&mut log.untimed_lines) {
+    for line in untimed {
         if let Some(previous) = timed[..timed.partition_point(|other| *other < line)].last() {
             let first = log.untimed_after.entry(*previous).or_insert(line);
             *first = line.min(*first);
+        }
+    }
+}
+
+/// A line that can end a hold may fall in a period whose lines are left out, if it is from another file or out of order.
+/// The process of those lines then counts as running until just before it. `clients` has that of each log.
+pub(super) fn cover_omissions(logs: &mut [Log], clients: &[Option<Name>]) {
+    let mut lines = BTreeMap::<Name, Vec<_>>::new();
+    for (log, client) in logs.iter().zip(clients) {
+        if let Some(client) = client {
+            let own = log.activity.iter();
+            let own = own.map(|line| (line.time, line.pid, line.shows != Shows::Nothing));
+            lines.entry(*client).or_default().extend(own);
+        }
+    }
+    for lines in lines.values_mut() {
+        lines.sort_unstable();
+        // The first line of a process can show a restart too.
+        let mut pids = BTreeSet::new();
+        lines.retain(|&(_, pid, is_known)| pids.insert(pid) || is_known);
+    }
+    for (log, client) in logs.iter_mut().zip(clients) {
+        let Some(lines) = client.and_then(|client| lines.get(&client)) else {
+            continue;
+        };
+        for (from, last) in std::mem::take(&mut log.omissions) {
+            let last = log.activity[last];
+            let later = &lines[lines.partition_point(|(time, ..)| *time <= from)..];
+            for (time, ..) in later.iter().take_while(|(time, ..)| *time <= last.time) {
+                log.activity.push(Activity {
+                    time: time - 1,
+                    ..last
+                });
+            }
         }
     }
 }

@@ -168,13 +168,8 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
     let without_zone = stamps().filter(|event| known_zone(*event).is_none());
     warn_of_unequal_offsets(history, without_zone.map(|(mark, _)| mark), logs);
     let shown_zone = stamps().find_map(known_zone);
-    match (stamps().find(|it| known_zone(*it).is_none()), shown_zone) {
-        (Some((mark, _)), Some(_)) => history.warnings.push(format!(
-            "only some times have a zone; the others are read as UTC, first at {}. If that is wrong, pass `--time-zone`",
-            history.place(mark.record)
-        )),
-        (Some(_), None) => history.assumptions.push("the times have no zone, so all logs use the same offset from UTC (or pass `--time-zone=FILE=+01:00`)".to_owned()),
-        (None, _) => {}
+    if shown_zone.is_none() {
+        history.assume("the times have no zone, so all logs use the same offset from UTC (or pass `--time-zone=FILE=+01:00`)");
     }
     match stamps().map(|it| it.1.missing).max() {
         Some(Missing::Year) => history.assumptions.push("the times have no year, so the logs end within six months of each other".to_owned()),

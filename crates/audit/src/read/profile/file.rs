@@ -19,8 +19,18 @@ use crate::unit::Unit;
 type Parsed<T> = Result<T, SpecError>;
 
 const PROFILE_KEYS: &[&str] = &[
-    "name", "assumes", "skew", "writer", "kind", "restart", "startup", "shutdown", "release",
-    "rule", "when",
+    "name",
+    "assumes",
+    "skew",
+    "writer",
+    "kind",
+    "restart",
+    "startup",
+    "shutdown",
+    "release",
+    "releasing",
+    "rule",
+    "when",
 ];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
@@ -42,6 +52,7 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
             "startup" => profile.signs.push((sign(node)?, Shows::Startup)),
             "shutdown" => profile.signs.push((sign(node)?, Shows::Shutdown)),
             "release" => profile.signs.push((sign(node)?, Shows::Release)),
+            "releasing" => profile.signs.push((sign(node)?, Shows::Releasing)),
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
             "kind" => {
                 profile.kind =

@@ -2,20 +2,23 @@
 
 use std::collections::BTreeMap;
 
+use super::headers::{Header, Headers};
 use super::log::{Activity, Log, Mark, Shows, Stamps, StoredTtl};
 use super::source::{Source, header_pid};
 use super::times::{LineTimes, Message, clear_part};
 use super::unread::Doubt;
 use super::{
     EXPIRY, Kind, Line, Match, Meaning, Profile, activity, builtin, calendar, earlier, grants,
-    holds, milliseconds, processes, restart, times,
+    holds, milliseconds, mixed_zones, processes, run_on, times,
 };
+use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
 use crate::read::BadLine;
 use crate::read::dialect::Dialect;
 use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
+use crate::read::joined::RUNS_ON;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
 use crate::read::unclear_zones::{FileZones, Zones};
 use crate::stamp::{NOT_VALID, Reading, Refusal, Stamp};
@@ -36,12 +39,15 @@ struct File {
     prefix_words: usize,
     /// The log of the last line with a time, unless a line without one has followed.
     last_log: Option<usize>,
+    headers: Headers,
 }
 
 #[derive(Debug, Default)]
 pub(in crate::read) struct Import {
     pub(in crate::read) profile: Option<Profile>,
     pub(in crate::read) zones: Zones,
+    /// Whether a line that a rule fits has the value that `--map` names for each field.
+    pub(in crate::read) mapped_fields: [bool; NAMES.len()],
     marks: Vec<Mark>,
     logs: Vec<Log>,
     file: File,
@@ -91,6 +97,46 @@ impl Import {
             self.file.error = pushed.err().map(|it| (number, it));
         }
         found.is_some()
+    }
+
+    /// Adds a line that has a known header and shows nothing else. Returns whether it is such a line.
+    pub(in crate::read) fn add_familiar(
+        &mut self,
+        text: &str,
+        number: u32,
+        history: &mut History,
+        dialect: &Dialect,
+    ) -> Result<bool, String> {
+        let header = self.file.headers.get(text);
+        let Some(Header { time, log, pid }) = header.filter(|_| self.is_plain(text, dialect))
+        else {
+            return Ok(false);
+        };
+        self.file.last_log = Some(log);
+        let lines = &mut self.logs[log].other_lines;
+        lines.add(Activity {
+            time: Stamps {
+                first: time,
+                inner: None,
+            },
+            pid,
+            line: number,
+            shows: lines.silence_before(time, text),
+            is_skipped: false,
+        });
+        history.memory.charge(lines.growth()).map(|()| true)
+    }
+
+    fn is_plain(&self, text: &str, dialect: &Dialect) -> bool {
+        dialect.renamed().next().is_none()
+            && self
+                .profile
+                .as_ref()
+                .is_some_and(|profile| profile.0.is_plain(text))
+            && !dialect
+                .restarts
+                .iter()
+                .any(|restart| restart.0.is_match(text))
     }
 
     /// The index of a line's log, and its process id. `prefix` is the text before the message.
@@ -175,23 +221,32 @@ impl Import {
             sign
         } else if has_rule {
             Shows::Skipped
-        } else if self.logs[log].is_silent_before(first)
-            && let Some(words) = line.messages().next().and_then(restart::key_words)
-        {
-            Shows::Silence(history.intern(&words)?)
         } else {
-            Shows::Nothing
+            let message = line.messages().next().unwrap_or_default();
+            self.logs[log].other_lines.silence_before(first, message)
         };
-        if self.logs[log].add_other_line(Activity {
+        if time.inner.is_none()
+            && line.wrapped_message().is_none()
+            && self.is_plain(line.text, dialect)
+        {
+            self.file.headers.insert(
+                line.text,
+                Header {
+                    time: first,
+                    log,
+                    pid,
+                },
+            );
+        }
+        let lines = &mut self.logs[log].other_lines;
+        lines.add(Activity {
             time,
             pid,
             line: number,
             shows,
             is_skipped: has_rule,
-        }) {
-            history.memory.charge(3 * size_of::<Activity<Stamps>>())?;
-        }
-        Ok(())
+        });
+        history.memory.charge(lines.growth())
     }
 
     /// Such a line is from the process that its prefix names, or else continues the line before it.
@@ -213,8 +268,9 @@ impl Import {
             })
         });
         if let Some(log) = named.or(self.file.last_log.take()) {
-            self.logs[log].untimed_lines.push(number);
-            history.memory.charge(4 * size_of::<u32>())?;
+            let lines = &mut self.logs[log].other_lines;
+            lines.untimed.push(number);
+            history.memory.charge(lines.growth())?;
         }
         Ok(())
     }
@@ -240,8 +296,14 @@ impl Import {
         if let Some(error) = &found.rule.error {
             return Err(error.clone());
         }
+        if run_on::has_two_events(&profile.0, found) {
+            return Err(RUNS_ON.to_owned());
+        }
         let (log, pid) = self.origin(found.line, found.prefix, history, dialect)?;
         self.logs[log].has_matches = true;
+        for (field, name) in dialect.renamed() {
+            self.mapped_fields[field] |= found.value(name).is_some();
+        }
         let (mut fields, mut meaning) = (fields(profile, found, dialect)?, found.rule.meaning);
         let has_client = fields.values[CLIENT].is_present();
         let op = match meaning {
@@ -326,7 +388,11 @@ impl Import {
         {
             (event.op, meaning) = (Op::Hold, Meaning::Renewing);
         }
+        if event.lock.as_deref() == Some("{}") {
+            return Err("the message is a template without its values; log `arguments` or `formattedMessage` too".to_owned());
+        }
         history.push(&event, line)?;
+        self.logs[log].other_lines.add_event(line, meaning);
         let expiry = found.captures.as_ref().and_then(|it| it.name(EXPIRY));
         let expiry =
             expiry.and_then(|group| times::of_value(group.as_str(), found, dialect.zone)?.ok());
@@ -429,6 +495,13 @@ impl Import {
                 .for_each(|(mark, record)| mark.record = record);
         }
         file.error.map_or(Ok(()), Err)?;
+        if self
+            .profile
+            .as_ref()
+            .is_some_and(|profile| profile.0.kind == Some(Kind::Election))
+        {
+            run_on::check_names(history, marks)?;
+        }
         milliseconds::complete(history, name, marks, &mut self.logs[first_log..]);
         if let Some(zone) = dialect.zone
             && let Err(record) = calendar::resolve_repeated_hours(marks, zone)
@@ -445,7 +518,11 @@ impl Import {
         Ok(())
     }
 
-    pub(in crate::read) fn finish(mut self, history: &mut History, dialect: &Dialect) {
+    pub(in crate::read) fn finish(
+        mut self,
+        history: &mut History,
+        dialect: &Dialect,
+    ) -> Result<(), Error> {
         let has_kind = self.profile.as_ref().is_some_and(|it| it.0.kind.is_some());
         for restart in &dialect.restarts {
             match has_kind {
@@ -456,7 +533,7 @@ impl Import {
             }
         }
         let Some(Profile(profile)) = self.profile else {
-            return;
+            return Ok(());
         };
         history
             .assumptions
@@ -492,14 +569,17 @@ impl Import {
             activity::complete(history, &self.marks, &mut self.logs);
             let clients = processes::name(history, &self.marks, &self.logs, has_kind);
             if profile.has_holds() {
+                activity::cover_omissions(&mut self.logs, &clients.of_logs);
                 holds::follow(history, &mut self.marks, &profile, &self.logs, &clients);
             }
         }
+        mixed_zones::check(history, &self.marks, &self.logs)?;
         let others = self
             .marks
             .iter()
             .filter(|it| !matches!(it.meaning, Meaning::Event(_)));
         history.remove(others.map(|it| it.record).collect());
+        Ok(())
     }
 }
 

@@ -15,7 +15,7 @@ use crate::zone::Offset;
 
 /// How far a zone can be behind UTC, and ahead of it.
 const MOST_BEHIND: Nanos = 12 * 60 * MINUTE;
-const MOST_AHEAD: Nanos = 14 * 60 * MINUTE;
+pub(super) const MOST_AHEAD: Nanos = 14 * 60 * MINUTE;
 
 /// An announced release that cannot be placed on the clock of its log.
 #[derive(Clone, Copy)]

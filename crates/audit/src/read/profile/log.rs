@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::Meaning;
+use super::other_lines::OtherLines;
 use super::source::Source;
 use super::unread::Doubt;
 use crate::history::Name;
 use crate::stamp::Stamp;
-use crate::time::{Nanos, SECOND};
+use crate::time::Nanos;
 use crate::zone::{Offset, Zone};
 
 /// What is known about a line beside its record.
@@ -68,12 +69,13 @@ pub(super) enum Shows {
     Startup,
     Shutdown,
     Release,
+    Releasing,
     /// The profile's pattern for a start fits it.
     Restart,
     /// One of `--restart` does.
     StatedRestart,
-    /// It has been silent for a second or more, as before a restart. The name has the key words of the line.
-    Silence(Name),
+    /// It has been silent for a second or more, as before a restart. The number is a hash of the line's key words.
+    Silence(u32),
 }
 
 /// The lines of one process in one file.
@@ -89,50 +91,24 @@ pub(super) struct Log {
     pub(super) lacks_lead: bool,
     /// The zone that the user has given for its file.
     pub(super) given_zone: Option<Zone>,
+    /// Whether it has lines that are no events, and nothing gives their zone.
+    pub(super) has_local_lines: bool,
     /// The latest zone that follows from the collector's times, and the latest of those times.
     pub(super) zone: Option<Offset>,
     pub(super) last_collected: Option<Nanos>,
-    /// The lines without a mark: the first and the last of each second.
-    pub(super) other_lines: Vec<Activity<Stamps>>,
+    /// The lines without a mark.
+    pub(super) other_lines: OtherLines,
     /// Those of its last event that has a collector's time before its own.
     pub(super) wrapped_event: Option<Stamps>,
-    /// The lines whose times cannot be placed. Of consecutive ones, the first is enough.
-    pub(super) untimed_lines: Vec<u32>,
-    /// The first of those after a line of `activity`, by the number of that line.
+    /// The first line whose time cannot be placed after a line of `activity`, by the number of that line.
     pub(super) untimed_after: BTreeMap<u32, u32>,
     /// The other lines and the marks, once their times are complete.
     pub(super) activity: Vec<Activity>,
+    /// For each period whose lines are left out, its start and the index of its last line in `activity`.
+    pub(super) omissions: Vec<(Nanos, usize)>,
 }
 
 impl Log {
-    /// Returns whether it needs more memory.
-    pub(super) fn add_other_line(&mut self, new: Activity<Stamps>) -> bool {
-        let key = |it: &Activity<Stamps>| {
-            (
-                it.time.first.local / SECOND,
-                it.pid,
-                it.shows,
-                it.is_skipped,
-            )
-        };
-        if let [.., first, last] = &mut self.other_lines[..]
-            && key(first) == key(&new)
-            && key(last) == key(&new)
-        {
-            let mut lines = [*first, *last, new];
-            lines.sort_by_key(|it| it.time.first.local);
-            [*first, _, *last] = lines;
-            return false;
-        }
-        self.other_lines.push(new);
-        true
-    }
-
-    pub(super) fn is_silent_before(&self, time: Stamp) -> bool {
-        let last = self.other_lines.last();
-        last.is_none_or(|it| time.local - it.time.first.local >= SECOND)
-    }
-
     /// The times of its first and last line.
     pub(super) fn period(&self) -> Option<(Nanos, Nanos)> {
         let times = || self.activity.iter().map(|it| it.time);

@@ -37,7 +37,7 @@ pub(super) fn complete(history: &mut History, file: &str, marks: &mut [Mark], lo
             (record.start, record.end) = (stamp.local, record.end.max(stamp.local));
         }
     }
-    for line in logs.iter_mut().flat_map(|it| &mut it.other_lines) {
+    for line in logs.iter_mut().flat_map(|it| &mut it.other_lines.timed) {
         add(&mut line.time.first);
         line.time.inner.iter_mut().for_each(add);
     }

@@ -6,15 +6,19 @@ mod calendar;
 mod earlier;
 mod file;
 mod grants;
+mod headers;
 mod holds;
 pub(super) mod import;
 mod later_ends;
 mod line;
 mod log;
 mod milliseconds;
+mod mixed_zones;
+mod other_lines;
 mod pattern;
 mod processes;
 mod restart;
+mod run_on;
 mod source;
 mod threads;
 mod times;
@@ -24,7 +28,7 @@ use std::borrow::Cow;
 use std::fs::File;
 use std::io::BufReader;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use fencepost_document::{SpecError, read};
 use regex::{Captures, Regex, RegexSet};
@@ -61,6 +65,8 @@ struct Definition {
     rules: Vec<Rule>,
     /// The patterns of the rules, if each has one. Most lines fit none, and one search shows that.
     patterns: Option<RegexSet>,
+    /// The same with the signs and the exceptions of `headers`. It is compiled when a log first needs it.
+    notable: OnceLock<Option<RegexSet>>,
 }
 
 #[derive(Debug, Default)]
@@ -111,6 +117,18 @@ impl Meaning {
 impl Definition {
     fn has_rule(&self, meaning: Meaning) -> bool {
         self.rules.iter().any(|rule| rule.meaning == meaning)
+    }
+
+    /// Whether a line of text can show no more than its header does.
+    fn is_plain(&self, text: &str) -> bool {
+        let notable = self.notable.get_or_init(|| {
+            let rules = self.patterns.as_ref()?.patterns().iter().cloned();
+            let signs = self.signs.iter().map(|(sign, _)| sign.0.to_string());
+            RegexSet::new(rules.chain(signs).chain([headers::exceptions()])).ok()
+        });
+        notable
+            .as_ref()
+            .is_some_and(|notable| !notable.is_match(text))
     }
 
     fn has_holds(&self) -> bool {

@@ -1,11 +1,12 @@
 //! Tells the lines of a former holder from those of its restart.
 
 use std::collections::BTreeSet;
+use std::hash::BuildHasher;
 
 use fencepost_document::collections::IntoTree;
+use foldhash::fast::FixedState;
 
 use super::log::{Activity, Log, Shows};
-use crate::history::Name;
 use crate::time::{Nanos, SECOND};
 
 /// The longest that a start or a shutdown is taken to last. Kubernetes gives a shutdown as long.
@@ -26,7 +27,7 @@ pub(super) fn find(
     lines: &[Logged<'_>],
     holder: Option<u32>,
     idle_at: Option<Nanos>,
-    first: Option<Name>,
+    first: Option<u32>,
 ) -> Option<usize> {
     let at = |time: Nanos| lines.partition_point(|(line, _)| line.time < time);
     let repeated = || {
@@ -62,7 +63,12 @@ pub(super) fn resignation(lines: &[Logged<'_>]) -> Option<usize> {
 fn find_sign(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
     let successor = lines
         .iter()
-        .filter(|(line, _)| matches!(line.shows, Shows::LockUse | Shows::Skipped))
+        .filter(|(line, _)| {
+            matches!(
+                line.shows,
+                Shows::LockUse | Shows::Skipped | Shows::Releasing
+            )
+        })
         .find_map(|(line, _)| line.pid.filter(|pid| holder.is_some_and(|it| it != *pid)));
     lines.iter().position(|(line, _)| {
         is_start(line, holder) || successor.is_some() && line.pid == successor
@@ -84,15 +90,21 @@ pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSe
         .into_set()
 }
 
-/// The longest run of plain words after a line's header, by which a repetition of the line is recognised.
-pub(super) fn key_words(line: &str) -> Option<String> {
+/// A hash of the longest run of plain words after a line's header, by which a repetition of the line is recognised.
+pub(super) fn key_words(line: &str) -> Option<u32> {
     const MOST_WORDS: usize = 4;
-    let header = ["] ", ": "].iter().filter_map(|it| line.find(it)).min();
+    let header = line
+        .as_bytes()
+        .windows(2)
+        .position(|pair| matches!(pair, b"] " | b": "));
     let words = Vec::from_iter(line[header.unwrap_or(0)..].split(' ').take(32));
     let is_plain = |word: &str| {
         let word = word.trim_matches('"');
         !word.is_empty() && word.bytes().all(|it| it.is_ascii_alphabetic())
     };
     let run = words.split(|it| !is_plain(it)).max_by_key(|it| it.len())?;
-    (!run.is_empty()).then(|| run[..run.len().min(MOST_WORDS)].join(" "))
+    let hash = FixedState::default().hash_one(&run[..run.len().min(MOST_WORDS)]);
+    u32::try_from(hash >> u32::BITS)
+        .ok()
+        .filter(|_| !run.is_empty())
 }

@@ -296,7 +296,8 @@ impl<'a> Holder<'a> {
     fn note_wait(&mut self, idle: usize, hold: usize) {
         if self.history.is_election && self.time_between(idle, hold) >= Wait::LONG {
             let mut lines = self.lines_in(self.time(idle), self.time(hold)).iter();
-            let error = lines.rfind(|(line, _)| line.shows == Shows::Skipped);
+            let error =
+                lines.rfind(|(line, _)| matches!(line.shows, Shows::Skipped | Shows::Releasing));
             let last_error = error.map(|(line, _)| line.time);
             self.extent(hold).wait = Some(Wait { last_error });
         }
@@ -388,6 +389,14 @@ impl<'a> Holder<'a> {
 
     /// A hold without a complete end may last until the last line before a restart. `next` is the client's next mark.
     fn abandon(&mut self, state: State, next: Option<usize>) {
+        if let State::Ended {
+            first,
+            last,
+            is_complete: true,
+        } = state
+        {
+            return self.extend_over_release(first, last, next);
+        }
         let (State::Holding { first, last }
         | State::Ended {
             first,
@@ -455,8 +464,31 @@ impl<'a> Holder<'a> {
         }
     }
 
+    /// A leader that has lost the lock may work on until it has tried to release it.
+    fn extend_over_release(&mut self, first: usize, last: usize, next: Option<usize>) {
+        if self.record(last).op != Op::Lost {
+            return;
+        }
+        let (until, pid) = (
+            next.map_or(Nanos::MAX, |mark| self.time(mark)),
+            self.marks[last].pid,
+        );
+        let lines = self.lines_in(self.time(last).saturating_add(1), until);
+        let is_over = |line: &Activity| {
+            restart::is_start(line, pid) || line.time == until && line.shows == Shows::LockUse
+        };
+        let own = lines.iter().take_while(|(line, _)| !is_over(line));
+        let attempts = own.filter(|(line, _)| {
+            line.shows == Shows::Releasing
+                && pid.zip(line.pid).is_none_or(|(own, other)| own == other)
+        });
+        if let Some((line, log)) = attempts.last() {
+            self.extent(first).until = Some(bound_at(line, log));
+        }
+    }
+
     /// The key words of the client's first line, if that may be from a start. A process starts as a candidate.
-    fn first_line(&self) -> Option<Name> {
+    fn first_line(&self) -> Option<u32> {
         let may_be_start = self.marks[0].meaning == Meaning::Idle;
         match self.activity.first()?.0.shows {
             Shows::Silence(words) if may_be_start => Some(words),

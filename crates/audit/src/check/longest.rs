@@ -1,0 +1,27 @@
+//! The running maximum of the rules that compare different clients.
+
+use super::clocks::Point;
+use crate::history::Name;
+
+/// The latest end of some spans, and the latest among those of other clients, each with the index of its span.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Longest([Option<(Name, Point, u32)>; 2]);
+
+impl Longest {
+    pub(super) fn with(self, client: Name, until: Point, index: u32) -> Longest {
+        let ([first, second], new) = (self.0, Some((client, until, index)));
+        let beats = |old: Option<(Name, Point, u32)>| old.is_none_or(|it| it.1 < until);
+        let leads = first.is_some_and(|it| it.0 == client);
+        Longest(match (beats(first), leads) {
+            (true, true) => [new, second],
+            (true, false) => [new, first],
+            (false, false) if beats(second) => [first, new],
+            (false, _) => [first, second],
+        })
+    }
+
+    pub(super) fn except(&self, client: Name) -> Option<(Point, u32)> {
+        let other = self.0.into_iter().flatten().find(|it| it.0 != client);
+        other.map(|it| (it.1, it.2))
+    }
+}

@@ -1,0 +1,78 @@
+//! Refuses to compare times that have a zone with times that have none.
+
+use std::collections::BTreeMap;
+
+use super::later_ends::MOST_AHEAD;
+use super::log::{Log, Mark};
+use super::{Meaning, calendar};
+use crate::error::Error;
+use crate::history::{History, Name};
+use crate::time::Nanos;
+
+/// The events of one lock that have a zone, or those that have none.
+struct Group {
+    first: usize,
+    has_several_clients: bool,
+    from: Nanos,
+    until: Nanos,
+}
+
+/// The zone does not matter for a process that never holds, for another lock, or for holds that no zone brings together.
+pub(super) fn check(history: &mut History, marks: &[Mark], logs: &[Log]) -> Result<(), Error> {
+    // The mark of a process without a role has no timestamp of its own.
+    let is_local = |mark: &Mark| match mark.stamp {
+        Some(_) => calendar::zone_of(mark, &logs[mark.log]).is_none(),
+        None => logs[mark.log].has_local_lines,
+    };
+    let has_zones = history
+        .calendar
+        .is_some_and(|calendar| calendar.zone.is_some());
+    if !(has_zones && marks.iter().any(is_local)) {
+        return Ok(());
+    }
+    let records = &history.records;
+    let mut locks = records.iter().filter_map(|record| record.lock);
+    let only_lock = locks
+        .next()
+        .filter(|first| locks.all(|lock| lock == *first));
+    let periods = Vec::from_iter(logs.iter().map(Log::period));
+    let mut groups = BTreeMap::<(Option<Name>, bool), Group>::new();
+    for mark in marks
+        .iter()
+        .filter(|mark| matches!(mark.meaning, Meaning::Event(_)))
+    {
+        let record = &records[mark.record];
+        // A hold can reach to the ends of its log, but a lease beyond them.
+        let period = periods[mark.log].filter(|_| history.logs_only_holds);
+        let (from, until) = period.unwrap_or((Nanos::MIN, Nanos::MAX));
+        let group = groups
+            .entry((record.lock.or(only_lock), is_local(mark)))
+            .or_insert(Group {
+                first: mark.record,
+                has_several_clients: false,
+                from,
+                until,
+            });
+        group.has_several_clients |= record.client != records[group.first].client;
+        (group.from, group.until) = (group.from.min(from), group.until.max(until).max(record.end));
+    }
+    for (&(lock, _), local) in groups.iter().filter(|((_, is_local), _)| *is_local) {
+        if let Some(zoned) = groups.get(&(lock, false))
+            && local.from <= zoned.until.saturating_add(MOST_AHEAD)
+            && zoned.from <= local.until.saturating_add(MOST_AHEAD)
+            && (local.has_several_clients
+                || zoned.has_several_clients
+                || records[local.first].client != records[zoned.first].client)
+        {
+            let place = history.place(local.first);
+            let message = format!(
+                "this time has no zone, but that of {} has one; give it, as in `--time-zone=UTC` or `--time-zone={}=+01:00`",
+                history.place(zoned.first),
+                place.file.as_deref().unwrap_or_default()
+            );
+            return Err(Error::at(place, message));
+        }
+    }
+    history.assume("times without a zone are UTC, which changes no verdict");
+    Ok(())
+}

@@ -1,0 +1,220 @@
+//! The lines of a log that are no events. They show that its process was running, so few of them need to be kept.
+//!
+//! Between two lines that the profile knows, the earliest and the latest line of each process give the same holds as all
+//! its lines. The audit looks closer only around a restart, and at the end of a log.
+
+use std::collections::BTreeMap;
+
+use super::log::{Activity, Shows, Stamps};
+use super::{Meaning, restart};
+use crate::event::Op;
+use crate::stamp::Stamp;
+use crate::time::{MINUTE, Nanos, SECOND};
+
+/// So many lines stay as they are at each end of a log, and on each side of a restart. At two for each second, they cover a
+/// shutdown and a start.
+const CONTEXT: usize = 256;
+/// So many are thinned at once.
+const BATCH: usize = 1024;
+/// The longest silences of a batch stay visible, since another file may show a restart in one.
+const SILENCES: usize = 4;
+/// A time without a date is placed by itself, so the lines that stand for others must be close.
+const LONGEST_GROUP: Nanos = 60 * MINUTE;
+
+#[derive(Debug)]
+pub(super) struct OtherLines {
+    /// At most the first and the last of each second.
+    pub(super) timed: Vec<Activity<Stamps>>,
+    /// The indexes of those that also stand for lines since the time of the one before.
+    pub(super) omissions: Vec<usize>,
+    /// The numbers of the lines without a time. Of consecutive ones, the first is enough.
+    pub(super) untimed: Vec<u32>,
+    /// So many timed lines are not thinned any further.
+    settled: usize,
+    /// The numbers of the events among the rest.
+    events: Vec<u32>,
+    /// Whether the last role of the process is that of a candidate.
+    is_idle: bool,
+    /// The most bytes that [`OtherLines::growth`] has counted.
+    counted: usize,
+}
+
+impl Default for OtherLines {
+    fn default() -> OtherLines {
+        OtherLines {
+            timed: Vec::new(),
+            omissions: Vec::new(),
+            untimed: Vec::new(),
+            settled: CONTEXT,
+            events: Vec::new(),
+            is_idle: false,
+            counted: 0,
+        }
+    }
+}
+
+impl OtherLines {
+    pub(super) fn add(&mut self, new: Activity<Stamps>) {
+        let key = |line: &Activity<Stamps>| {
+            (
+                line.time.first.local / SECOND,
+                line.pid,
+                line.shows,
+                line.is_skipped,
+            )
+        };
+        if let [.., first, last] = &mut self.timed[..]
+            && key(first) == key(&new)
+            && key(last) == key(&new)
+        {
+            let time = new.time.first.local;
+            if first.time.first.local > last.time.first.local {
+                std::mem::swap(first, last);
+            }
+            if time < first.time.first.local {
+                *first = new;
+            } else if time >= last.time.first.local {
+                *last = new;
+            }
+            return;
+        }
+        if matches!(new.shows, Shows::Restart | Shows::StatedRestart) {
+            self.keep_context();
+        } else if self.timed.len() >= self.settled + BATCH + CONTEXT {
+            self.thin();
+        }
+        self.timed.push(new);
+    }
+
+    /// A holder that becomes a candidate without logging an end has restarted.
+    pub(super) fn add_event(&mut self, line: u32, meaning: Meaning) {
+        match meaning {
+            Meaning::Idle if !self.is_idle => {
+                self.is_idle = true;
+                self.keep_context();
+            }
+            Meaning::NewHold | Meaning::Event(Op::Hold) | Meaning::Demoting | Meaning::Renewing => {
+                self.is_idle = false;
+            }
+            _ => {}
+        }
+        let last_line = self.timed.last().map(|last| last.line);
+        if self.events.last().copied() < last_line {
+            self.events.push(line);
+        }
+    }
+
+    /// What the next line shows, if no pattern of the profile fits its message.
+    pub(super) fn silence_before(&self, time: Stamp, message: &str) -> Shows {
+        let last = self.timed.last();
+        let is_silent = last.is_none_or(|last| time.local - last.time.first.local >= SECOND);
+        let words = is_silent.then(|| restart::key_words(message));
+        words.flatten().map_or(Shows::Nothing, Shows::Silence)
+    }
+
+    /// The bytes that the audit needs for these lines, beyond those of the last call.
+    pub(super) fn growth(&mut self) -> usize {
+        let bytes = 3 * size_of_val(&self.timed[..]) + 4 * size_of_val(&self.untimed[..]);
+        let growth = bytes.saturating_sub(self.counted);
+        self.counted += growth;
+        growth
+    }
+
+    fn keep_context(&mut self) {
+        self.thin();
+        self.settled = self.timed.len() + CONTEXT;
+        self.events.clear();
+    }
+
+    /// Leaves out what is not needed of the lines that are not final, apart from the last [`CONTEXT`].
+    fn thin(&mut self) {
+        if self.timed.len() <= self.settled + CONTEXT {
+            return;
+        }
+        let context = self.timed.split_off(self.timed.len() - CONTEXT);
+        let batch = self.timed.split_off(self.settled);
+        let mut is_kept = vec![false; batch.len()];
+        for Group { ends, count } in self.groups(&batch) {
+            let is_thinned = count > ends.len();
+            if is_thinned {
+                self.omissions.push(self.timed.len() + 1);
+            }
+            for &index in ends.iter().take(count) {
+                let shows = if is_thinned {
+                    Shows::Nothing
+                } else {
+                    batch[index].shows
+                };
+                self.timed.push(Activity {
+                    shows,
+                    ..batch[index]
+                });
+                is_kept[index] = true;
+            }
+        }
+        let (from, until) = (batch[0].line, context[0].line);
+        let mut untimed = self
+            .untimed
+            .split_off(self.untimed.partition_point(|line| *line < from));
+        untimed.retain(|&line| {
+            let earlier = batch.partition_point(|other| other.line < line);
+            line > until || is_kept[earlier.saturating_sub(1)]
+        });
+        self.untimed.extend(untimed);
+        self.events.retain(|line| *line > until);
+        self.settled = self.timed.len();
+        self.timed.extend(context);
+    }
+
+    /// The lines with one process id and one form of time, between two that the profile knows or two long silences.
+    fn groups(&self, batch: &[Activity<Stamps>]) -> Vec<Group> {
+        let time = |index: usize| batch[index].time.first.local;
+        let form = |stamp: Stamp| (stamp.missing, stamp.zone.map(|zone| zone.nanos()));
+        let mut silences =
+            Vec::from_iter((1..batch.len()).map(|index| time(index).abs_diff(time(index - 1))));
+        silences.sort_unstable();
+        let usual_silence = silences.iter().rev().nth(SILENCES).copied().unwrap_or(0);
+        let (mut groups, mut open, mut previous_events) = (Vec::new(), BTreeMap::new(), 0);
+        for (index, line) in batch.iter().enumerate() {
+            let events = self.events.partition_point(|event| *event < line.line);
+            let stands_alone = line.is_skipped
+                || !matches!(
+                    line.shows,
+                    Shows::Nothing | Shows::Silence(_) | Shows::Shutdown
+                );
+            if stands_alone
+                || events != previous_events
+                || time(index).abs_diff(time(index.saturating_sub(1))) > usual_silence
+            {
+                open.clear();
+            }
+            previous_events = events;
+            let forms = (form(line.time.first), line.time.inner.map(form));
+            let key = (stands_alone, line.pid, forms, time(index) / LONGEST_GROUP);
+            let position = *open.entry(key).or_insert(groups.len());
+            if position == groups.len() {
+                groups.push(Group {
+                    ends: [index; 2],
+                    count: 0,
+                });
+            }
+            let Group {
+                ends: [earliest, latest],
+                count,
+            } = &mut groups[position];
+            *count += 1;
+            if time(index) < time(*earliest) {
+                *earliest = index;
+            } else if time(index) >= time(*latest) {
+                *latest = index;
+            }
+        }
+        groups
+    }
+}
+
+struct Group {
+    /// The indexes of its earliest line and of its latest.
+    ends: [usize; 2],
+    count: usize,
+}
