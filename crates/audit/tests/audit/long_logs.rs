@@ -29,11 +29,13 @@ fn beside_a_rival(logs: &[(&str, &str)], takeover: u32) -> fencepost_audit::Hist
 fn memory_does_not_follow_the_lines_about_other_things() {
     let log = line(0, ACQUIRED) + &work(1..20_000);
     let stack_traces = log.replace(
-        "0.250000 1 main.go:9] ",
+        "0.250000 1 main.go:9] synced",
         "0.250000 1 main.go:9] stopped\n\t",
     );
+    let pods = (1..20_000).map(|second| line(second, &format!(r#""bound" pod="shop/p-{second}""#)));
+    let pods = line(0, ACQUIRED) + &String::from_iter(pods);
     let csv = "pod,message\n".to_owned() + &log.replace("I0304", "a,I0304");
-    for log in [log, stack_traces, csv] {
+    for log in [log, stack_traces, pods, csv] {
         let dialect = Dialect {
             max_memory: Some(500_000),
             ..Dialect::default()

@@ -14,14 +14,18 @@ const HOUR: Nanos = 60 * MINUTE;
 const MOST_HEADERS: usize = 4096;
 const LONGEST_HEADER: usize = 256;
 
-/// A pattern for what can change the meaning of a line after its header: JSON, a field that matters, another time, the
-/// name of a process, or a no-break space.
+/// A pattern for what can change the meaning of a line after its header.
 pub(super) fn exceptions() -> String {
     let keys = [&MESSAGES[..], &TIMES, &["op", "result", "epochSecond"]].concat();
-    format!(
-        r#"\{{\s*\\?"|(?i-u:(?:^|[^a-z])(?:{})[-_]*=)|:[0-9]{{2}}:[0-9]{{2}}.*:[0-9]{{2}}:[0-9]{{2}}|\[[0-9]+\]:|[{{ ]pod="|\u{{a0}}"#,
+    let field = format!(
+        r#"(?:^|[^a-zA-Z])(?i-u:{})[-_ ]*(?:=|\\*["']\s*:)"#,
         keys.join("|")
-    )
+    );
+    let second_time = ":[0-9]{2}:[0-9]{2}.*:[0-9]{2}:[0-9]{2}";
+    // These are the prefixes of `source` that can stand anywhere.
+    let process = r#"\[[0-9]+\]:|^(?:[^.]|\.[^g]|\.g[^o]|\.go[^:])*\.?[{ ]pod=""#;
+    let no_break_space = "\u{a0}";
+    [&field, second_time, process, no_break_space].join("|")
 }
 
 /// What a header says of its line.

@@ -40,6 +40,8 @@ pub(super) fn of_prefix(text: &str) -> Option<Source<Cow<'_, str>>> {
         LazyLock::new(|| RegexSet::new(PREFIXES).expect("valid patterns"));
     static EACH: LazyLock<[Regex; PREFIXES.len()]> =
         LazyLock::new(|| PREFIXES.map(|it| Regex::new(it).expect("a valid pattern")));
+    // After the header of klog, `pod="…"` is what the message is about.
+    let text = text.split_once(".go:").map_or(text, |(before, _)| before);
     if !ANY.is_match(text) {
         return None;
     }
