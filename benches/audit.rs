@@ -1,7 +1,7 @@
 //! Measures `fencepost audit` on generated histories in JSON and in free text, and prints a Markdown table.
 //!
 //! `cargo bench --bench audit -- [EVENTS]...`; by default a million and ten million. The files take 160 MB per million
-//! events in the temporary directory.
+//! events in the temporary directory. A second table has long logs with few events, which take up to 540 MB.
 
 #![allow(
     clippy::print_stdout,
@@ -27,6 +27,41 @@ const OPS: [Op; 5] = [Op::Acquire, Op::Read, Op::Renew, Op::Write, Op::Release];
 /// One write in this many is based on a replaced version.
 const LOST: u32 = 1_000;
 
+/// The log of a controller that leads throughout. Most of its lines are about its work.
+struct LongLog {
+    name: &'static str,
+    lines: u32,
+    /// The milliseconds between two lines.
+    gap: u64,
+    /// One line in this many is about the lock.
+    lock_lines: u32,
+    is_csv: bool,
+}
+
+const LONG_LOGS: [LongLog; 3] = [
+    LongLog {
+        name: "Ten lines a second, 1% about the lock",
+        lines: 5_000_000,
+        gap: 100,
+        lock_lines: 100,
+        is_csv: false,
+    },
+    LongLog {
+        name: "The same, as a collector's CSV",
+        lines: 500_000,
+        gap: 100,
+        lock_lines: 100,
+        is_csv: true,
+    },
+    LongLog {
+        name: "A line every 2 s, one election",
+        lines: 3_000_000,
+        gap: 2_000,
+        lock_lines: u32::MAX,
+        is_csv: false,
+    },
+];
+
 #[derive(clap::Parser)]
 struct Options {
     /// The number of events of each history
@@ -49,6 +84,16 @@ fn main() -> Fallible<()> {
         };
         row("JSON", audit_json(&options.fencepost, events)?);
         row("client-go's log", audit_text(&options.fencepost, events)?);
+    }
+    println!("\n| Input | Lines | Time (s) | Peak MB |\n|---|--:|--:|--:|");
+    for log in LONG_LOGS {
+        let run = audit_long_log(&options.fencepost, &log)?;
+        let (lines, seconds) = (count(log.lines.into()), rounded(run.seconds));
+        println!(
+            "| {} | {lines} | {seconds} | {:.0} |",
+            log.name,
+            run.megabytes()
+        );
     }
     Ok(())
 }
@@ -92,16 +137,10 @@ fn audit_text(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
         for turn in (client..turns).step_by(CLIENTS as usize) {
             for (message, step) in messages.into_iter().zip(0..) {
                 let ms = turn * 20 + step * if turn == 0 { 7 } else { 3 };
-                let (day, hour) = (ms / 86_400_000 + 1, ms / 3_600_000 % 24);
-                let time = format!(
-                    "{hour:02}:{:02}:{:02}.{:03}000",
-                    ms / 60_000 % 60,
-                    ms / 1_000 % 60,
-                    ms % 1_000
-                );
+                let time = klog_time(ms.into());
                 writeln!(
                     file,
-                    r#"I03{day:02} {time}       1 leaderelection.go:272] "{message} lease" lock="shop/orders""#
+                    r#"{time}       1 leaderelection.go:272] "{message} lease" lock="shop/orders""#
                 )?;
             }
         }
@@ -114,6 +153,61 @@ fn audit_text(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
         return Err(format!("unexpected result: {report}").into());
     }
     Ok(run)
+}
+
+/// The leader logs no end, so its term must reach to the last line.
+fn audit_long_log(fencepost: &Fencepost, log: &LongLog) -> Fallible<Run> {
+    let directory = tempfile::tempdir()?;
+    let path = directory.path().join("pod.log");
+    let mut file = BufWriter::new(std::fs::File::create(&path)?);
+    if log.is_csv {
+        writeln!(file, "pod,message")?;
+    }
+    for index in 0..log.lines {
+        let message = match index {
+            0 => "leaderelection.go:260] successfully acquired lease shop/orders".to_owned(),
+            _ if index % log.lock_lines == 0 => {
+                "leaderelection.go:281] successfully renewed lease shop/orders".to_owned()
+            }
+            _ => format!(
+                r#"controller.go:114] "Reconciled" order="shop/order-{index}" took="{}ms""#,
+                index % 90
+            ),
+        };
+        let line = format!(
+            "{}       1 {message}",
+            klog_time(u64::from(index) * log.gap)
+        );
+        if log.is_csv {
+            writeln!(file, "pod-a,\"{}\"", line.replace('"', "\"\""))?;
+        } else {
+            writeln!(file, "{line}")?;
+        }
+    }
+    file.flush()?;
+    let mut command = fencepost.command(["audit", "--format", "json"]);
+    command.arg(path);
+    let run = Run::of(&mut [command])?;
+    let report = run.json()?;
+    let span = u64::from(log.lines - 1) * log.gap * MS.unsigned_abs();
+    if report["events"] != log.lines.div_ceil(log.lock_lines) || report["span_ns"] != span {
+        return Err(format!("unexpected result: {report}").into());
+    }
+    Ok(run)
+}
+
+/// The start of a line of klog, so many milliseconds after July 1. July and August have 31 days each.
+fn klog_time(ms: u64) -> String {
+    let days = ms / 86_400_000;
+    format!(
+        "I{:02}{:02} {:02}:{:02}:{:02}.{:03}000",
+        7 + days / 31,
+        1 + days % 31,
+        ms / 3_600_000 % 24,
+        ms / 60_000 % 60,
+        ms / 1_000 % 60,
+        ms % 1_000
+    )
 }
 
 /// The log of one of the clients that take turns at one lock, each on its own host.

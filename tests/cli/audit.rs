@@ -379,3 +379,44 @@ fn grants_without_any_end_are_unknown() {
     );
     shows(&audit(&both.replace("\"b\"", "\"a\""), &[]), 0, &[]);
 }
+
+#[test]
+fn a_guess_or_a_call_without_the_lock_is_no_pass() {
+    let table = |rows: &str| format!("op,result,client,start,end,ttl,token\n{rows}");
+    let takeover = table(
+        "acquire,ok,A,1772618400000,1772618400004,30\nacquire,ok,B,1772618405000,1772618405003,30",
+    );
+    let during_a_hold = |call: &str| {
+        table(&format!(
+            "acquire,ok,A,0,5,forever\n{call}\nrelease,ok,A,90,95"
+        ))
+    };
+    let write = during_a_hold("write,ok,B,20,25");
+    for (history, options, code, part) in [
+        (&takeover, "-v", 3, "--ttl-unit"),
+        (&takeover, "--ttl-unit=s", 1, "grant-overlap"),
+        (&takeover, "--ttl-unit=ms", 0, "No violation seen"),
+        (&takeover, "--map=ttl=leas", 2, "`--map ttl=leas`"),
+        (
+            &during_a_hold("release,ok,B,20,25"),
+            "-v",
+            3,
+            "possible: foreign-release",
+        ),
+        (&write, "-v", 3, "possible: unlocked-write"),
+        (
+            &write,
+            "--accept=unlocked-write",
+            0,
+            "accepted: unlocked-write",
+        ),
+        (
+            &during_a_hold("write,ok,B,20,25,,7"),
+            "-v",
+            0,
+            "(tolerated)",
+        ),
+    ] {
+        shows(&audit(history, &[options]), code, &[part]);
+    }
+}

@@ -12,6 +12,8 @@ use crate::unit::Unit;
 /// Later times are those of a real clock, and not counted from the start of a test.
 const YEAR: Nanos = 365 * 86_400 * SECOND;
 
+const ADVICE: &str = "give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`";
+
 /// Like [`check`]. If the leases look as if they had another unit, a verdict that would differ in that unit is only
 /// *possible*. `ttl` is [`Options::ttl`] as the user wrote it.
 ///
@@ -46,7 +48,7 @@ pub fn check_in_likely_units(
     let others = check(&history, &options)?.properties;
     for (result, other) in report.properties.iter_mut().zip(others) {
         let [own_weight, other_weight] = [&*result, &other].map(|one| (one.is_note, one.verdict));
-        if own_weight == other_weight {
+        if own_weight == other_weight || result.verdict.min(other.verdict) >= Verdict::NotSeen {
             continue;
         }
         let mut condition = assumed;
@@ -64,8 +66,6 @@ pub fn check_in_likely_units(
     }
     Ok(report)
 }
-
-const ADVICE: &str = "give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`";
 
 /// The unit in which the leases would look more usual. `default` is the lease of grants that state none.
 fn other_unit(

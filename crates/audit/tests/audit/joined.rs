@@ -102,6 +102,21 @@ fn what_cannot_be_separated_is_refused() {
         assert!(error.message.contains(cause), "{error}");
         assert_eq!(error.place.unwrap().line, 2);
     }
+    let cut_off = klog(1, "successfully acquired lease ns/a") + &klog(2, "work");
+    assert!(
+        read(format!(
+            "{}\n{cut_off}",
+            klog(0, &ATTEMPT.replace("ns/", "ns/a"))
+        ))
+        .is_err()
+    );
+    for suffix in ["s", "-backup"] {
+        let other = klog(2, &format!("{ACQUIRED}{suffix}"));
+        assert_eq!(
+            verdict(&files(&[("a", &klog(1, ACQUIRED)), ("b", &other)])),
+            NotSeen
+        );
+    }
     let jepsen = read("0 :invoke :acquire nil\n0 :ok :acquire nil1 :invoke :acquire nil");
     assert!(jepsen.unwrap_err().message.contains("runs into the next"));
 }

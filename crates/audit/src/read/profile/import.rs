@@ -495,13 +495,6 @@ impl Import {
                 .for_each(|(mark, record)| mark.record = record);
         }
         file.error.map_or(Ok(()), Err)?;
-        if self
-            .profile
-            .as_ref()
-            .is_some_and(|profile| profile.0.kind == Some(Kind::Election))
-        {
-            run_on::check_names(history, marks)?;
-        }
         milliseconds::complete(history, name, marks, &mut self.logs[first_log..]);
         if let Some(zone) = dialect.zone
             && let Err(record) = calendar::resolve_repeated_hours(marks, zone)
@@ -564,6 +557,7 @@ impl Import {
             grants::follow(history, &mut self.marks);
         } else {
             if profile.kind == Some(Kind::Election) {
+                run_on::check_names(history, &self.marks)?;
                 holds::skip_ambiguous_locks(history, &mut self.marks);
             }
             activity::complete(history, &self.marks, &mut self.logs);

@@ -172,7 +172,7 @@ impl<'a> Line<'a> {
         names.iter().find_map(|name| {
             let fields = self.entries.0.iter();
             fields
-                .filter(|it| is_named(it.0.trim_end_matches(".name"), &[name]))
+                .filter(|(path, _)| is_named(path.strip_suffix(".name").unwrap_or(path), &[name]))
                 .find_map(|it| it.1.word())
         })
     }

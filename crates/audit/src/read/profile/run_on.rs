@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::log::Mark;
 use super::{Definition, Match, Meaning};
+use crate::error::Error;
 use crate::history::History;
-use crate::read::BadLine;
 use crate::stamp;
 
 /// Whether a rule fits both before and after a second time in the message.
@@ -22,33 +22,39 @@ pub(super) fn has_two_events(profile: &Definition, found: &Match<'_>) -> bool {
     })
 }
 
-/// The name of a lock can end its line, and so take in the next line's first word. An election logs each lock more than
-/// once, so a log's only line with a name that differs just so from another is refused.
-pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), BadLine> {
-    let mut uses = BTreeMap::new();
+/// The name of a lock can end its line, and so take in the next line's first word or be cut off. An election logs each lock
+/// more than once, so the only line with a name that differs just so from another is refused.
+pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), Error> {
+    /// That of a Lease, with its namespace.
+    const LONGEST_NAME: usize = 320;
+    // For each name, its only line, unless that is a candidate's.
+    let mut names = BTreeMap::<&str, Option<usize>>::new();
     for mark in marks {
         if let Some(lock) = history.records[mark.record].lock {
-            uses.entry((mark.log, lock)).or_insert((mark, 0_usize)).1 += 1;
+            let record = (mark.meaning != Meaning::Idle).then_some(mark.record);
+            names
+                .entry(history.text(lock))
+                .and_modify(|only| *only = None)
+                .or_insert(record);
         }
     }
-    let mut names = Vec::from_iter(
-        uses.into_iter()
-            .map(|((log, lock), (mark, count))| (log, history.text(lock), mark, count)),
-    );
-    names.sort_by_key(|&(log, name, ..)| (log, name));
-    for (&(log, shorter, ..), &(other_log, name, mark, count)) in
-        names.iter().zip(names.iter().skip(1))
-    {
-        if log == other_log
-            && name.starts_with(shorter)
-            && count == 1
-            && mark.meaning != Meaning::Idle
-        {
-            let message = format!(
-                "no other line has the lock `{name:.80}`, which looks like `{shorter:.80}` and the start of the next line. \
-                 Restore the line break, or add the earlier lines of that lock"
-            );
-            return Err((history.place(mark.record).line, message));
+    // `job-2` and `jobs` are ordinary names beside `job`.
+    let is_word = |rest: &str| {
+        !rest.starts_with(['-', '.', '_', '/'])
+            && (rest.len() > 2 || !rest.starts_with(char::is_alphanumeric))
+    };
+    for (longer, own) in &names {
+        for (end, _) in longer.char_indices().take(LONGEST_NAME) {
+            let (shorter, rest) = longer.split_at(end);
+            if is_word(rest)
+                && let Some(record) = names.get(shorter).and_then(|other| own.or(*other))
+            {
+                let message = format!(
+                    "only this line tells the locks `{shorter:.80}` and `{longer:.80}` apart, so it may run into the next. \
+                     Restore the line break, or add the earlier lines of its lock"
+                );
+                return Err(Error::at(history.place(record), message));
+            }
         }
     }
     Ok(())
