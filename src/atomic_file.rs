@@ -2,11 +2,14 @@
 //!
 //! A replaced file keeps its Unix permissions, and a symlink to it stays one. A pipe or a device is written directly.
 
+use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Seek, Write};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
+
+const PREFIX: &str = ".fencepost-";
 
 /// New content that is on disk, but not yet in place. Dropping it leaves the destination unchanged.
 #[must_use]
@@ -18,6 +21,12 @@ pub(crate) struct Staged {
 }
 
 impl Staged {
+    /// Fails if the destination exists.
+    pub(crate) fn create(self) -> io::Result<()> {
+        self.file.persist_noclobber(self.destination)?;
+        Ok(())
+    }
+
     pub(crate) fn commit(mut self) -> io::Result<()> {
         let Some(mut old) = self.in_place else {
             self.file.persist(self.destination)?;
@@ -33,6 +42,11 @@ impl Staged {
             )))
         })
     }
+}
+
+/// Whether a staged file has such a name. A process that is killed leaves them behind.
+pub(crate) fn is_temporary(name: &OsStr) -> bool {
+    name.to_string_lossy().starts_with(PREFIX)
 }
 
 /// Checks that a file can be staged. It does not open a pipe, because closing that would end its reader's input.
@@ -68,7 +82,7 @@ fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
         Err(error) => return Err(error),
     };
     let mut builder = tempfile::Builder::new();
-    builder.prefix(".fencepost-");
+    builder.prefix(PREFIX);
     // A temporary file is private, but a new file gets what the umask allows.
     #[cfg(unix)]
     if old.is_none() {

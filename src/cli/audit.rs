@@ -77,7 +77,7 @@ pub(super) struct Audit {
     /// A file of patterns for free text, or client-go, patroni, shedlock or kubernetes-audit [default: recognised]
     #[arg(long, value_name = "FILE|NAME")]
     profile: Option<PathBuf>,
-    /// Refuse a history that needs more memory than this, in MiB [default: 8192]
+    /// Refuse a history that needs more memory than this, in MiB [default: 8192, or the free memory if that is less]
     #[arg(long, value_name = "MIB")]
     max_memory: Option<NonZeroUsize>,
     /// Report only this property (repeatable)

@@ -9,6 +9,7 @@ use fencepost_check::{
     Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
 };
 use fencepost_loader::{ModelFile, Override};
+use fencepost_memory::Exhausted;
 use fencepost_pipeline::{Error, Stage};
 use fencepost_report::formats::files::place;
 use fencepost_report::formats::text;
@@ -155,7 +156,7 @@ impl Check {
 
         let inputs = self.inputs(&origins(&files));
         let start = |plans: &[_]| {
-            destinations.check_files(plans, &inputs)?;
+            destinations.check_files(plans, &inputs, outputs.files())?;
             outputs.check_files(&inputs)?;
             self.session(plans, begin, revision)
         };
@@ -191,9 +192,12 @@ impl Check {
         }
 
         let (checks, conclusion) = (&reports.checks, reports.conclusion());
-        outputs.write(&reports, self.verbose)?;
         let is_one = checks.len() == 1 && self.property.len() == 1;
-        destinations.write(checks, is_one, conclusion, &invocation())?;
+        let write = || {
+            outputs.write(&reports, self.verbose)?;
+            destinations.write(checks, is_one, conclusion, &invocation())
+        };
+        fencepost_memory::within(self.search.max_memory(), write).map_err(report_too_large)??;
         // The first search that was cut off had the largest share of the limits.
         let stopped = checks
             .iter()
@@ -305,6 +309,19 @@ impl Check {
             &self.inputs(&origins(files)),
         )
     }
+}
+
+fn report_too_large(exhausted: Exhausted) -> CliError {
+    let (limit, remedy) = match exhausted {
+        Exhausted::Limit(bytes) => (
+            format!("the limit of {} MiB", bytes >> 20),
+            "raise --max-memory",
+        ),
+        Exhausted::System => ("the system has left".to_owned(), "provide more memory"),
+    };
+    CliError::invalid(format!(
+        "a report was not written, because it needs more memory than {limit}\n  {remedy}, or select one --property or one --trace-format"
+    ))
 }
 
 fn origins<'a>(files: &[&'a ModelFile]) -> Vec<&'a str> {

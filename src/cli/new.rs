@@ -1,6 +1,6 @@
 //! `fencepost new`: creates a model file or a worker from a template. Never overwrites a file.
 
-use std::io::Write as _;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -9,6 +9,7 @@ use fencepost_loader::template;
 
 use super::output::emit;
 use super::{CliError, CliResult};
+use crate::atomic_file;
 
 /// Create a model file, or an application file, worker or server file for `test`, from a template
 ///
@@ -76,7 +77,8 @@ impl New {
                 format!("Check it:  fencepost check {shown}\n"),
             ),
         };
-        create(&path, &text)?;
+        // The named file comes last, because it is the one that blocks a second attempt.
+        let mut files = Vec::new();
         let support = match self.worker.map(Runtime::support_file) {
             None => String::new(),
             Some((name, _)) if Path::new(name).exists() => {
@@ -85,21 +87,33 @@ impl New {
                 )
             }
             Some((name, text)) => {
-                create(Path::new(name), text)?;
+                files.push((Path::new(name), text));
                 format!("Created {name}, which implements the worker contract\n")
             }
         };
+        files.push((&path, &text));
+        create(&files)?;
         emit(&format!("Created {shown}\n{support}\n{next_steps}")).map(|()| 0)
     }
 }
 
-fn create(path: &Path, text: &str) -> Result<(), CliError> {
-    let result = std::fs::File::create_new(path).and_then(|mut it| it.write_all(text.as_bytes()));
-    result.map_err(|error| {
+/// Writes all files before it names any, so that a failure leaves none that is incomplete.
+fn create(files: &[(&Path, &str)]) -> Result<(), CliError> {
+    let error = |path: &Path, error: io::Error| {
         let reason = match error.kind() {
-            std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
+            io::ErrorKind::AlreadyExists => "it already exists".to_string(),
             _ => error.to_string(),
         };
         CliError::invalid(format!("{} cannot be written: {reason}", path.display()))
-    })
+    };
+    let mut staged = Vec::new();
+    for &(path, text) in files {
+        if path.symlink_metadata().is_ok() {
+            return Err(error(path, io::ErrorKind::AlreadyExists.into()));
+        }
+        let file = atomic_file::stage(path, text.as_bytes()).map_err(|cause| error(path, cause))?;
+        staged.extend(file.map(|file| (file, path)));
+    }
+    let mut staged = staged.into_iter();
+    staged.try_for_each(|(file, path)| file.create().map_err(|cause| error(path, cause)))
 }

@@ -6,9 +6,9 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use fencepost_check::Notice;
+use fencepost_memory::resident;
 use fencepost_report::counterexample::explanation::cause;
 use fencepost_report::wrapped;
-use fencepost_search::memory::resident;
 use fencepost_search::{Limits, ProgressHandle};
 use fencepost_trace::escape::printable;
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};

@@ -6,13 +6,13 @@ use fencepost_document::SpecError;
 use fencepost_report::formats::run as report;
 use fencepost_schedule::catalogue;
 
-use super::CliResult;
 use super::errors::{spec_error, spec_errors};
 use super::invocation::{invocation, report_options};
 use super::model_args::{OverrideArgs, print_problems};
 use super::outputs::SingleOutput;
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
+use super::{CliError, CliResult};
 use crate::PropertyId;
 
 /// Execute one schedule and report its violations
@@ -50,6 +50,14 @@ pub(super) struct Run {
 
 impl Run {
     pub(super) fn run(&self) -> CliResult {
+        fencepost_memory::within(None, || self.execute()).map_err(|_| {
+            CliError::invalid(
+                "the run needs more memory than the system has left\n  stop it earlier with `until`, or raise `time.step`",
+            )
+        })?
+    }
+
+    fn execute(&self) -> CliResult {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
         let mut execution = file.run(&overrides).map_err(spec_errors)?;
@@ -64,7 +72,7 @@ impl Run {
             }
         }
         if !self.property.is_empty() {
-            execution.model = execution.model.requiring(&self.property);
+            execution = execution.requiring(&self.property);
         }
         let inputs = Inputs::of_models(&[&file.model.origin], &overrides).with([&self.schedule]);
         self.output.outputs().check_files(&inputs)?;

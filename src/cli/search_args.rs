@@ -44,7 +44,7 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 
-    /// Memory limit in MiB; reconstructing a deep counterexample may exceed it by up to 50 bytes per visited state
+    /// Memory limit in MiB, also for reports; reconstructing a deep counterexample may exceed it by up to 50 bytes per visited state [default: the free memory]
     #[arg(long, value_name = "MIB", value_parser = at_least_one)]
     max_memory: Option<u64>,
 
@@ -220,17 +220,22 @@ impl SearchArgs {
         self.max_states.and_then(|it| usize::try_from(it).ok())
     }
 
+    /// In bytes.
+    pub(super) fn max_memory(&self) -> Option<usize> {
+        let mib = usize::try_from(self.max_memory?).ok()?;
+        Some(mib.saturating_mul(1 << 20))
+    }
+
     fn limits(&self, interrupt: &Arc<AtomicBool>) -> Limits {
-        if self.max_memory.is_some() && fencepost_search::memory::resident().is_none() {
+        if self.max_memory.is_some() && fencepost_memory::resident().is_none() {
             emit_stderr(
                 "warning: this system does not report memory use, so a search can exceed --max-memory; \
                  mount /proc, or add --max-states",
             );
         }
-        let memory = self.max_memory.and_then(|it| usize::try_from(it).ok());
         Limits {
             states: self.max_states(),
-            memory: memory.map(|mib| mib.saturating_mul(1 << 20)),
+            memory: self.max_memory(),
             time: self.timeout,
             interrupt: Some(Arc::clone(interrupt)),
             watch: Some(Arc::default()),

@@ -62,13 +62,11 @@ enum ItfDialect {
 }
 
 impl ItfDialect {
-    fn apply(self, mut drawn: Vec<files::File>) -> serde_json::Result<Vec<files::File>> {
-        for file in &mut drawn {
-            if self == ItfDialect::Apalache && file.name.ends_with(TraceFormat::Itf.extension()) {
-                file.content = fencepost_trace::itf::for_apalache(&file.content)?;
-            }
+    fn apply(self, mut file: files::File) -> files::File {
+        if self == ItfDialect::Apalache && file.name.ends_with(TraceFormat::Itf.extension()) {
+            file.content = fencepost_trace::itf::for_apalache(&file.content);
         }
-        Ok(drawn)
+        file
     }
 }
 
@@ -146,24 +144,29 @@ impl TraceArgs {
 impl Destinations {
     /// Checks the files before a long search. Those of counterexamples have no names yet, so it checks each existing
     /// file whose name one could get.
-    pub(super) fn check_files(
+    pub(super) fn check_files<'a>(
         &self,
         plans: &[Arc<CheckPlan>],
         inputs: &Inputs,
+        reports: impl Iterator<Item = &'a Path>,
     ) -> Result<(), CliError> {
         let planned = plans.iter().flat_map(|plan| &plan.properties);
         let properties = planned.map(ToString::to_string);
         let properties = Vec::from_iter(
             properties.chain(Property::ALL.map(|property| property.name().to_owned())),
         );
+        let mut other_outputs = Vec::from_iter(reports.map(Path::to_path_buf));
         if let Some((format, Some(file))) = &self.trace {
             let purpose = (*format == Format::Schedule).then_some(SCHEDULE);
             let (start, end) = around_stem(*format, file);
             let others = counterexamples_in(directory_of(file), &start, &end, &properties);
             inputs.check_outputs([(file, purpose)])?;
             inputs.check_outputs(others.iter().map(|other| (other, purpose)))?;
+            other_outputs.extend(others.into_iter().chain([file.clone()]));
         }
-        (self.report.as_deref()).map_or(Ok(()), write::check_directory)?;
+        if let Some(directory) = &self.report {
+            write::check_directory(directory, &other_outputs)?;
+        }
         if let Some(directory) = self.report.as_ref().filter(|directory| directory.exists()) {
             inputs.check_reports([files::PAGE, files::REPORT].map(|name| directory.join(name)))?;
             for format in TraceFormat::ALL {
@@ -209,17 +212,18 @@ impl Destinations {
                     schedules::files(checks, directory).map_err(CliError::internal)?
                 }
             };
-            let drawn = self.itf_dialect.apply(drawn).map_err(CliError::internal)?;
+            let drawn = Vec::from_iter(drawn.into_iter().map(|file| self.itf_dialect.apply(file)));
             match target {
                 None => print(*format, &drawn)?,
                 Some(file) => write_files(*format, file, is_one, drawn)?,
             }
         }
         if let Some(directory) = &self.report {
-            let files =
-                files::everything(checks, conclusion, invocation).map_err(CliError::internal)?;
-            let files = self.itf_dialect.apply(files).map_err(CliError::internal)?;
-            write::into_directory(directory, &files)?;
+            let files = files::everything(checks, conclusion, invocation);
+            write::into_directory(
+                directory,
+                files.map(|file| Ok(self.itf_dialect.apply(file?))),
+            )?;
         }
         Ok(())
     }

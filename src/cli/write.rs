@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use fencepost_report::formats::files::{File, REPORT};
+use fencepost_report::formats::files::{File, REPORT, place};
 use fencepost_trace::escape::printable;
 
 use super::CliError;
@@ -49,13 +49,20 @@ pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
 }
 
 /// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
-pub(super) fn check_directory(directory: &Path) -> Result<(), CliError> {
-    let entries = match fs::read_dir(directory) {
-        Ok(mut entries) => entries.next().is_some(),
+///
+/// What a failed attempt can leave does not count: temporary files, and the command's `other_outputs`.
+pub(super) fn check_directory(directory: &Path, other_outputs: &[PathBuf]) -> Result<(), CliError> {
+    let is_ours = |entry: &fs::DirEntry| {
+        let entry_place = place(&entry.path());
+        let mut ways = other_outputs.iter().flat_map(|output| output.ancestors());
+        atomic_file::is_temporary(&entry.file_name()) || ways.any(|way| place(way) == entry_place)
+    };
+    let has_foreign_entry = match fs::read_dir(directory) {
+        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| is_ours(&entry))),
         Err(error) if error.kind() == io::ErrorKind::NotFound => false,
         Err(cause) => return Err(error(directory, &cause.to_string())),
     };
-    if entries && !has_report(directory) {
+    if has_foreign_entry && !has_report(directory) {
         return Err(error(
             directory,
             "it is not empty and holds no fencepost report; name a new or an empty directory",
@@ -80,12 +87,19 @@ struct ReportHeader {
 }
 
 /// For a directory that passed [`check_directory`] before the search. Other reports may be in it by now.
-pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), CliError> {
+///
+/// Each file is staged as soon as it is rendered, so only one is in memory.
+pub(super) fn into_directory(
+    directory: &Path,
+    files: impl Iterator<Item = serde_json::Result<File>>,
+) -> Result<(), CliError> {
     let is_new = !directory.exists();
     fs::create_dir_all(directory).map_err(|cause| error(directory, &cause.to_string()))?;
-    let path = |file: &File| (directory.join(&file.name), file.content.clone());
-    let files: Vec<_> = files.iter().map(path).collect();
-    replace(&files).inspect_err(|_| {
+    let files = files.map(|file| {
+        let File { name, content } = file.map_err(CliError::internal)?;
+        Ok((directory.join(name), content))
+    });
+    replace_each(files).inspect_err(|_| {
         if is_new {
             // Best effort: remove the directory that this call created.
             let _ = fs::remove_dir(directory);
@@ -95,15 +109,26 @@ pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Cli
 
 /// Stages all files before replacing any.
 pub(super) fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), CliError> {
+    replace_each(
+        files
+            .iter()
+            .map(|(path, content)| Ok((path.clone(), content))),
+    )
+}
+
+fn replace_each(
+    files: impl Iterator<Item = Result<(PathBuf, impl AsRef<[u8]>), CliError>>,
+) -> Result<(), CliError> {
     let mut staged = Vec::new();
-    for (path, content) in files {
-        let file = atomic_file::stage(path, content.as_ref())
-            .map_err(|cause| error(path, &cause.to_string()))?;
+    for file in files {
+        let (path, content) = file?;
+        let file = atomic_file::stage(&path, content.as_ref())
+            .map_err(|cause| error(&path, &cause.to_string()))?;
         staged.extend(file.map(|file| (file, path)));
     }
     for (file, path) in staged {
         file.commit()
-            .map_err(|cause| error(path, &cause.to_string()))?;
+            .map_err(|cause| error(&path, &cause.to_string()))?;
     }
     Ok(())
 }

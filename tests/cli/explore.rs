@@ -3,7 +3,7 @@
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 
-use crate::server::{Server, command, request};
+use crate::server::{Server, command, request, send};
 
 #[test]
 fn a_ui_directory_in_the_working_directory_is_not_served() {
@@ -85,6 +85,42 @@ fn requests_for_other_host_names_are_rejected() {
     }
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn no_port_shows_the_model_to_another_host() {
+    let server = Server::start("study-guide");
+    assert!(request(server.addr, "GET", "/.status").contains("lost-update"));
+    let ports = fencepost_test_support::process::listening_ports(server.process.id()).unwrap();
+    assert!(ports.contains(&server.addr.port()), "{ports:?}");
+    for port in ports {
+        for route in ["/.status", "/.states/", "/.states/0"] {
+            let head = format!("GET {route} HTTP/1.0\r\nHost: other.example");
+            let response = send(([127, 0, 0, 1], port).into(), &head);
+            assert!(
+                !response.contains("lost-update"),
+                "{port}{route}: {response}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_path_beyond_the_limit_is_refused_on_every_route() {
+    let server = Server::start("study-guide");
+    for route in ["/way", "/.states/0", "/.panel/0"] {
+        for length in [5_001, 30_000] {
+            let response = request(
+                server.addr,
+                "GET",
+                &(route.to_owned() + &"/0".repeat(length)),
+            );
+            assert!(response.starts_with("HTTP/1.1 414"), "{route}: {response}");
+            assert!(response.contains("up to 5000 actions"), "{response}");
+        }
+        assert!(request(server.addr, "GET", route).starts_with("HTTP/1.1 200"));
+    }
+}
+
 #[test]
 fn head_is_supported_and_post_is_not() {
     let server = Server::start("study-guide");
@@ -104,7 +140,7 @@ fn idle_connections_use_no_threads_and_block_no_request() {
         let tasks = format!("/proc/{}/task", server.process.id());
         std::fs::read_dir(tasks).unwrap().count()
     };
-    // After one forwarded request, both servers have started their threads.
+    // After one request, both servers have started their threads.
     request(server.addr, "GET", "/.status");
     let before = threads();
     let idle: Vec<_> = (0..300)

@@ -165,7 +165,7 @@ fn a_signal_stops_every_subcommand_with_partial_results() {
 
 /// Runs the program with its address space limited by `ulimit -v`.
 #[cfg(target_os = "linux")]
-fn limited(kib: u32, arguments: &[&str]) -> Output {
+pub(super) fn limited(kib: u32, arguments: &[&str]) -> Output {
     let binary = command(&[]).get_program().to_owned();
     let mut shell = Command::new("sh");
     shell
@@ -217,7 +217,7 @@ fn a_failure_to_start_threads_is_a_readable_error() {
 
 /// Runs the program and returns its peak memory in MiB and its output.
 #[cfg(target_os = "linux")]
-fn peak(arguments: &[&str]) -> (usize, String) {
+pub(super) fn peak(arguments: &[&str]) -> (usize, String) {
     let measured = fencepost_test_support::process::measure(&mut [command(arguments)]).unwrap();
     let words: Vec<_> = measured.output.split_whitespace().collect();
     (measured.bytes >> 20, words.join(" "))

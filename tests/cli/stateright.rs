@@ -151,7 +151,7 @@ fn released_routes_answer() {
 }
 
 #[test]
-fn forwarded_routes_check_host_and_origin() {
+fn staterights_routes_check_host_and_origin() {
     let server = Server::start("study-guide");
     for (headers, status) in [
         ("Accept: */*", 400),

@@ -10,6 +10,8 @@ pub(crate) struct Memory {
     used: usize,
     /// The largest allocation that is known to succeed.
     available: usize,
+    /// What the machine and the cgroups had left when the history was still small.
+    free: Option<usize>,
 }
 
 impl Memory {
@@ -35,7 +37,8 @@ impl Memory {
         if needed > self.available.max(MIB) {
             // The pages are never touched, so this costs only address space.
             let (mut probe, size) = (Vec::<u8>::new(), needed.saturating_add(needed / 4));
-            if probe.try_reserve_exact(size).is_err() {
+            self.free = self.free.or_else(fencepost_memory::available);
+            if self.free.is_some_and(|free| size > free) || probe.try_reserve_exact(size).is_err() {
                 return Err(format!(
                     "the history needs more memory than the system allows; {advice}"
                 ));

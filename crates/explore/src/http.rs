@@ -1,18 +1,16 @@
-//! HTTP transport: a single-threaded server with bounded connections, and a client for forwarding.
+//! HTTP transport: a single-threaded server with bounded connections.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
-use std::error::Error;
-use std::net::SocketAddr;
 use std::panic::resume_unwind;
 use std::time::Duration;
 use std::{io, thread};
 
-use http_body_util::BodyExt;
+use fencepost_ui::Refusal;
+use hyper::StatusCode;
 use hyper::body::Incoming;
 use hyper::header::{self, HeaderValue};
 use hyper::service::service_fn;
-use hyper::{Method, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{AbortHandle, JoinSet};
@@ -55,6 +53,13 @@ pub(super) fn message(status: StatusCode, text: &str) -> Response {
     response
 }
 
+pub(super) fn refusal(Refusal { status, reason }: Refusal) -> Response {
+    message(
+        StatusCode::from_u16(status).expect("a refusal has a valid status"),
+        &reason,
+    )
+}
+
 /// A temporary redirect. Browsers carry the URL fragment over.
 pub(super) fn redirect(to: &str) -> Response {
     let mut response = message(StatusCode::TEMPORARY_REDIRECT, to);
@@ -64,9 +69,9 @@ pub(super) fn redirect(to: &str) -> Response {
 }
 
 /// Answers requests on a non-blocking listener until `should_stop` returns true.
-pub(super) fn serve<F: Future<Output = Response> + Send + 'static>(
+pub(super) fn serve(
     listener: &std::net::TcpListener,
-    handler: impl Fn(Request) -> F + Clone + Send + 'static,
+    handler: impl Fn(Request) -> Response + Clone + Send + 'static,
     should_stop: impl Fn() -> bool + Send,
 ) -> io::Result<()> {
     let run = move || {
@@ -78,9 +83,9 @@ pub(super) fn serve<F: Future<Output = Response> + Send + 'static>(
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| resume_unwind(panic))
 }
 
-async fn accept<F: Future<Output = Response> + Send + 'static>(
+async fn accept(
     listener: std::net::TcpListener,
-    handler: impl Fn(Request) -> F + Clone + Send + 'static,
+    handler: impl Fn(Request) -> Response + Clone + Send + 'static,
     should_stop: impl Fn() -> bool,
 ) -> io::Result<()> {
     let listener = TcpListener::from_std(listener)?;
@@ -110,13 +115,10 @@ async fn accept<F: Future<Output = Response> + Send + 'static>(
     Ok(())
 }
 
-async fn connection<F: Future<Output = Response>>(
-    stream: TcpStream,
-    handler: impl Fn(Request) -> F,
-) {
+async fn connection(stream: TcpStream, handler: impl Fn(Request) -> Response) {
     let service = service_fn(move |request| {
         let response = handler(request);
-        async { Ok::<_, Infallible>(response.await) }
+        async { Ok::<_, Infallible>(response) }
     });
     // An error here is the client's: a malformed request, a timeout or a disconnect.
     let _ = hyper::server::conn::http1::Builder::new()
@@ -127,24 +129,4 @@ async fn connection<F: Future<Output = Response>>(
         .title_case_headers(true)
         .serve_connection(TokioIo::new(stream), service)
         .await;
-}
-
-/// Sends a request without a body, and returns the status and body of the response.
-pub(super) async fn fetch(
-    addr: SocketAddr,
-    method: Method,
-    path: &str,
-) -> Result<(StatusCode, String), Box<dyn Error + Send + Sync>> {
-    let stream = TokioIo::new(TcpStream::connect(addr).await?);
-    let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await?;
-    tokio::spawn(connection);
-    let request = hyper::Request::builder()
-        .method(method)
-        .uri(path)
-        .header(header::HOST, addr.to_string())
-        .header(header::CONNECTION, "close")
-        .body(String::new())?;
-    let (head, body) = sender.send_request(request).await?.into_parts();
-    let body = body.collect().await?.to_bytes();
-    Ok((head.status, String::from_utf8(body.into())?))
 }

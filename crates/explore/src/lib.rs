@@ -3,17 +3,17 @@
 //! Both pages identify a path by the index of each action among those enabled, so every counterexample
 //! is a link, which [`fencepost_report::counterexample::address`] writes.
 //!
-//! [`Server::serve`] serves the timeline, and forwards to a running [`Stateright`], which a [`Reloadable`] can replace.
+//! [`Server::serve`] serves the timeline, and the routes of a [`Stateright`], which a [`Reloadable`] can replace.
 //! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
 //! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
 //! `menu` links to the fix and the variants, `mount` gives each its URLs, and `configurations` checks them on request.
 
 mod actions;
+mod address;
 mod configurations;
 mod content;
 mod error;
 mod explained;
-mod host;
 mod http;
 mod labels;
 mod menu;
@@ -27,9 +27,9 @@ mod routes;
 mod serve;
 mod stateright;
 
+pub use address::Address;
 pub use configurations::{CheckRequest, Checker};
 pub use error::ServeError;
-pub use host::Address;
 pub use menu::Selection;
 pub use reload::Reloadable;
 pub use serve::Server;

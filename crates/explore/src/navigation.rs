@@ -45,6 +45,7 @@ impl Content {
     pub(super) fn view(&self, choices: &[Choice]) -> Option<Response> {
         let (mut path, mut positions) = (Vec::new(), vec![self.start()]);
         for choice in choices {
+            fencepost_memory::checkpoint();
             let at = positions.last()?;
             let delay = || self.product.event(&at.node, *choice).map(Into::into);
             let action = listed(&self.actions(at), *choice).cloned().or_else(delay)?;

@@ -71,9 +71,7 @@ impl Reloadable {
         self.set_status(false, Some(error.to_string()));
     }
 
-    /// Serves another model, and stops stateright's server and search of the previous one. Open pages reload.
-    ///
-    /// stateright can only be stopped by unwinding its threads, which calls the panic hook once.
+    /// Serves another model, and stops stateright's search of the previous one. Open pages reload.
     pub fn replace(&self, stateright: Stateright) {
         let next = Version::new(stateright, self.lock().configurations.checker.clone());
         let previous = std::mem::replace(&mut *self.lock(), next);

@@ -2,24 +2,24 @@
 
 use fencepost_report::counterexample::address::{PATH_OF, STATERIGHT_UI};
 use fencepost_semantics::choice::Choice;
-use hyper::{Method, StatusCode, header};
+use fencepost_ui::AllowedHosts;
+use hyper::header::{self, HeaderName};
+use hyper::{Method, StatusCode};
 use serde::Serialize;
 
-use crate::host::AllowedHosts;
 use crate::http::{self, Request, Response};
 use crate::mount::Mount;
 use crate::page;
 use crate::reload::{Reloadable, Version};
-use crate::stateright::{self, Stateright};
+use crate::stateright::{self, RUN_TO_COMPLETION, Stateright};
 
-const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 const CHECK: &str = "/.check";
 const CANCEL: &str = "/.cancel";
 const RELOAD_STATUS: &str = "/.reload";
 const PANEL: &str = "/.panel";
 const PAGES: [&str; 2] = ["/", STATERIGHT_UI];
 
-/// Everything the front server serves for one version of a model.
+/// Everything the server has for one version of a model.
 pub(super) struct Routes {
     pub stateright: Stateright,
     version: Version,
@@ -34,21 +34,26 @@ impl Routes {
         }
     }
 
-    pub(super) async fn respond(&self, hosts: &AllowedHosts, request: Request) -> Response {
-        if let Err((status, reason)) = admit(hosts, &request) {
-            return http::message(status, reason);
-        }
+    pub(super) fn respond(&self, hosts: &AllowedHosts, request: &Request) -> Response {
+        let admitted = hosts.admit(
+            &values(request, header::HOST),
+            &values(request, header::ORIGIN),
+        );
+        let response = admitted.and_then(|()| fencepost_ui::within_memory(|| self.route(request)));
+        response.unwrap_or_else(http::refusal)
+    }
+
+    fn route(&self, request: &Request) -> Response {
         let (mount, path) = Mount::split(request.uri().path());
         // Only a POST starts work, because a GET from another site need not have an `Origin`.
-        let method = match (
+        match (
             request.method(),
             [RUN_TO_COMPLETION, CHECK, CANCEL].contains(&path),
         ) {
-            (&Method::GET | &Method::HEAD, false) => Method::GET,
-            (&Method::POST, true) => Method::POST,
+            (&Method::GET | &Method::HEAD, false) | (&Method::POST, true) => {}
             (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
             (_, true) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use POST"),
-        };
+        }
         if PAGES.iter().any(|it| it.strip_suffix('/') == Some(path)) {
             return http::redirect(&format!("{mount}{path}/"));
         }
@@ -71,28 +76,19 @@ impl Routes {
             },
         };
         let is_brief = request.uri().query() == Some("brief");
-        routes.dispatch(method, &mount, path, is_brief).await
+        routes.dispatch(&mount, path, is_brief)
     }
 
     /// Answers for its own configuration, which is at `mount`.
-    async fn dispatch(
-        &self,
-        method: Method,
-        mount: &Mount,
-        path: &str,
-        is_brief: bool,
-    ) -> Response {
+    fn dispatch(&self, mount: &Mount, path: &str, is_brief: bool) -> Response {
         if let Some(target) = self.counterexample(path) {
             return http::redirect(&format!("{mount}{target}"));
         }
-        let response = match stateright_route(path) {
-            Some((path, content_type)) => {
-                self.stateright
-                    .forward(method, path, is_brief, content_type)
-                    .await
-            }
-            None => found(self.own(mount, path)),
-        };
+        if let Some(Err(refusal)) = path_length(path).map(fencepost_ui::check_length) {
+            return http::refusal(refusal);
+        }
+        let response = self.stateright.respond(path, is_brief);
+        let response = response.unwrap_or_else(|| found(self.own(mount, path)));
         let response = match path {
             STATERIGHT_UI => response.map(|html| page::with_panel(&html, &self.menu(mount, path))),
             _ => response,
@@ -162,53 +158,19 @@ fn json(value: &impl Serialize) -> Option<(&'static str, String)> {
     Some((http::JSON, serde_json::to_string(value).ok()?))
 }
 
-/// Rejects DNS rebinding by the `Host` header, and cross-site requests by the `Origin` header.
-fn admit(allowed: &AllowedHosts, request: &Request) -> Result<(), (StatusCode, &'static str)> {
-    let values = |name| {
-        request
-            .headers()
-            .get_all(name)
-            .iter()
-            .map(|value| value.to_str().ok())
-    };
-    let mut hosts = values(header::HOST);
-    let (Some(Some(host)), None) = (hosts.next(), hosts.next()) else {
-        return Err((StatusCode::BAD_REQUEST, "send exactly one Host header"));
-    };
-    if !allowed.allows(host) {
-        return Err((
-            StatusCode::MISDIRECTED_REQUEST,
-            "the Explorer does not answer to this name; give it the name with --addr NAME:PORT",
-        ));
-    }
-    let same_origin = values(header::ORIGIN).all(|origin| {
-        let parts = origin.and_then(|origin| origin.split_once("://"));
-        parts.is_some_and(|(_, authority)| authority.eq_ignore_ascii_case(host))
-    });
-    if !same_origin {
-        return Err((
-            StatusCode::FORBIDDEN,
-            "cross-origin requests are not allowed",
-        ));
-    }
-    Ok(())
+/// The values of a header. One that is not ASCII becomes empty, and so matches no name.
+fn values(request: &Request, name: HeaderName) -> Vec<&str> {
+    let values = request.headers().get_all(name).iter();
+    values
+        .map(|value| value.to_str().unwrap_or_default())
+        .collect()
 }
 
-/// The path on stateright's server, and the content type, which stateright does not send.
-fn stateright_route(path: &str) -> Option<(&str, &'static str)> {
-    match path.strip_prefix(STATERIGHT_UI.trim_end_matches('/')) {
-        Some("/") => Some(("/", http::HTML)),
-        Some(file) if file.starts_with('/') => match file.rsplit_once('.')?.1 {
-            "css" => Some((file, http::CSS)),
-            "js" => Some((file, http::JAVASCRIPT)),
-            _ => None,
-        },
-        _ if path == RUN_TO_COMPLETION => Some((path, http::TEXT)),
-        _ if matches!(path, "/.status" | "/.states") || path.starts_with("/.states/") => {
-            Some((path, http::JSON))
-        }
-        _ => None,
-    }
+/// The number of actions in a route that ends with a path.
+fn path_length(route: &str) -> Option<usize> {
+    let after_start = || route.strip_prefix(PANEL)?.strip_prefix("/0");
+    let actions = route.strip_prefix(page::PATH_ROUTE).or_else(after_start)?;
+    Some(actions.matches('/').count())
 }
 
 /// Parses action indices such as `/3/1`.

@@ -1,11 +1,12 @@
-//! The front server, which listens at the address the user gave.
+//! The server, which listens at the address the user gave.
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::host::{Address, AllowedHosts};
+use fencepost_ui::AllowedHosts;
+
+use crate::address::Address;
 use crate::routes::Routes;
 use crate::{Reloadable, ServeError, http};
 
@@ -33,7 +34,7 @@ impl Server {
         Ok(Server {
             listener,
             addr,
-            hosts: AllowedHosts::new(address, addr.ip()),
+            hosts: AllowedHosts::new(address.name(), addr.ip()),
         })
     }
 
@@ -48,12 +49,9 @@ impl Server {
     /// # Errors
     /// If the operating system refuses the resources to run the server, or if stateright panics or runs out of memory.
     pub fn serve(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
-        let (hosts, served) = (Arc::new(self.hosts.clone()), model.clone());
+        let (hosts, served) = (self.hosts.clone(), model.clone());
         // A request is answered by the version of the model that is current when it arrives.
-        let handler = move |request| {
-            let (hosts, routes) = (Arc::clone(&hosts), Routes::current(&served));
-            async move { routes.respond(&hosts, request).await }
-        };
+        let handler = move |request| Routes::current(&served).respond(&hosts, &request);
         let health = || Routes::current(model).stateright.health();
         let should_stop = || stop.load(Ordering::Relaxed) || health().is_err();
         http::serve(&self.listener, handler, should_stop)?;

@@ -15,6 +15,9 @@ use crate::analysis::Analysis;
 use crate::text::Lines;
 use crate::uri;
 
+/// How much of a long document decides whether it is ours.
+const RECOGNISED_CHARACTERS: usize = 200_000;
+
 #[derive(Default)]
 pub(crate) struct Workspace {
     documents: HashMap<Uri, Document>,
@@ -75,8 +78,31 @@ impl Workspace {
         document.analysis.get_or_init(analyse).as_ref()
     }
 
+    /// Whether a document is too long to be analysed, and starts like a model or its code.
+    pub(crate) fn is_too_long(&self, uri: &Uri) -> bool {
+        let Some(document) = self
+            .documents
+            .get(uri)
+            .filter(|document| !fits(&document.text))
+        else {
+            return false;
+        };
+        let lines = document.text.split_inclusive('\n');
+        let code =
+            lines.filter(|line| !line.trim_start().starts_with('#') && !line.trim().is_empty());
+        let start = String::from_iter(code.flat_map(str::chars).take(RECOGNISED_CHARACTERS));
+        if is_code_file(uri) {
+            start.lines().any(begins_code)
+        } else {
+            model(uri.to_string(), &start).is_some()
+        }
+    }
+
     /// The analysis that a document would have with this text.
     pub(crate) fn analyse(&self, uri: &Uri, text: &str) -> Option<Analysis> {
+        if !fits(text) {
+            return None;
+        }
         let path = uri::to_path(uri);
         let origin = path
             .as_ref()
@@ -100,7 +126,9 @@ impl Workspace {
     fn directory(&self, model: &Path, document: &Recovered) -> Directory {
         let mut directory = Directory::of(model);
         for name in code_files(&document.root) {
-            if let Some((_, open)) = self.open_at(&directory.path.join(name)) {
+            if let Some((_, open)) = self.open_at(&directory.path.join(name))
+                && fits(&open.text)
+            {
                 directory.unsaved.insert(name.to_owned(), open.text.clone());
             }
         }
@@ -130,7 +158,7 @@ impl Workspace {
                 Some((_, open)) => open.text.clone(),
                 None => read::text(&path, "the model file").ok()?,
             };
-            let text = Some(text).filter(|it| it.contains(file_name))?;
+            let text = Some(text).filter(|text| fits(text) && text.contains(file_name))?;
             let document = model(path.display().to_string(), &text)?;
             let directory = self.directory(&path, &document);
             let mut names = code_files(&document.root).into_iter();
@@ -153,6 +181,11 @@ impl Workspace {
         let range = Lines::new(&place.text().content).range(&place.span());
         Some(lsp::Location { uri, range })
     }
+}
+
+/// Whether `check` would read a file with this text.
+fn fits(text: &str) -> bool {
+    read::check_length(Path::new(""), text.as_bytes()).is_ok()
 }
 
 fn is_code_file(uri: &Uri) -> bool {

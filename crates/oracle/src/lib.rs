@@ -24,8 +24,8 @@ use std::sync::Arc;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::Program;
 use fencepost_semantics::choice::Choice;
-use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::interpreter::concrete::{Execution, Step};
+use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use grants::Grants;
@@ -111,15 +111,34 @@ pub fn witness(
     events.extend_from_within(loop_from.unwrap_or(events.len())..);
     let mut execution = Execution::new(program);
     for (number, event) in (1..).zip(&events) {
-        if !execution.allows(event) {
-            return Err(format!("step {number} is not enabled"));
+        fencepost_memory::checkpoint();
+        let position = execution.steps.len();
+        for part in event.unfolded(program) {
+            if !execution.allows(&part) {
+                return Err(format!("step {number} is not enabled"));
+            }
+            execution.push(&part).map_err(|error| error.message)?;
+            if part != *event {
+                fold_tick(&mut execution.steps, position, event)?;
+            }
         }
-        execution.push(event).map_err(|error| error.message)?;
     }
     violations(&execution, &[check.into()], second_round)
         .into_values()
         .next()
         .ok_or_else(|| "the history does not violate the property".to_owned())
+}
+
+/// Makes the last step, an idle tick, the step at `position`, which stands for the whole `delay`.
+fn fold_tick(steps: &mut Vec<Step>, position: usize, delay: &Event) -> Result<(), String> {
+    let mut tick = steps.pop().expect("the tick has been executed");
+    if tick.seen != [Observation::Ticked] || !tick.signals.is_empty() {
+        return Err(format!("step {} is not idle", position + 1));
+    }
+    (tick.event, tick.seen) = (delay.clone(), Vec::new());
+    steps.truncate(position);
+    steps.push(tick);
+    Ok(())
 }
 
 /// The events that the choices of a counterexample stand for.

@@ -308,11 +308,15 @@ impl Executor<'_> {
             || schedule.is_over(self.tick + 1, self.rounds_done[usize::from(client)])
     }
 
-    pub(super) fn no_end(&self) -> Obstacle {
+    pub(super) fn unfinished_client(&self) -> ClientId {
         let mut clients = self.model.client_ids();
         let client = clients.find(|client| !self.has_finished(*client));
+        client.unwrap_or_default()
+    }
+
+    pub(super) fn no_end(&self) -> Obstacle {
         self.obstacle(
-            client.unwrap_or_default(),
+            self.unfinished_client(),
             SchedulePart::Client,
             Reason::NoEnd,
         )

@@ -17,8 +17,10 @@ pub struct Execution {
     pub model: Model,
     /// The monitored properties.
     pub asked: CheckSet,
-    /// The executed path.
+    /// The executed path, in which long waits are [folded](Trace::folded).
     pub trace: Trace,
+    /// The same path once for each user property, `leaked-lock` and `starvation`.
+    pub others: Vec<Execution>,
 }
 
 impl Execution {
@@ -38,20 +40,15 @@ impl Execution {
         loop_from: Option<usize>,
     ) -> Result<Execution, Obstacle> {
         let asked = applicable(&model, Property::ALL, loop_from.is_some());
-        let execution = Execution::replay(model, asked, events, loop_from)?;
-        execution.user_properties()?;
-        Ok(execution)
+        let others = with_other_properties(&model, loop_from.is_some());
+        Execution::replay(model, asked, others, events, loop_from)
     }
 
     /// Whether the run violates neither a deciding built-in property nor a user property.
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.user_properties().is_ok_and(|others| {
-            others
-                .iter()
-                .chain([self])
-                .all(|it| it.deciding_violations().is_empty())
-        })
+        let mut all = self.others.iter().chain([self]);
+        all.all(|execution| execution.deciding_violations().is_empty())
     }
 
     /// Executes the plan, monitoring the applicable safety properties among `properties`.
@@ -65,24 +62,42 @@ impl Execution {
     ) -> Result<Execution, Obstacle> {
         let events = execute(&model, plan)?;
         let asked = applicable(&model, properties, false);
-        Execution::replay(model, asked, &events, None)
+        Execution::replay(model, asked, Vec::new(), &events, None)
     }
 
     fn replay(
         model: Model,
         asked: CheckSet,
+        others: Vec<Model>,
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Execution, Obstacle> {
-        // A search may forget grants, because it can start again if one was needed.
-        let kept = model.program.with_kept_grants().map(Arc::new);
-        let product = Product::new(kept.as_ref().unwrap_or(&model.program), asked);
-        let trace = Trace::replay(&product, events, loop_from)
+        let others = others
+            .into_iter()
+            .map(|other| (CheckSet::selected_in(&other.program), other));
+        let monitored = Vec::from_iter([(asked, model.clone())].into_iter().chain(others));
+        let products = Vec::from_iter(monitored.iter().map(|(asked, model)| {
+            // A search may forget grants, because it can start again if one was needed.
+            let kept = model.program.with_kept_grants().map(Arc::new);
+            Product::new(kept.as_ref().unwrap_or(&model.program), *asked)
+        }));
+        let traces = Trace::folded(&products, events, loop_from)
             .map_err(|error| Obstacle::of_model(&model, events, &error))?;
+        let mut executions = monitored
+            .into_iter()
+            .zip(traces)
+            .map(|((asked, model), trace)| Execution {
+                model,
+                asked,
+                trace,
+                others: Vec::new(),
+            });
+        let first = executions
+            .next()
+            .expect("the built-in properties are monitored");
         Ok(Execution {
-            model,
-            asked,
-            trace,
+            others: executions.collect(),
+            ..first
         })
     }
 
@@ -249,33 +264,16 @@ impl Execution {
         let mut ids = self.model.client_ids();
         ids.find(|client| self.model.client_name(*client) == name)
     }
-    /// The same path once for each user property, `leaked-lock` and `starvation`. Only a loop can violate a liveness property.
-    ///
-    /// # Errors
-    /// On a run-time error in one of them.
-    pub fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
-        let loop_from = self.trace.loop_from;
-        let program = &self.model.program;
-        let events: Vec<_> = self
-            .trace
-            .steps
-            .iter()
-            .map(|step| step.event.clone())
-            .collect();
-        let leaks = Some(PropertyId::LEAKED_LOCK)
-            .filter(|it| it.is_leak(program) && it.not_asked(program).is_none());
-        let starvation = Some(PropertyId::Starvation).filter(|it| it.not_asked(program).is_none());
-        PropertyId::stated_in(program)
-            .into_iter()
-            .chain(leaks)
-            .chain(starvation)
-            .filter(|id| loop_from.is_some() || !id.is_liveness(program))
-            .filter_map(|id| self.model.select(id))
-            .map(|model| {
-                let asked = CheckSet::selected_in(&model.program);
-                Execution::replay(model, asked, &events, loop_from)
-            })
-            .collect()
+
+    /// Requires only these properties.
+    #[must_use]
+    pub fn requiring(self, properties: &[PropertyId]) -> Execution {
+        let others = self.others.into_iter();
+        Execution {
+            model: self.model.requiring(properties),
+            others: others.map(|other| other.requiring(properties)).collect(),
+            ..self
+        }
     }
 
     /// The name and wording of a member of [`Execution::asked`].
@@ -283,6 +281,21 @@ impl Execution {
     pub fn info(&self, property: CheckId) -> PropertyInfo<'_> {
         PropertyInfo::of(&self.model.program, property)
     }
+}
+
+/// The model with each property selected that needs a monitor of its own. Only a loop can violate a liveness property.
+fn with_other_properties(model: &Model, has_loop: bool) -> Vec<Model> {
+    let program = &model.program;
+    let leaks = Some(PropertyId::LEAKED_LOCK)
+        .filter(|id| id.is_leak(program) && id.not_asked(program).is_none());
+    let starvation = Some(PropertyId::Starvation).filter(|id| id.not_asked(program).is_none());
+    PropertyId::stated_in(program)
+        .into_iter()
+        .chain(leaks)
+        .chain(starvation)
+        .filter(|id| has_loop || !id.is_liveness(program))
+        .filter_map(|id| model.select(id))
+        .collect()
 }
 
 fn applicable(

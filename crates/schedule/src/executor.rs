@@ -140,6 +140,7 @@ impl Executor<'_> {
 
     /// Fires one of the [`Executor::completions`] of an event.
     pub(super) fn fire_completed(&mut self, events: Vec<Event>) {
+        fencepost_memory::checkpoint();
         let client = match events[0] {
             Event::Act { thread, .. } => {
                 self.stepped_at[usize::from(thread)] = Some(self.tick);

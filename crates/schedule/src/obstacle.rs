@@ -77,19 +77,18 @@ pub(super) enum Reason {
 
 impl Obstacle {
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
-        let product = Product::new(&model.program, CheckSet::EMPTY);
-        let ticks = Trace::replay(&product, &events[..events.len().saturating_sub(1)], None);
+        let earlier = &events[..events.len().saturating_sub(1)];
+        let time = |trace: Trace| match model.program.timing {
+            Some(_) => Some(trace.last_tick()),
+            // The tick in which the last step happens, also if it ends that tick.
+            None => trace
+                .steps
+                .last()
+                .map(|step| step.tick + step.event.duration().saturating_sub(1)),
+        };
         Obstacle {
             client: 0,
-            tick: ticks
-                .ok()
-                .and_then(|trace| {
-                    Some(match model.program.timing {
-                        Some(_) => trace.last_tick(),
-                        None => trace.steps.last()?.tick,
-                    })
-                })
-                .unwrap_or(0),
+            tick: replay(model, earlier).and_then(time).unwrap_or(0),
             spot: SchedulePart::Client,
             reason: Reason::Model(error.to_string()),
             last: None,
@@ -98,8 +97,7 @@ impl Obstacle {
     }
 
     pub(super) fn last_step(model: &Model, path: &[Event], client: ClientId) -> Option<String> {
-        let product = Product::new(&model.program, CheckSet::EMPTY);
-        let trace = Trace::replay(&product, path, None).ok()?;
+        let trace = replay(model, path)?;
         let position = trace
             .steps
             .iter()
@@ -279,3 +277,8 @@ impl fmt::Display for Obstacle {
 }
 
 impl std::error::Error for Obstacle {}
+
+fn replay(model: &Model, events: &[Event]) -> Option<Trace> {
+    let product = Product::new(&model.program, CheckSet::EMPTY);
+    Trace::folded(&[product], events, None).ok()?.pop()
+}

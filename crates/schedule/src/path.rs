@@ -138,6 +138,7 @@ pub(super) struct Walk {
     product: Product,
     node: ProductState,
     now: u64,
+    /// The ticks until an entry's time are one delay here.
     events: Vec<Event>,
 }
 
@@ -230,6 +231,7 @@ impl Walk {
             }
             return self.fire(&event).map_err(failure);
         }
+        let (start, length) = (self.now, self.events.len());
         while self.now < entry.time {
             let delay = match program.timing {
                 Some(_) => Event::Time(TimeEvent::Delay((entry.time - self.now).cast_signed())),
@@ -244,6 +246,10 @@ impl Walk {
                 return Err(self.obstacle(entry, title));
             }
             self.fire(&delay).map_err(failure)?;
+            self.events.truncate(length);
+            self.events.push(Event::Time(TimeEvent::Delay(
+                (self.now - start).cast_signed(),
+            )));
         }
         if entry.name == TIME_PASSES {
             return Ok(());
@@ -282,9 +288,10 @@ impl Walk {
     /// Whether the walk ends in the state that it had before this position, up to the names of counters and ids.
     fn returns_to(&self, position: usize) -> bool {
         let after = |events: &[Event]| {
-            let step = |node: ProductState, event| self.product.step(&node, event).ok();
+            let step = |node: ProductState, event| self.product.step(&node, &event).ok();
             events
                 .iter()
+                .flat_map(|event| event.unfolded(&self.product.world.program))
                 .try_fold(self.product.initial(), step)
                 .map(|it| it.state)
         };

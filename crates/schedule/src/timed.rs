@@ -12,7 +12,8 @@ use crate::executor::Executor;
 use crate::obstacle::{Obstacle, Reason, SchedulePart};
 use crate::plan::{ClientSchedule, Intent};
 
-const MAX_STEPS: usize = 100_000;
+/// With a step of 10 ms, a client that is always busy takes 120,000 in ten minutes.
+const MAX_STEPS: usize = 1_000_000;
 
 impl Executor<'_> {
     /// Stops at a model error, which the replay reports.
@@ -20,8 +21,12 @@ impl Executor<'_> {
         while !self.has_failed && self.plan.until != Some(self.tick) {
             if self.events.len() >= MAX_STEPS {
                 return Err(Obstacle {
+                    client: self.unfinished_client(),
+                    tick: self.tick,
+                    spot: SchedulePart::Client,
                     reason: Reason::TooManySteps(MAX_STEPS),
-                    ..self.no_end()
+                    last: None,
+                    is_timed: true,
                 });
             }
             if self.fire_next(step)? {

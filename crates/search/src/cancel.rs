@@ -18,7 +18,7 @@ pub(crate) use fencepost_semantics::cancel::{MEMORY_STRIDE, checkpoint, checkpoi
 use fencepost_semantics::cancel::{Poll, set_handler};
 use web_time::Instant;
 
-use super::{Limit, Limits, memory};
+use super::{Limit, Limits};
 
 /// How long work that is nearly done may continue after a timeout or an interrupt.
 pub(super) const GRACE: Duration = Duration::from_secs(1);
@@ -123,10 +123,15 @@ impl Deadline {
     }
 
     fn lacks(&self, bytes: usize) -> Option<Limit> {
-        let needed = || memory::resident().unwrap_or(0).saturating_add(bytes);
+        let needed = || {
+            fencepost_memory::resident()
+                .unwrap_or(0)
+                .saturating_add(bytes)
+        };
         match self.limits.memory {
             Some(max) if needed() > max => Some(Limit::Memory(max)),
-            _ => (!memory::can_allocate(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
+            _ => (!fencepost_memory::can_allocate(bytes.saturating_mul(2)))
+                .then_some(Limit::NoMemory),
         }
     }
 }

@@ -14,7 +14,7 @@ use web_time::Instant;
 
 use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};
-use super::memory::{self, MemoryGuard};
+use super::memory::MemoryGuard;
 use super::plain_search::{self, Explored, Panicked};
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart, Until};
@@ -147,7 +147,7 @@ fn liveness<S: StateSpace>(
     }
     // Edges are held three times: all, those allowed, and their graph.
     let needed = found.transitions * 3 * size_of::<Edge>() + found.len() * size_of::<[u64; 4]>();
-    if needed > UNPROBED_BYTES && !memory::can_allocate(needed) {
+    if needed > UNPROBED_BYTES && !fencepost_memory::can_allocate(needed) {
         return Err(Limit::NoMemory);
     }
     let facts: Vec<u64> = (0..found.len())

@@ -19,7 +19,7 @@ use stateright::{Checker, Model, Path};
 use web_time::Instant;
 
 use super::cancel::{Deadline, MEMORY_STRIDE};
-use super::memory::{self, MemoryGuard};
+use super::memory::MemoryGuard;
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
@@ -212,7 +212,7 @@ impl StopCondition {
             return false;
         }
         // The queue holds most of the memory and doubles in one allocation.
-        let at_once = || memory::resident().unwrap_or(0);
+        let at_once = || fencepost_memory::resident().unwrap_or(0);
         let limit = self.limits.is_over(self.begin);
         if let Some(limit) = limit.or_else(|| self.memory_guard.limit(at_once)) {
             let _ = self.reached.set(limit); // Keep the first.

@@ -73,3 +73,23 @@ fn peak_bytes(process: u32) -> Option<usize> {
     let line = status.lines().find_map(|it| it.strip_prefix("VmHWM:"))?;
     Some(1024 * line.trim_end_matches("kB").trim().parse::<usize>().ok()?)
 }
+
+/// The TCP ports on which a process listens over IPv4.
+#[cfg(target_os = "linux")]
+pub fn listening_ports(id: u32) -> io::Result<Vec<u16>> {
+    const LISTENS: &str = "0A";
+    let descriptors = std::fs::read_dir(format!("/proc/{id}/fd"))?.flatten();
+    let open = Vec::from_iter(descriptors.flat_map(|entry| entry.path().read_link()));
+    let port = |line: &str| {
+        let [_, address, _, LISTENS, _, _, _, _, _, inode, ..] =
+            Vec::from_iter(line.split_whitespace())[..]
+        else {
+            return None;
+        };
+        let port = u16::from_str_radix(address.split_once(':')?.1, 16).ok()?;
+        open.contains(&format!("socket:[{inode}]").into())
+            .then_some(port)
+    };
+    let sockets = std::fs::read_to_string(format!("/proc/{id}/net/tcp"))?;
+    Ok(sockets.lines().filter_map(port).collect())
+}

@@ -148,7 +148,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
 /// The notices that a partition drops in a step, each with its recipient.
 pub(crate) fn lost_notices(trace: &Trace, position: usize) -> Vec<(ClientId, u8)> {
     let node = &trace.before(position).node;
-    if node.state.partition.is_none() {
+    if node.state.partition.is_none() || trace.is_folded(position) {
         return Vec::new();
     }
     let signals = trace.model.signals(node, &trace.steps[position].event);

@@ -31,6 +31,9 @@ pub(crate) struct Store {
 
 impl Trace {
     pub(crate) fn journal(&self, position: usize) -> Vec<Entry> {
+        if self.is_folded(position) {
+            return Vec::new();
+        }
         let (node, event) = (&self.before(position).node, &self.steps[position].event);
         let journal = self.model.journal(node, event);
         journal.expect("the step has been replayed before")
@@ -50,7 +53,7 @@ pub(crate) fn of_service(
     let mut changes = Vec::new();
     for owner in owners.chain([VariableOwner::Service(service)]) {
         for (index, variable) in program.variables_of(owner).iter().enumerate() {
-            let [old, new] = [trace.before(position), &step.after].map(|now| {
+            let [old, new] = [trace.before(position), &*step.after].map(|now| {
                 let value = &now.node.state.of(owner)[index];
                 variables::leaves(program, plain(&variable.name), &variable.ty, value)
             });

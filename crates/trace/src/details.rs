@@ -99,6 +99,7 @@ impl Trace {
     /// The details of the step at this position. `sources` are those of the model; without them there are no lines.
     #[must_use]
     pub fn details(&self, position: usize, sources: &[Source]) -> StepDetails {
+        fencepost_memory::checkpoint();
         let mut lines: Vec<_> = self.header(position, sources).into_iter().collect();
         for (code, pc) in self.executed(position) {
             let line = self.instruction_line(code, pc, sources);

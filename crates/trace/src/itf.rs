@@ -4,8 +4,10 @@
 //! `variables` (all of them, as text) and `violated`. Optional values are `Some` or `None`
 //! variants, as in Quint. A timed trace has `time_ns` in place of `tick`.
 
+use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::json::streamed::{Streamed, indented};
 use super::snapshot::{ClientState, ResourceState, ServerView};
 use super::view::{self, StepView};
 use super::{Metadata, Snapshot, Trace};
@@ -13,42 +15,55 @@ use super::{Metadata, Snapshot, Trace};
 /// The `event` of the first state.
 const BEGINNING: &str = "the beginning";
 
-/// The trace as ITF, with a trailing newline.
-#[must_use]
-pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
-    let mut document = json!({
-        "#meta": meta(trace, metadata),
-        "vars": [time_variable(trace), "event", "servers", "clients", "resource", "variables", "violated"],
-        "states": states(trace),
-    });
-    if let Some(from) = trace.loop_from {
-        // The cycle's entry state recurs at its end. Start one later, so that each repeated state
-        // has the right incoming event.
-        document["loop"] = json!(from + 1);
-    }
-    format!("{document:#}\n")
+#[derive(Serialize)]
+struct Document<'a> {
+    #[serde(rename = "#meta")]
+    meta: Value,
+    #[serde(rename = "loop", skip_serializing_if = "Option::is_none")]
+    loop_from: Option<usize>,
+    states: Streamed<'a, Value>,
+    vars: [&'static str; 7],
 }
 
-/// Rewrites a trace from [`draw`] for Apalache.
-///
-/// No `None` suits all readers. Quint and the `itf` crate use the empty tuple, for which Apalache has no type.
+/// The trace as ITF, with a trailing newline.
 ///
 /// # Errors
-/// If the text is not JSON.
-pub fn for_apalache(trace: &str) -> serde_json::Result<String> {
-    fn rewrite(value: &mut Value) {
-        match value {
-            Value::Object(fields) if fields.get("tag").is_some_and(|tag| tag == "None") => {
-                fields.insert("value".to_string(), json!("U_OF_UNIT"));
-            }
-            Value::Object(fields) => fields.values_mut().for_each(rewrite),
-            Value::Array(items) => items.iter_mut().for_each(rewrite),
-            _ => {}
-        }
+/// If serialisation fails, which these types should never cause.
+pub fn draw(trace: &Trace, metadata: &Metadata) -> serde_json::Result<String> {
+    indented(&Document {
+        meta: meta(trace, metadata),
+        // The cycle's entry state recurs at its end. Start one later, so that each repeated state
+        // has the right incoming event.
+        loop_from: trace.loop_from.map(|from| from + 1),
+        states: Streamed::new(states(trace)),
+        vars: [
+            time_variable(trace),
+            "event",
+            "servers",
+            "clients",
+            "resource",
+            "variables",
+            "violated",
+        ],
+    })
+}
+
+/// Rewrites a trace from [`draw`] for Apalache. It works on the text, since the values would take far more memory.
+///
+/// No `None` suits all readers. Quint and the `itf` crate use the empty tuple, for which Apalache has no type.
+#[must_use]
+pub fn for_apalache(trace: &str) -> String {
+    // A string cannot have a raw line break, so this is always the key.
+    const EMPTY_TUPLE: &str = "\"#tup\": []\n";
+    fencepost_memory::reserve(trace.len());
+    let mut text = String::with_capacity(trace.len());
+    let mut rest = trace;
+    while let Some((before, after)) = rest.split_once(EMPTY_TUPLE) {
+        text += before.trim_end().trim_end_matches('{');
+        text += "\"U_OF_UNIT\"";
+        rest = after.trim_start().trim_start_matches('}');
     }
-    let mut document = serde_json::from_str(trace)?;
-    rewrite(&mut document);
-    Ok(format!("{document:#}\n"))
+    text + rest
 }
 
 fn time_variable(trace: &Trace) -> &'static str {
@@ -91,13 +106,11 @@ fn meta(trace: &Trace, metadata: &Metadata) -> Value {
     })
 }
 
-fn states(trace: &Trace) -> Vec<Value> {
+fn states(trace: &Trace) -> impl Iterator<Item = Value> {
     let steps = view::steps(trace).into_iter().map(Some);
     let with_steps = std::iter::once(None).chain(steps);
     let with_steps = with_steps.zip(trace.snapshots()).enumerate();
-    with_steps
-        .map(|(index, (step, state))| self::state(trace, index, step, &state))
-        .collect()
+    with_steps.map(|(index, (step, state))| self::state(trace, index, step, &state))
 }
 
 fn state(trace: &Trace, index: usize, step: Option<StepView>, state: &Snapshot) -> Value {

@@ -4,7 +4,7 @@
 //! running a path through the interpreter. Renderers read only the resulting [`Trace`], so they
 //! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
-//! - Construction: `replay`, `leases`.
+//! - Construction: `replay`, `folding`, `leases`.
 //! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`, `timers`.
 //! - The model's own text and data for each step: [`details`]; for a whole trace: [`code_listing`].
 //! - Wording: `narrate` for steps, `time` and `rounding` for instants and durations, `phrase` for names.
@@ -21,6 +21,7 @@ pub mod details;
 mod episodes;
 pub mod explanation;
 mod faults;
+mod folding;
 mod frame;
 pub mod itf;
 pub mod json;
@@ -64,6 +65,8 @@ pub use phrase::capital;
 pub use snapshot::Snapshot;
 pub use state_text::{StateDescription, describe_node};
 
+use std::sync::Arc;
+
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::CheckSet;
@@ -94,8 +97,8 @@ pub struct Step {
     pub faults: u32,
     /// The observations it emitted, in order.
     pub seen: Vec<Observation>,
-    /// The state after the event.
-    pub after: Frame,
+    /// The state after the event. Copies of a trace share it.
+    pub after: Arc<Frame>,
     /// The checked properties that it violates.
     pub violated: CheckSet,
     /// The grants that it started.

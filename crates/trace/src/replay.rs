@@ -1,6 +1,8 @@
 //! Builds a [`Trace`] by running events through the interpreter without rank normalisation,
 //! tracking absolute time, data values and grants.
 
+use std::sync::Arc;
+
 use fencepost_language::program::{ClientId, LockId, Program};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::exact_rates;
@@ -31,15 +33,7 @@ impl Trace {
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Trace, ModelError> {
-        let program = &model.world.program;
-        let replay = Replay {
-            model,
-            program,
-            now: Frame::first(program, node),
-            tick: 0,
-            leases: LeaseTracker::of(program),
-        };
-        replay.run(events, loop_from)
+        Replay::new(model, node).run(events, loop_from)
     }
 
     /// Replays other events after the first `length` steps. The result has only the new steps, so it can describe them
@@ -55,6 +49,7 @@ impl Trace {
             now: self.before(length).clone(),
             tick: self.time_before(length),
             leases: self.leases_before(length),
+            has_signalled: false,
         };
         replay.run(events, None)
     }
@@ -115,32 +110,56 @@ impl Trace {
 /// A grant begins when a client gains a quorum of promises, or regains one that the servers had lost.
 const QUORUMS: [fn(&LeaseInterval) -> bool; 2] = [|_| true, |lease| lease.ended.is_none()];
 
-struct Replay<'a> {
+pub(super) struct Replay<'a> {
     model: &'a Product,
     program: &'a Program,
     now: Frame,
     tick: u64,
     leases: LeaseTracker,
+    /// Whether the last step has emitted a signal.
+    pub has_signalled: bool,
 }
 
-impl Replay<'_> {
+impl<'a> Replay<'a> {
+    pub(super) fn new(model: &'a Product, node: ProductState) -> Replay<'a> {
+        let program = &model.world.program;
+        Replay {
+            model,
+            program,
+            now: Frame::first(program, node),
+            tick: 0,
+            leases: LeaseTracker::of(program),
+            has_signalled: false,
+        }
+    }
+
     fn run(mut self, events: &[Event], loop_from: Option<usize>) -> Result<Trace, ModelError> {
         let initial = self.now.clone();
         let mut steps = Vec::with_capacity(events.len());
         for event in events {
             steps.push(self.step(&steps, event)?);
         }
-        Ok(Trace {
-            steps,
+        Ok(self.into_trace(initial, steps, loop_from))
+    }
+
+    pub(super) fn into_trace(
+        self,
+        initial: Frame,
+        steps: Vec<Step>,
+        loop_from: Option<usize>,
+    ) -> Trace {
+        Trace {
             model: self.model.clone(),
             initial,
             // An empty cycle is not a lasso.
-            loop_from: loop_from.filter(|from| *from < events.len()),
+            loop_from: loop_from.filter(|from| *from < steps.len()),
+            steps,
             leases: self.leases.intervals,
-        })
+        }
     }
 
-    fn step(&mut self, earlier: &[Step], event: &Event) -> Result<Step, ModelError> {
+    pub(super) fn step(&mut self, earlier: &[Step], event: &Event) -> Result<Step, ModelError> {
+        fencepost_memory::checkpoint();
         let tick = self.tick;
         let mut seen = Vec::new();
         let before = QUORUMS.map(|counts| self.holding(counts));
@@ -150,6 +169,7 @@ impl Replay<'_> {
             .model
             .step_for_people(&self.now.node, event, &mut seen)?;
         let signals = self.model.signals(&self.now.node, event)?;
+        self.has_signalled = !signals.is_empty();
         self.now.node = stepped.node;
         if let Event::Act { thread, .. } = *event
             && let client = self.program.client_of(thread)
@@ -170,7 +190,7 @@ impl Replay<'_> {
             lines: stepped.lines,
             seen,
             violated: self.now.node.violated,
-            after: self.now.clone(),
+            after: Arc::new(self.now.clone()),
         })
     }
 

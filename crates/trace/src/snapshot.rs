@@ -83,6 +83,7 @@ impl Trace {
     }
 
     fn snapshot(&self, tick: u64, now: &Frame) -> Snapshot {
+        fencepost_memory::checkpoint();
         let value = now.values.first().map_or(&[][..], |value| value);
         Snapshot {
             tick,

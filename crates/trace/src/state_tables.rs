@@ -53,7 +53,8 @@ impl Trace {
         let mut before = (0, &self.initial);
         let mut tables = vec![self.tables_at(before, before)];
         for step in positions.map(|it| &self.steps[it]) {
-            let now = (step.seen_at(), &step.after);
+            let now = (step.seen_at(), &*step.after);
+            fencepost_memory::checkpoint();
             tables.push(self.tables_at(before, now));
             before = now;
         }

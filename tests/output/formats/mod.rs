@@ -39,7 +39,10 @@ fn a_loop_of_a_sequence_diagram_is_closed() {
 #[ignore = "slow"]
 fn a_full_report_has_a_file_per_counterexample_and_format() {
     let run = checked("study-guide", &["resource.fencing=on"]);
-    let files = files::everything(&[run], Conclusion::Holds, &invocation()).expect("files");
+    let files = Vec::from_iter(
+        files::everything(&[run], Conclusion::Holds, &invocation())
+            .map(|file| file.expect("a file")),
+    );
     let names: Vec<_> = files.iter().map(|file| file.name.as_str()).collect();
     for name in [
         "index.html",
@@ -97,7 +100,10 @@ fn a_long_trace_stays_within_each_formats_size_limit() {
 fn report_files_are_deterministic() {
     let files = || {
         let run = checked("study-guide", &["resource.fencing=on"]);
-        let files = files::everything(&[run], Conclusion::Holds, &invocation()).expect("files");
+        let files = Vec::from_iter(
+            files::everything(&[run], Conclusion::Holds, &invocation())
+                .map(|file| file.expect("a file")),
+        );
         // The report says how long the search took.
         files
             .into_iter()

@@ -4,9 +4,11 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use fencepost_escape::markup;
-use stateright::{Model, Path, Property};
+use stateright::{Model, Property};
 
 use crate::model::Action;
+use crate::output::drawing;
+use crate::output::timeline::Timeline;
 use crate::report::{Entry, Paths, Report};
 use crate::semantics::countdown::Countdown;
 use crate::semantics::enabled::{can_wait, enabled, starts};
@@ -58,6 +60,29 @@ impl<A: Checkable> Viewer<A> {
 
     pub(super) fn entries(&self) -> impl Iterator<Item = (&Entry, &Option<String>)> {
         self.report.entries.iter().zip(&self.links)
+    }
+
+    /// The verdicts, and the drawing of a path from the initial state at the index `start`.
+    pub(super) fn drawing(&self, start: usize, actions: &[Action]) -> String {
+        let plan = &self.system.plan;
+        let mut steps = vec![starts(&plan.machine).swap_remove(start)];
+        steps.extend(actions.iter().map(|Action(step)| step.clone()));
+        let mut html = STYLE.to_owned();
+        for (entry, link) in self.entries() {
+            let text = format!("<b>{}</b> {}", markup(&entry.name), markup(&entry.summary));
+            html += &match link {
+                Some(link) => format!("<div><a href='{link}'><u>{text}</u></a></div>"),
+                None => format!("<div>{text}</div>"),
+            };
+        }
+        html += "<details style='white-space:pre-wrap'><summary>Bounds and assumptions</summary>";
+        html.extend(
+            self.report
+                .assumptions
+                .lines()
+                .map(|line| markup(line) + "\n"),
+        );
+        html + "</details>" + &drawing::svg(&Timeline::replay(plan, &steps))
     }
 
     fn link(&self, path: &[Step]) -> String {
@@ -127,19 +152,5 @@ impl<A: Checkable> Model for Viewer<A> {
 
     fn format_step(&self, state: &State<A>, action: Action) -> Option<String> {
         self.system.format_step(state, action)
-    }
-
-    fn as_svg(&self, path: Path<State<A>, Action>) -> Option<String> {
-        let mut html = STYLE.to_owned();
-        for (entry, link) in self.entries() {
-            let text = format!("<b>{}</b> {}", markup(&entry.name), markup(&entry.summary));
-            html += &match link {
-                Some(link) => format!("<div><a href='{link}'><u>{text}</u></a></div>"),
-                None => format!("<div>{text}</div>"),
-            };
-        }
-        html += "<details style='white-space:pre-wrap'><summary>Bounds and assumptions</summary>";
-        html.extend(self.report.assumptions.lines().map(|it| markup(it) + "\n"));
-        Some(html + "</details>" + &self.system.as_svg(path)?)
     }
 }

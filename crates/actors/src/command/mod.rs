@@ -11,6 +11,7 @@ mod junit;
 mod memory;
 mod next;
 mod printing;
+mod server;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -21,7 +22,6 @@ use std::{env, fs};
 
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use fencepost_escape::printable;
-use stateright::Model;
 
 use self::printing::print;
 use crate::error::Error;
@@ -185,10 +185,9 @@ fn explore<A: Checkable>(
     search: &SearchOptions,
     port: u16,
 ) -> Result<u8, Error> {
-    // `serve` panics if the port is taken, and does not say which one it has chosen.
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
-    let (address, reservation) = match listener.and_then(|it| Ok((it.local_addr()?, it))) {
-        Ok(reserved) => reserved,
+    let (address, listener) = match listener.and_then(|it| Ok((it.local_addr()?, it))) {
+        Ok(bound) => bound,
         Err(error) => {
             _ = writeln!(
                 io::stderr(),
@@ -198,7 +197,6 @@ fn explore<A: Checkable>(
         }
     };
     let (report, paths) = search.check(&mut system.plan)?;
-    drop(reservation);
 
     let mut text = format!("\nThe Explorer is at http://{address}/#/steps/0 until Ctrl-C.\n");
     let viewer = explorer::Viewer::new(system, report, &paths);
@@ -208,7 +206,8 @@ fn explore<A: Checkable>(
         }
     }
     print(&text)?;
-    viewer.checker().serve(address);
+    server::serve(viewer, listener)
+        .map_err(|error| Error(format!("cannot serve the Explorer: {error}")))?;
     Ok(0)
 }
 

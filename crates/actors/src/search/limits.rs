@@ -14,17 +14,31 @@ use crate::semantics::world::World;
 
 /// Asking the system costs as much as several states.
 const STATES_PER_MEMORY_CHECK: usize = 256;
+/// The free memory takes several files to read.
+const STATES_PER_SYSTEM_CHECK: usize = 2048;
 
-/// The limit that forbids a further state, and the name of its setting.
+/// The limit that forbids a further state, and the way to more states.
 pub(super) fn reached(plan: &Plan, began: Instant, states: usize) -> Option<(String, &str)> {
     let exceeds = |megabytes: usize| {
         states.is_multiple_of(STATES_PER_MEMORY_CHECK)
-            && memory_stats::memory_stats().is_some_and(|used| used.physical_mem >> 20 >= megabytes)
+            && fencepost_memory::resident().is_some_and(|used| used >> 20 >= megabytes)
+    };
+    let is_out_of_memory = || {
+        (states + 1).is_multiple_of(STATES_PER_SYSTEM_CHECK) && !fencepost_memory::can_allocate(0)
     };
     match (plan.max_states, plan.timeout, plan.max_memory) {
-        (AtMost(max), _, _) if states >= max => Some((format!("{max} states"), "max_states")),
-        (_, AtMost(max), _) if began.elapsed() >= max => Some((format!("{max:?}"), "timeout")),
-        (_, _, AtMost(max)) if exceeds(max) => Some((format!("using {max} MB"), "max_memory")),
+        (AtMost(max), _, _) if states >= max => {
+            Some((format!("{max} states"), "raise `max_states`"))
+        }
+        (_, AtMost(max), _) if began.elapsed() >= max => {
+            Some((format!("{max:?}"), "raise `timeout`"))
+        }
+        (_, _, AtMost(max)) if exceeds(max) => {
+            Some((format!("using {max} MB"), "raise `max_memory`"))
+        }
+        _ if is_out_of_memory() => {
+            Some(("using the free memory".to_owned(), "provide more memory"))
+        }
         _ => None,
     }
 }

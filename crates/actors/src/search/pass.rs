@@ -295,7 +295,7 @@ impl Pass {
             self.has_stopped = true;
             return false;
         }
-        let Some((limit, setting)) = limits::reached(&self.plan, self.began, states) else {
+        let Some((limit, remedy)) = limits::reached(&self.plan, self.began, states) else {
             self.findings.states += 1;
             return true;
         };
@@ -309,9 +309,7 @@ impl Pass {
                 states,
             )
         };
-        self.findings.limit = Some(format!(
-            "stopped after {limit}; {advice}, or raise `{setting}`"
-        ));
+        self.findings.limit = Some(format!("stopped after {limit}; {advice}, or {remedy}"));
         self.has_stopped = true;
         false
     }

@@ -1,9 +1,9 @@
 //! The command line, in a process of its own.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::process::{self, ExitCode, Stdio};
-use std::{env, fs, thread};
+use std::{env, fs};
 
 use clap::Parser;
 use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
@@ -194,7 +194,7 @@ fn explore_reports_a_port_that_is_taken() {
 }
 
 #[test]
-fn a_printed_link_leads_to_the_drawing_of_the_violation() {
+fn a_printed_link_leads_to_the_drawing_and_other_hosts_are_refused() {
     let mut explorer = program(&["explore", "--port", "0"])
         .stdout(Stdio::piped())
         .spawn()
@@ -204,17 +204,39 @@ fn a_printed_link_leads_to_the_drawing_of_the_violation() {
         .find_map(|it| Some(it.ok()?.strip_prefix("  <up>: http://")?.to_owned()))
         .unwrap();
     let (address, path) = link.split_once("/#/steps").unwrap();
-    let connect = |_| {
-        TcpStream::connect(address)
-            .map_err(|_| thread::sleep(SECOND / 20))
-            .ok()
+    let send = |route: &str, headers: &str| {
+        let mut stream = TcpStream::connect(address).unwrap();
+        write!(stream, "{route} HTTP/1.0\r\n{headers}\r\n\r\n").unwrap();
+        io::read_to_string(stream).unwrap()
     };
-    let mut stream = (0..1200).find_map(connect).unwrap();
-    write!(stream, "GET /.states{path} HTTP/1.0\r\n\r\n").unwrap();
-    let mut successors = String::new();
-    stream.read_to_string(&mut successors).unwrap();
+    let successors = send(&format!("GET /.states{path}"), "Host: localhost");
+    let others = [
+        ("GET /", "Host: localhost", "200"),
+        ("GET /knockout-3.5.0.js", "Host: 127.0.0.1:3000", "200"),
+        (
+            "POST /.runtocompletion",
+            "Host: localhost\r\nOrigin: http://localhost",
+            "200",
+        ),
+        ("GET /.status", "Accept: */*", "400"),
+        ("GET /.states/0", "Host: other.example", "421"),
+        (
+            "POST /.runtocompletion",
+            "Host: localhost\r\nOrigin: http://other.example",
+            "403",
+        ),
+        (
+            &format!("GET /.states{}", "/0".repeat(30_000)),
+            "Host: localhost",
+            "414",
+        ),
+    ]
+    .map(|(route, headers, status)| (send(route, headers), status));
     explorer.kill().unwrap();
     explorer.wait().unwrap();
+    for (response, status) in others {
+        assert_eq!(response.split(' ').nth(1), Some(status), "{response}");
+    }
     for part in [
         "actor 0 restarts",
         "\"state\":\"actor 0: 0\"",

@@ -20,7 +20,7 @@ function ask(choices) {
 
 async function fetchPath(path) {
   const response = await fetch(path);
-  if (response.status >= 500) {
+  if (!response.ok && response.status !== 404) {
     throw new Error(await response.text());
   }
   return response.status === 404 ? null : response.json();

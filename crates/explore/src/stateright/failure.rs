@@ -1,10 +1,12 @@
 //! Reports failures from stateright's threads, and stops these threads.
 //!
 //! When its checker thread dies, stateright shows "Done" and "Safety holds". The failure is recorded
-//! before the thread ends, so the front server never passes that verdict on.
+//! before the thread ends, so the server never passes that verdict on.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
+
+use fencepost_memory::Exhausted;
 
 /// The first failure of any of stateright's threads, or `None` if they were stopped before one.
 #[derive(Clone, Debug, Default)]
@@ -27,12 +29,15 @@ impl Failure {
         resume_unwind(Box::new(()))
     }
 
-    /// Runs `work` and raises its panic, if any, as a failure.
+    /// Runs `work` and raises its panic, if any, as a failure. An answer that is too large is only refused.
     pub(super) fn guard<T>(&self, work: impl FnOnce() -> T) -> T {
         if self.0.get() == Some(&None) {
             resume_unwind(Box::new(()));
         }
         catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
+            if panic.is::<Exhausted>() {
+                resume_unwind(panic);
+            }
             let text = panic.downcast_ref::<String>().map(String::as_str);
             let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
             self.raise(&format!(

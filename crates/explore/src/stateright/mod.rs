@@ -1,4 +1,4 @@
-//! stateright's own Explorer, serving a Fencepost model on a loopback port.
+//! stateright's own Explorer, showing a Fencepost model.
 
 mod allowance;
 mod failure;
@@ -10,5 +10,6 @@ mod state;
 mod view;
 
 pub(crate) use responses::panel;
+pub(crate) use server::RUN_TO_COMPLETION;
 pub use server::Stateright;
 pub(crate) use view::STYLE;

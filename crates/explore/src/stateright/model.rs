@@ -1,9 +1,9 @@
 //! The [`stateright::Model`] behind the Explorer. It has the action indices of the first search.
 
 use std::fmt;
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, OnceLock};
 
-use fencepost_search::memory::{self, MemoryGuard};
+use fencepost_search::memory::MemoryGuard;
 use fencepost_semantics::property::PropertyId;
 use stateright::Model;
 
@@ -34,8 +34,7 @@ struct Safety {
 #[derive(Clone)]
 pub(super) struct Action {
     index: usize,
-    /// Weak, because stateright's timer thread never ends and keeps the actions of a recent path.
-    from: Weak<State>,
+    from: Arc<State>,
 }
 
 /// Only actions of one state are compared.
@@ -102,7 +101,7 @@ impl Model for Fencepost {
         let count = self.failure.guard(|| state.action_count());
         actions.extend((0..count).map(|index| Action {
             index,
-            from: Arc::downgrade(state),
+            from: Arc::clone(state),
         }));
     }
 
@@ -115,7 +114,7 @@ impl Model for Fencepost {
         self.allowance.spend(&self.failure);
         if self
             .memory
-            .limit(|| memory::resident().unwrap_or(0) / 2)
+            .limit(|| fencepost_memory::resident().unwrap_or(0) / 2)
             .is_some()
         {
             self.failure.raise(
@@ -135,15 +134,14 @@ impl Model for Fencepost {
         });
         let no_error: Condition = |_, state| state.error.is_none();
         let all = asked.chain([stateright::Property::always("no-model-error", no_error)]);
-        // The guard ends a stopped server, which would otherwise report that these hold.
+        // The guard ends a stopped search, which would otherwise report that these hold.
         self.failure.guard(|| all.collect())
     }
 
     fn format_action(&self, action: &Action) -> String {
         self.failure.guard(|| {
-            let from = action.from.upgrade();
-            let from = from.expect("stateright holds a state while it lists its actions");
-            view::label(&from, action.index, &from.successor(action.index))
+            let Action { index, from } = action;
+            view::label(from, *index, &from.successor(*index))
         })
     }
 
@@ -152,26 +150,5 @@ impl Model for Fencepost {
             self.failure
                 .guard(|| view::text(&state.successor(action.index))),
         )
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::content::tests::content;
-
-    #[test]
-    fn an_action_does_not_keep_its_model_in_memory() {
-        let content = Arc::new(content(""));
-        let model = Fencepost::new(
-            Arc::clone(&content),
-            Allowance::default(),
-            Failure::default(),
-        );
-        let mut actions = Vec::new();
-        model.actions(&model.initial, &mut actions);
-        assert!(!model.format_action(&actions[0]).is_empty());
-        drop(model);
-        assert_eq!(Arc::strong_count(&content), 1);
     }
 }

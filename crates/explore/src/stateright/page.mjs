@@ -49,7 +49,7 @@ async function request(route, options) {
   }
   try {
     const response = await nativeFetch(`..${route}?brief`, options);
-    failure = response.status < 500 ? undefined : await response.clone().text();
+    failure = response.ok || response.status === 404 ? undefined : await response.clone().text();
     return response;
   } catch (error) {
     failure = "The server does not answer. Is fencepost still running?";

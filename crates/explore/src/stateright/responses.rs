@@ -1,4 +1,4 @@
-//! Completes the JSON of stateright's server.
+//! Completes the JSON of stateright's routes.
 //!
 //! To open a link, stateright's page requests every successor of every prefix. Drawing them all takes megabytes, so the
 //! model has no `as_svg`. The page gets *brief* responses and one [`panel`]; only other clients get each `svg`.
@@ -12,39 +12,28 @@ use super::state::State;
 use super::view::{self, Panel};
 use crate::content::Content;
 
-/// `None` if the response to this route stays as it is.
-pub(super) fn complete(
-    content: &Arc<Content>,
-    route: &str,
-    is_brief: bool,
-    body: &str,
-) -> Option<String> {
-    let mut json: Value = serde_json::from_str(body).ok()?;
-    match route.strip_prefix("/.states") {
-        Some(path) => {
-            let from = state(content, path);
-            for (index, step) in json.as_array_mut()?.iter_mut().enumerate() {
-                let state = match &from {
-                    Some(from) => from.successor(index),
-                    None => State::initial(Arc::clone(content)),
-                };
-                match is_brief {
-                    true => step["properties"] = json!(side_bar::of_step(&state)),
-                    false => step["svg"] = json!(view::panel(&state).with_style()),
-                }
-            }
-        }
-        None if is_brief => {
-            let searched: Vec<Searched> = serde_json::from_value(json["properties"].take()).ok()?;
-            json["properties"] = json!(side_bar::verdicts(content, &searched));
-            json["recent_path"] = json!(match json["recent_path"].is_null() {
-                true => "not started; the verdicts do not need it",
-                false => "started; the verdicts do not need it",
-            });
-        }
-        None => return None,
+/// Adds to the entry of a state in `/.states`.
+pub(super) fn complete(state: &State, entry: &mut Value, is_brief: bool) {
+    if is_brief {
+        entry["properties"] = json!(side_bar::of_step(state));
+    } else {
+        entry["svg"] = Value::String(view::panel(state).with_style());
     }
-    Some(json.to_string())
+}
+
+/// Puts the check's verdicts into a brief `/.status`.
+pub(super) fn status(content: &Content, mut status: Value, is_brief: bool) -> Value {
+    if is_brief {
+        let searched: Vec<Searched> = serde_json::from_value(status["properties"].take())
+            .expect("the status lists its properties");
+        status["properties"] = json!(side_bar::verdicts(content, &searched));
+        status["recent_path"] = json!(if status["recent_path"].is_null() {
+            "not started; the verdicts do not need it"
+        } else {
+            "started; the verdicts do not need it"
+        });
+    }
+    status
 }
 
 /// `None` if there is no such path.

@@ -1,15 +1,15 @@
-//! Starts stateright's server and forwards requests to it.
+//! Answers the requests of stateright's page, and runs its search.
 
-use std::io::Write;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::time::Duration;
-use std::{io, thread};
 
 use fencepost_check::CheckResult;
+use fencepost_report::counterexample::address::STATERIGHT_UI;
 use fencepost_search::Counterexample;
-use hyper::{Method, StatusCode};
-use stateright::Model as _;
+use fencepost_ui::{Page, Refusal, Routes};
+use hyper::StatusCode;
+use serde_json::Value;
 
 use super::allowance::Allowance;
 use super::failure::Failure;
@@ -18,22 +18,22 @@ use super::responses;
 use crate::content::Content;
 use crate::http::{self, Response};
 
-/// A running instance of stateright's Explorer, for [`Server::serve`](crate::Server::serve).
+pub(crate) const RUN_TO_COMPLETION: &str = "/.runtocompletion";
+
+/// stateright's Explorer for one configuration, for [`Server::serve`](crate::Server::serve).
 #[derive(Clone, Debug)]
 pub struct Stateright {
     pub(crate) content: Arc<Content>,
-    addr: SocketAddr,
+    page: &'static Page,
+    routes: Arc<Routes<Fencepost>>,
     allowance: Allowance,
     failure: Failure,
 }
 
 impl Stateright {
-    /// Serves the result of one configuration on a free loopback port. If the model is small and untimed, stateright's
-    /// search starts at once.
+    /// Prepares the result of one configuration. If the model is small and untimed, stateright's search starts at once.
     ///
-    /// Three limits come from stateright. Its threads run until the process exits or a
-    /// [`Reloadable`](crate::Reloadable) replaces it. Its port has no `Host` check. It prefers
-    /// files in `./ui` to its built-in page, so the working directory should have no such directory.
+    /// stateright prefers files in `./ui` to its built-in page, so the working directory should have no such directory.
     ///
     /// # Errors
     /// If no loopback port or thread is available, or there is no search or too many properties.
@@ -45,22 +45,23 @@ impl Stateright {
                 "the Explorer shows at most {MAX_PROPERTIES} safety properties; choose some with --property"
             )));
         }
-        // stateright accepts port 0 but does not report which port it was given.
-        let addr = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let server = Stateright::spawn(Arc::new(content), addr)?;
-        loop {
-            server.health()?;
-            match TcpStream::connect(addr) {
-                Ok(stream) if server.content.is_small => {
-                    return start_search(stream).map(|()| server);
-                }
-                Ok(_) => return Ok(server),
-                Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {
-                    thread::sleep(Duration::from_millis(5));
-                }
-                Err(error) => return Err(error),
-            }
+        Stateright::new(Arc::new(content))
+    }
+
+    fn new(content: Arc<Content>) -> io::Result<Stateright> {
+        let (allowance, failure) = (Allowance::default(), Failure::default());
+        let model = Fencepost::new(Arc::clone(&content), allowance.clone(), failure.clone());
+        let (page, routes) = (fencepost_ui::page()?, Arc::new(Routes::new(model)));
+        if content.is_small {
+            routes.run_to_completion();
         }
+        Ok(Stateright {
+            content,
+            page,
+            routes,
+            allowance,
+            failure,
+        })
     }
 
     /// The name and path of each counterexample and example.
@@ -73,62 +74,63 @@ impl Stateright {
             .collect()
     }
 
-    fn spawn(content: Arc<Content>, addr: SocketAddr) -> io::Result<Stateright> {
-        let (allowance, failure) = (Allowance::default(), Failure::default());
-        let model = Fencepost::new(Arc::clone(&content), allowance.clone(), failure.clone());
-        let server = Stateright {
-            content,
-            addr,
-            allowance,
-            failure: failure.clone(),
-        };
-        thread::Builder::new()
-            .spawn(move || failure.guard(|| drop(model.checker().serve(addr))))?;
-        Ok(server)
-    }
-
-    /// Ends stateright's search and closes its port. Only its timer thread remains, which nothing can end. It
-    /// holds no state and no model.
+    /// Ends stateright's search.
     pub(crate) fn stop(&self) {
         self.failure.stop();
-        // The server's thread enters the model, and unwinds, when it answers this.
-        let _ = TcpStream::connect(self.addr)
-            .and_then(|mut stream| stream.write_all(b"GET /.status HTTP/1.0\r\n\r\n"));
     }
 
-    /// Fails once any of stateright's threads has failed.
+    /// Fails once stateright's search, or the model in an answer, has failed.
     pub(crate) fn health(&self) -> io::Result<()> {
         self.failure
             .get()
             .map_or(Ok(()), |reason| Err(io::Error::other(reason)))
     }
 
-    pub(crate) async fn forward(
-        &self,
-        method: Method,
-        path: &str,
-        is_brief: bool,
-        content_type: &'static str,
-    ) -> Response {
-        if method == Method::POST {
-            self.allowance.lift();
+    /// `None` if the route is not stateright's.
+    pub(crate) fn respond(&self, route: &str, is_brief: bool) -> Option<Response> {
+        if let Some(path) = route.strip_prefix(STATERIGHT_UI.trim_end_matches('/')) {
+            let file = self.page.file(path)?;
+            return Some(http::ok(file.content_type, file.text.clone()));
         }
-        let fetched = http::fetch(self.addr, method, path).await;
-        match self.health().map_err(Into::into).and(fetched) {
-            Ok((StatusCode::OK, body)) => {
-                let completed = responses::complete(&self.content, path, is_brief, &body);
-                http::ok(content_type, completed.unwrap_or(body))
+        Some(match route {
+            RUN_TO_COMPLETION => {
+                self.allowance.lift();
+                self.routes.run_to_completion();
+                http::ok(http::TEXT, String::new())
             }
-            Ok((status, body)) => http::message(status, &body),
-            Err(error) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
+            "/.status" => self.json(|| {
+                Ok(responses::status(
+                    &self.content,
+                    self.routes.status(),
+                    is_brief,
+                ))
+            }),
+            _ => {
+                let path = route.strip_prefix("/.states")?;
+                self.json(|| {
+                    self.routes.states(path, |step, entry| {
+                        responses::complete(step.state, entry, is_brief)
+                    })
+                })
+            }
+        })
+    }
+
+    /// The health counts last, because a search that has failed looks as if it had found nothing.
+    fn json(&self, answer: impl FnOnce() -> Result<Value, Refusal>) -> Response {
+        let answer = catch_unwind(AssertUnwindSafe(|| {
+            fencepost_ui::within_memory(|| self.failure.guard(answer))
+        }));
+        match (self.health(), answer) {
+            (Err(error), _) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
+            (_, Err(_stopped)) => http::message(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "The model has been replaced.",
+            ),
+            (_, Ok(Ok(Ok(value)))) => http::ok(http::JSON, value.to_string()),
+            (_, Ok(Ok(Err(refusal)) | Err(refusal))) => http::refusal(refusal),
         }
     }
-}
-
-/// Reads the whole response, because stateright panics if it cannot send it.
-fn start_search(mut stream: TcpStream) -> io::Result<()> {
-    stream.write_all(b"POST /.runtocompletion HTTP/1.0\r\n\r\n")?;
-    io::read_to_string(stream).map(drop)
 }
 
 #[cfg(test)]
@@ -140,16 +142,18 @@ mod tests {
     use crate::{Reloadable, Server};
 
     #[test]
-    fn a_failure_of_stateright_stops_the_front_server_with_the_reason() {
-        let front = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
-        // The port is taken, so stateright panics.
-        let stateright = Stateright::spawn(Arc::new(content("")), front.addr()).unwrap();
-        let served = front.serve(&Reloadable::new(stateright), &AtomicBool::new(false));
+    fn a_failure_of_stateright_stops_the_server_with_the_reason() {
+        let server = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
+        let stateright = Stateright::new(Arc::new(content(""))).unwrap();
+        let response = stateright.json(|| panic!("a defect"));
+        assert_eq!(response.status(), StatusCode::BAD_GATEWAY);
+        let status = stateright.respond("/.status", false).unwrap().status();
+        assert_eq!(status, StatusCode::BAD_GATEWAY);
+        let served = server.serve(&Reloadable::new(stateright), &AtomicBool::new(false));
         let error = served.unwrap_err().to_string();
         assert!(
-            error.starts_with("stateright's Explorer stopped"),
+            error.starts_with("stateright's Explorer stopped: a defect"),
             "{error}"
         );
-        assert!(error.contains("AddrInUse"), "{error}");
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use fencepost_document::{Location, SpecError, harmless};
 use fencepost_loader::draft;
-use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};
+use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Message};
 
 use super::{annotations, expectations};
 use crate::analysis::Analysis;
@@ -21,6 +21,16 @@ pub(crate) fn all(workspace: &Workspace, analysis: &Analysis) -> Vec<Diagnostic>
     let expectations = expectations.map(|it| it.diagnostic(analysis));
     let warnings = warnings(analysis).into_iter().chain(annotations);
     errors.chain(warnings).chain(expectations).collect()
+}
+
+/// For a document that `check` would not read.
+pub(crate) fn too_long() -> Diagnostic {
+    Diagnostic {
+        severity: Some(DiagnosticSeverity::Error),
+        source: Some("fencepost".to_owned()),
+        message: Message::String("the file is longer than 1 MiB".to_owned()),
+        ..Diagnostic::default()
+    }
 }
 
 /// The loader's warnings for this document, each from its place to the end of the code in its line.

@@ -1,9 +1,10 @@
 //! The message loop. One thread reads, and another answers, so that edits that arrive together are analysed once.
 
+mod input;
 mod requests;
 mod verdicts;
 
-use std::io::{self, BufRead, ErrorKind, Write};
+use std::io::{self, BufRead, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::mpsc::{self, Sender};
 
@@ -12,6 +13,7 @@ use lsp_server::{ErrorCode, Message, Notification, Request, Response};
 use serde::Serialize;
 use serde_json::from_value;
 
+use self::input::{Input, MAX_MESSAGE_MIB};
 use crate::Host;
 use crate::features::diagnostics;
 use crate::manual::Manual;
@@ -31,9 +33,7 @@ pub enum Ending {
 }
 
 enum Event {
-    Message(Message),
-    /// A message that is not UTF-8 or not JSON-RPC.
-    Malformed,
+    Input(Input),
     Checked(verdicts::Checked),
     Closed,
 }
@@ -91,13 +91,7 @@ pub fn serve(
             continue;
         }
         match waiting.or_else(|| received.recv().ok()) {
-            Some(Event::Message(Message::Request(request))) => server.answer(request),
-            Some(Event::Message(Message::Notification(it))) => drop(server.notice(it)),
-            Some(Event::Message(Message::Response(_))) => {}
-            Some(Event::Malformed) => server.show(
-                MessageType::Warning,
-                "Fencepost ignored a malformed message. Is the file valid UTF-8?",
-            ),
+            Some(Event::Input(input)) => server.receive(input),
             Some(Event::Checked(checked)) => server.add_verdicts(checked),
             Some(Event::Closed) | None if server.phase == Phase::ShutDown => {
                 return Ok(Ending::Orderly);
@@ -107,22 +101,50 @@ pub fn serve(
     }
 }
 
-fn read(mut input: impl BufRead, events: &Sender<Event>) {
-    loop {
-        let event = match Message::read(&mut input) {
-            Ok(Some(Message::Notification(it))) if it.method == "exit" => Event::Closed,
-            Ok(Some(message)) => Event::Message(message),
-            Err(error) if error.kind() == ErrorKind::InvalidData => Event::Malformed,
-            Ok(None) | Err(_) => Event::Closed,
-        };
-        let is_last = matches!(event, Event::Closed);
-        if events.send(event).is_err() || is_last {
-            return;
-        }
+fn read(mut from: impl BufRead, events: &Sender<Event>) {
+    let mut is_open = true;
+    while is_open {
+        let read = input::read(&mut from, |input| {
+            is_open = !matches!(&input, Input::Message(Message::Notification(notification)) if notification.method == "exit")
+                && events.send(Event::Input(input)).is_ok();
+        });
+        is_open &= read.is_ok();
     }
+    _ = events.send(Event::Closed);
 }
 
 impl Server {
+    fn receive(&mut self, input: Input) {
+        let too_long = || {
+            format!(
+                "Fencepost ignores a message of more than {MAX_MESSAGE_MIB} MiB. Its files have at most 1 MiB."
+            )
+        };
+        match input {
+            Input::Message(Message::Request(request)) => self.answer(request),
+            Input::Message(Message::Notification(notification)) => drop(self.notice(notification)),
+            Input::Message(Message::Response(_)) => {}
+            Input::Malformed => self.show(
+                MessageType::Warning,
+                "Fencepost ignored a malformed message. Is the file valid UTF-8?",
+            ),
+            Input::TooLong => self.show(MessageType::Warning, &too_long()),
+            Input::Skipped {
+                request: Some(id), ..
+            } => {
+                let code = ErrorCode::InvalidRequest as i32;
+                self.outbox
+                    .push(Response::new_err(id, code, too_long()).into());
+            }
+            // An edit for the previous text would damage the document.
+            Input::Skipped {
+                document: Some(uri),
+                ..
+            } => self.workspace.put(uri, String::new(), 0),
+            Input::Skipped { .. } => {}
+        }
+    }
+
     fn answer(&mut self, request: Request) {
         // An editor asks for the fixes of the diagnostics that it has.
         while self.publish_next() {}
@@ -181,8 +203,11 @@ impl Server {
             return false;
         };
         let workspace = &self.workspace;
-        let found = catch_unwind(AssertUnwindSafe(|| {
-            Some(diagnostics::all(workspace, workspace.analysis(&uri)?))
+        let found = catch_unwind(AssertUnwindSafe(|| match workspace.analysis(&uri) {
+            Some(analysis) => Some(diagnostics::all(workspace, analysis)),
+            None => workspace
+                .is_too_long(&uri)
+                .then(|| vec![diagnostics::too_long()]),
         }));
         let defect = || lsp::Diagnostic {
             message: lsp::Message::String(DEFECT.to_owned()),

@@ -64,3 +64,61 @@ fn a_partial_change_is_applied() {
             .contains("`nome`")
     );
 }
+
+#[test]
+fn an_announced_length_is_not_allocated() {
+    let mut client = Client::new();
+    write!(client.input, "Content-Length: 99999999999\r\n\r\n").unwrap();
+    let warning = format!("{:?}", client.receive());
+    assert!(warning.contains("more than 16 MiB"), "{warning}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_message_that_is_too_long_is_skipped() {
+    let (mut client, long) = (Client::with(MODEL), "#".repeat(17 << 20));
+    let error = client
+        .call("shutdown", json!({ "padding": long }))
+        .unwrap_err();
+    assert!(error.message.contains("more than 16 MiB"), "{error:?}");
+    assert!(!client.ask_at("hover", "|raise").is_null());
+    client.open(URI, &format!("{MODEL}{long}"));
+    assert!(
+        client.ask_at("hover", "|raise").is_null(),
+        "the old text is forgotten"
+    );
+    client.open(URI, MODEL);
+    assert!(!client.ask_at("hover", "|raise").is_null());
+}
+
+#[test]
+fn a_file_that_check_would_not_read_gets_its_error() {
+    let padding = format!("# {}\n", "x".repeat(1 << 20));
+    for (uri, text, is_ours) in [
+        (URI, format!("{padding}{MODEL}"), true),
+        (
+            "file:///nowhere/a.lock",
+            format!("operation acquire\n{padding}"),
+            true,
+        ),
+        (
+            "file:///nowhere/Cargo.lock",
+            format!("version = 4\n{padding}"),
+            false,
+        ),
+        (
+            "file:///nowhere/Cargo.toml",
+            format!("[package]\n{padding}"),
+            false,
+        ),
+    ] {
+        let mut client = Client::new();
+        client.open(uri, &text);
+        let messages = crate::client::strings(&client.diagnostics().into(), "message");
+        assert_eq!(
+            messages,
+            Vec::from_iter(is_ours.then_some("the file is longer than 1 MiB")),
+            "{uri}"
+        );
+    }
+}

@@ -80,7 +80,12 @@ fn assert_result(text: &str, expected: &str) {
     lockstep(&program, CheckSet::selected_in(&program), whole(), 60).unwrap();
     let result = match findings.verdict(CheckId::selected_in(&program).unwrap(), &[]) {
         Verdict::Violated(path) => {
-            let values = Evidence::of(&program, &path.choices).unwrap().values;
+            let values = Evidence::of(
+                &program,
+                &crate::events_of(&program, &path.choices, None).unwrap(),
+            )
+            .unwrap()
+            .values;
             values
                 .iter()
                 .fold("found".to_owned(), |all, (name, value)| {
@@ -423,9 +428,12 @@ fn the_oracle_agrees_on_random_properties() {
             Verdict::Proved | Verdict::ProvedWithin(_) => concrete_violations(&program, effort())
                 .remove(&check)
                 .map_or(Ok(true), Err),
-            Verdict::Violated(path) => Evidence::of(&program, &path.choices)
-                .map(|_| true)
-                .ok_or("no evidence".to_owned()),
+            Verdict::Violated(path) => Evidence::of(
+                &program,
+                &crate::events_of(&program, &path.choices, None).unwrap(),
+            )
+            .map(|_| true)
+            .ok_or("no evidence".to_owned()),
             _ => Ok(false),
         }
     };

@@ -8,7 +8,7 @@ use fencepost_search::Counterexample;
 /// Below either page, this and a property's name redirect to its counterexample.
 pub const PATH_OF: &str = "path/";
 
-/// Where the front server mounts stateright's page.
+/// Where the server mounts stateright's page.
 pub const STATERIGHT_UI: &str = "/stateright/";
 
 /// The URL of the initial state in stateright's Explorer.

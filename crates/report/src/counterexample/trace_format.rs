@@ -97,7 +97,7 @@ pub fn draw(
             crate::html::page::render(std::slice::from_ref(case.check), invocation)?
         }
         TraceFormat::Mermaid => mermaid::draw(trace, case.row.check()),
-        TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation)),
+        TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation))?,
         TraceFormat::Json => json::draw_with_parameters(
             trace,
             &metadata(case.row, trace, invocation),

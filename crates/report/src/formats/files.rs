@@ -1,5 +1,6 @@
 //! Renders reports and counterexamples as named in-memory files. The caller writes them.
 
+use std::iter::once_with;
 use std::path::{Path, PathBuf};
 
 use fencepost_check::{CheckResult, Conclusion};
@@ -39,26 +40,21 @@ pub struct File {
     pub content: String,
 }
 
-/// The HTML and JSON reports, and every counterexample in every format.
+/// The JSON and HTML reports, and every counterexample in every format. Each is rendered when it is asked for.
 ///
-/// # Errors
-/// If JSON serialisation fails.
-pub fn everything(
-    checks: &[CheckResult],
+/// The JSON report is first, because it marks a directory as one that the next report may replace.
+pub fn everything<'a>(
+    checks: &'a [CheckResult],
     conclusion: Conclusion,
-    invocation: &Invocation,
-) -> serde_json::Result<Vec<File>> {
-    let mut files = in_form(TraceFormat::Html, checks, invocation)?;
-    files.push(File {
-        name: REPORT.to_string(),
-        content: json::report(checks, conclusion, invocation)?,
-    });
-    for format in TraceFormat::ALL {
-        if format != TraceFormat::Html {
-            files.extend(in_form(format, checks, invocation)?);
-        }
-    }
-    Ok(files)
+    invocation: &'a Invocation,
+) -> impl Iterator<Item = serde_json::Result<File>> + 'a {
+    let report = once_with(move || file(REPORT, json::report(checks, conclusion, invocation)));
+    let formats = TraceFormat::ALL
+        .into_iter()
+        .filter(|format| *format != TraceFormat::Html);
+    report
+        .chain(once_with(|| page(checks, invocation)))
+        .chain(formats.flat_map(|format| counterexamples(format, checks, invocation)))
 }
 
 /// One file per counterexample, named after its property. HTML gives a single file.
@@ -71,18 +67,33 @@ pub fn in_form(
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
     if format == TraceFormat::Html {
-        let content = html::page::render(checks, invocation)?;
-        let name = PAGE.to_string();
-        return Ok(vec![File { name, content }]);
+        return Ok(vec![page(checks, invocation)?]);
     }
-    let mut files = Vec::new();
-    for (check, stems) in checks.iter().zip(stems(checks)) {
-        for case in check.rows().filter_map(|row| Replayed::of(check, row)) {
-            files.push(File {
-                name: format!("{}{}", stems[&case.row.id], format.extension()),
-                content: trace_format::draw(format, &case, invocation)?,
-            });
-        }
-    }
-    Ok(files)
+    counterexamples(format, checks, invocation).collect()
+}
+
+fn page(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<File> {
+    file(PAGE, html::page::render(checks, invocation))
+}
+
+fn counterexamples<'a>(
+    format: TraceFormat,
+    checks: &'a [CheckResult],
+    invocation: &'a Invocation,
+) -> impl Iterator<Item = serde_json::Result<File>> + 'a {
+    checks
+        .iter()
+        .zip(stems(checks))
+        .flat_map(move |(check, stems)| {
+            let cases = check.rows().filter_map(|row| Replayed::of(check, row));
+            cases.map(move |case| {
+                let name = format!("{}{}", stems[&case.row.id], format.extension());
+                file(&name, trace_format::draw(format, &case, invocation))
+            })
+        })
+}
+
+fn file(name: &str, content: serde_json::Result<String>) -> serde_json::Result<File> {
+    let name = name.to_owned();
+    content.map(|content| File { name, content })
 }

@@ -56,13 +56,11 @@ pub fn run(
         true => String::new(),
         false => format!("The value at the end is {}.\n\n", execution.value()),
     };
-    // `Execution::of` has reported any error.
-    let others = execution.user_properties().unwrap_or_default();
-    let all = || [execution].into_iter().chain(&others);
+    let all = || [execution].into_iter().chain(&execution.others);
     format!(
         "{}\n{}\n{value}{}{}\n{}\n\n  {search}\n",
         heading(name, file, execution, options),
-        drawing(execution, &others, &view, options),
+        drawing(execution, &view, options),
         all().map(|it| verdicts(it, options)).collect::<String>(),
         all()
             .map(|it| explanations(it, view.file, options))
@@ -77,9 +75,8 @@ pub fn json(
     execution: &Execution,
     exit_code: u8,
 ) -> serde_json::Result<String> {
-    let others = execution.user_properties().unwrap_or_default();
     let mut properties = Vec::new();
-    for run in [execution].into_iter().chain(&others) {
+    for run in [execution].into_iter().chain(&execution.others) {
         for property in run.asked.iter() {
             let (info, is_found) = (run.info(property), run.violations().contains(property));
             let negation = if is_found { "" } else { "not " };
@@ -131,18 +128,14 @@ fn heading(
     text
 }
 
-fn drawing(
-    execution: &Execution,
-    others: &[Execution],
-    view: &timeline::View<'_>,
-    options: &ReportOptions,
-) -> String {
+fn drawing(execution: &Execution, view: &timeline::View<'_>, options: &ReportOptions) -> String {
     let style = timeline::Style {
         width: width(),
         color: options.color,
         legend: true,
     };
-    let others: Vec<_> = others
+    let others: Vec<_> = execution
+        .others
         .iter()
         .map(|it| (&it.trace, it.violations()))
         .collect();

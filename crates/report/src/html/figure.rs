@@ -27,6 +27,8 @@ impl Steps<'_> {
     /// The attributes of a link to the step at this position. `panels.js` finds the selected step by `data-step`.
     pub(super) fn attributes(&self, position: usize) -> String {
         let taken = self.ranges.partition_point(|it| it.start <= position);
+        // In the Explorer, each link holds the whole path.
+        fencepost_memory::checkpoint();
         let link = markup(&(self.link)(taken));
         format!("href=\"{link}\" data-step=\"{taken}\"")
     }

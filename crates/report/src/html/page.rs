@@ -67,7 +67,9 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
         [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
         _ => overview::configurations(checks, &ids),
     };
-    let moves = json_in_html(&serde_json::to_string(&moves)?);
+    let moves = serde_json::to_string(&{ moves })?;
+    fencepost_memory::reserve(2 * (cases.len() + moves.len()));
+    let moves = json_in_html(&{ moves });
     Ok(fill(
         TEMPLATE,
         &[

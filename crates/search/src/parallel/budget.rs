@@ -10,7 +10,7 @@ use std::time::Duration;
 use web_time::Instant;
 
 use crate::cancel::Deadline;
-use crate::{Limit, Limits, Progress, memory};
+use crate::{Limit, Limits, Progress};
 
 #[derive(Debug)]
 pub(super) struct Budget {
@@ -64,11 +64,11 @@ impl Budget {
     #[cold]
     fn probe(&self, used: usize, bytes: usize) -> Result<(), Limit> {
         let max = self.limits.memory.unwrap_or(usize::MAX);
-        let taken = memory::resident().unwrap_or(used - bytes);
+        let taken = fencepost_memory::resident().unwrap_or(used - bytes);
         let Some(left) = max.checked_sub(taken.saturating_add(bytes)) else {
             return Err(Limit::Memory(max));
         };
-        if !memory::can_allocate(bytes) {
+        if !fencepost_memory::can_allocate(bytes) {
             return Err(Limit::NoMemory);
         }
         let granted = used.saturating_add((left / 4).clamp(MIN_GRANT, MAX_GRANT));
@@ -78,10 +78,10 @@ impl Budget {
 
     /// Bytes that can still be claimed.
     pub(super) fn spare(&self) -> usize {
-        let left = |max: usize| max.saturating_sub(memory::resident().unwrap_or(0));
+        let left = |max: usize| max.saturating_sub(fencepost_memory::resident().unwrap_or(0));
         let limits = self.limits.memory.map(left).into_iter();
         limits
-            .chain(memory::available())
+            .chain(fencepost_memory::available())
             .min()
             .unwrap_or(usize::MAX)
     }

@@ -1,5 +1,7 @@
 //! Events: the transition labels of the interpreter. A state and an event determine the successor.
 
+use std::iter::{RepeatN, repeat_n};
+
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{Machine, PauseTarget, Program, ServerId, ThreadId};
 
@@ -163,6 +165,17 @@ impl Event {
         match self.as_time() {
             Some(TimeEvent::Delay(time) | TimeEvent::Repeat(time)) => time.unsigned_abs(),
             _ => u64::from(*self == Event::Tick),
+        }
+    }
+
+    /// The events that the interpreter executes for this one. In a program in ticks, a trace can fold idle ticks
+    /// into a delay.
+    pub fn unfolded(&self, program: &Program) -> RepeatN<Event> {
+        match self.as_time() {
+            Some(TimeEvent::Delay(ticks)) if program.timing.is_none() => {
+                repeat_n(Event::Tick, ticks.try_into().unwrap_or(0))
+            }
+            _ => repeat_n(self.clone(), 1),
         }
     }
 

@@ -11,7 +11,6 @@ use super::event::Event;
 use super::product::{Product, ProductState};
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
-use crate::choice::Choice;
 use crate::property::{CheckId, CheckSet};
 
 /// The condition that decided a user property on one path.
@@ -34,24 +33,30 @@ impl Evidence {
     /// The evidence for the first violation of the selected property on a path. For a response without
     /// a deadline, the path must be a counterexample.
     #[must_use]
-    pub fn of(program: &Arc<Program>, choices: &[Choice]) -> Option<Evidence> {
+    pub fn of<'a>(
+        program: &Arc<Program>,
+        events: impl IntoIterator<Item = &'a Event>,
+    ) -> Option<Evidence> {
         let check = CheckId::selected_in(program).filter(|it| it.is_user())?;
         let product = Product::new(program, CheckSet::from_iter([check]));
         let mut nodes = vec![product.initial()];
-        for choice in choices {
-            let node = nodes.last()?;
+        for folded in events {
+            let mut node = nodes.last()?.clone();
             if !node.violated.is_empty() {
                 break;
             }
-            let event = product.event(node, *choice)?;
-            let next = product
-                .step_for_people(node, &event, &mut Vec::new())
-                .ok()?
-                .node;
-            if !next.violated.is_empty() && program.selected_property().is_none() {
-                return of_assertion(&product, node, &event);
+            for event in folded.unfolded(program) {
+                product.choice(&node, &event)?;
+                let next = product
+                    .step_for_people(&node, &event, &mut Vec::new())
+                    .ok()?
+                    .node;
+                if !next.violated.is_empty() && program.selected_property().is_none() {
+                    return of_assertion(&product, &node, &event);
+                }
+                node = next;
             }
-            nodes.push(next);
+            nodes.push(node);
         }
         if nodes.last()?.violated.is_empty() && !check.is_liveness() {
             return None;

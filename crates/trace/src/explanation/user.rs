@@ -1,7 +1,6 @@
 //! Explains the violation of a user property, or the path to a goal, with the values that its condition read.
 
 use fencepost_semantics::interpreter::Evidence;
-use fencepost_semantics::property::CheckId;
 
 use super::context::Context;
 use crate::Trace;
@@ -10,15 +9,8 @@ impl Trace {
     /// What decided the user property that the trace monitors, if anything did.
     #[must_use]
     pub fn evidence(&self) -> Option<Evidence> {
-        CheckId::selected_in(self.program()).filter(|it| it.is_user())?;
-        let choices =
-            self.steps.iter().enumerate().map(|(position, step)| {
-                self.model.choice(&self.before(position).node, &step.event)
-            });
-        Evidence::of(
-            &self.model.world.program,
-            &choices.collect::<Option<Vec<_>>>()?,
-        )
+        let events = self.steps.iter().map(|step| &step.event);
+        Evidence::of(&self.model.world.program, events)
     }
 }
 

@@ -1,6 +1,7 @@
 //! JSON export: every step with its observations and the state after it.
 //! `docs/trace.schema.json` defines the format.
 
+pub(crate) mod streamed;
 mod typed;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,6 +12,7 @@ use fencepost_semantics::property::Property;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
+use self::streamed::{Streamed, indented};
 use super::rule::{Rule, RuleKind};
 use super::snapshot::{ClientState, ResourceState, ServerView};
 use super::view::{self, LeaseView, ObservationView, StepWithTime};
@@ -86,7 +88,7 @@ fn document(
         steps: steps(trace, states),
         leases: view::leases(trace),
     };
-    serde_json::to_string_pretty(&document).map(|text| text + "\n")
+    indented(&document)
 }
 
 #[derive(Serialize)]
@@ -102,7 +104,7 @@ struct Document<'a> {
     loop_from: Option<usize>,
     witness: Option<BTreeSet<usize>>,
     initial: Option<State>,
-    steps: Vec<FullStep<'a>>,
+    steps: Streamed<'a, FullStep<'a>>,
     leases: Vec<LeaseView>,
 }
 
@@ -129,9 +131,12 @@ struct State {
     values: Json,
 }
 
-fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>> {
+fn steps<'a>(
+    trace: &'a Trace,
+    after: impl Iterator<Item = State> + 'a,
+) -> Streamed<'a, FullStep<'a>> {
     let (program, calls) = (trace.program(), calls::tracked(trace));
-    let full = |(position, (view, state)): (usize, _)| {
+    let full = move |(position, (view, state)): (usize, _)| {
         let step = &trace.steps[position];
         // The format names the client but not the thread, so these would be duplicates.
         let mut forgotten = BTreeSet::new();
@@ -160,12 +165,8 @@ fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>>
             state,
         }
     };
-    view::steps_with_times(trace)
-        .into_iter()
-        .zip(after)
-        .enumerate()
-        .map(full)
-        .collect()
+    let views = view::steps_with_times(trace).into_iter();
+    Streamed::new(views.zip(after).enumerate().map(full))
 }
 
 fn access(trace: &Trace, position: usize, at: usize) -> Option<Json> {

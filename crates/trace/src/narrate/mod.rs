@@ -61,6 +61,7 @@ impl Narration {
         position: usize,
         tell: fn(&Narrator<'a>, &mut Narration),
     ) -> Narration {
+        fencepost_memory::checkpoint();
         let mut out = Narration {
             row: Row::at(trace, position),
             ..Narration::default()
@@ -125,10 +126,12 @@ pub fn event_wordings(model: &Product, node: &ProductState, event: &Event) -> Ve
 #[must_use]
 pub fn step_wordings(model: &Product, events: &[Event], next: &Event) -> Vec<String> {
     let path = [events, std::slice::from_ref(next)].concat();
-    let Ok(trace) = Trace::replay(model, &path, None) else {
+    let Ok(trace) =
+        Trace::folded(std::slice::from_ref(model), &path, None).map(|mut traces| traces.remove(0))
+    else {
         return Vec::new();
     };
-    let Narration { row, aliases, .. } = Narration::of(&trace, events.len());
+    let Narration { row, aliases, .. } = Narration::of(&trace, trace.steps.len() - 1);
     let lane = row.actions.into_iter().map(|(_, text, _)| text);
     let wordings = lane.chain(aliases).map(|it| it.replace(NBSP, " "));
     aliases::with_former_numbers(trace.program(), wordings.collect())

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, HashSet};
 
 use fencepost_language::program::{LockId, Program};
-use fencepost_semantics::interpreter::Event;
 
 use super::cell::{Cell, TextStyle};
 use super::row::Row;
@@ -34,7 +33,7 @@ pub(super) fn tick_rows(selection: &Selection<'_>) -> Vec<Line> {
             lines.extend(fold(trace, &mut idle));
             lines.push(Line::Remark(LOOP_START.to_string()));
         }
-        if !active_ticks.contains(&step.tick) && (row.is_poll || step.event == Event::Tick) {
+        if !active_ticks.contains(&step.tick) && (row.is_poll || step.event.duration() > 0) {
             idle.push(row);
         }
         if active_ticks.contains(&row.tick) && !row.is_empty() {

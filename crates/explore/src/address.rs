@@ -1,7 +1,7 @@
-//! Listen addresses, and the `Host` allow-list that prevents DNS rebinding.
+//! Listen addresses.
 
 use std::fmt;
-use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
+use std::net::{SocketAddr, ToSocketAddrs};
 use std::str::FromStr;
 
 use fencepost_document::collections::OrderBy;
@@ -62,51 +62,9 @@ impl fmt::Display for Address {
     }
 }
 
-/// Without this list, a foreign site could point its own name at this machine and read the model.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct AllowedHosts {
-    given: String,
-    at: IpAddr,
-}
-
-impl AllowedHosts {
-    pub(super) fn new(address: &Address, at: IpAddr) -> AllowedHosts {
-        AllowedHosts {
-            given: address.name.clone(),
-            at,
-        }
-    }
-
-    /// Ignores the port, which forwarding may change.
-    pub(super) fn allows(&self, host: &str) -> bool {
-        let name = match host.rsplit_once(':') {
-            Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) => name,
-            _ => host,
-        };
-        let number = name.trim_start_matches('[').trim_end_matches(']');
-        match number.parse::<IpAddr>() {
-            // An IP literal cannot be rebound.
-            Ok(ip) => self.at.is_unspecified() || ip == self.at || both_loopback(ip, self.at),
-            Err(_) => {
-                name.eq_ignore_ascii_case("localhost") || name.eq_ignore_ascii_case(&self.given)
-            }
-        }
-    }
-}
-
-fn both_loopback(one: IpAddr, other: IpAddr) -> bool {
-    one.is_loopback() && other.is_loopback()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn names(address: &str) -> AllowedHosts {
-        let address: Address = address.parse().unwrap();
-        let at = address.resolved[0].ip();
-        AllowedHosts::new(&address, at)
-    }
 
     #[test]
     fn listen_addresses_accept_host_names_and_ip_addresses() {
@@ -118,32 +76,5 @@ mod tests {
         for invalid in ["localhost", "localhost:x", "localhost:99999", "", ":"] {
             assert!(resolved(invalid).is_err(), "{invalid}");
         }
-    }
-
-    #[test]
-    fn foreign_hosts_are_rejected() {
-        let local = names("127.0.0.1:3000");
-        for own in [
-            "127.0.0.1:3000",
-            "localhost:3000",
-            "LOCALHOST",
-            "[::1]:8080",
-        ] {
-            assert!(local.allows(own), "{own}");
-        }
-        for other in [
-            "evil.example:3000",
-            "localhost.evil.example",
-            "192.0.2.1:3000",
-            "",
-            "::",
-            "[",
-            "127.0.0.1.evil.example",
-        ] {
-            assert!(!local.allows(other), "{other}");
-        }
-        let open = names("0.0.0.0:3000");
-        assert!(open.allows("192.0.2.1:3000"));
-        assert!(!open.allows("evil.example:3000"));
     }
 }

@@ -1,0 +1,86 @@
+//! Reads the editor's messages. `lsp_server` would allocate whatever length a header announces.
+
+use std::io::{self, BufRead, BufReader, Read};
+
+use gen_lsp_types::{TextDocumentIdentifier, Uri};
+use lsp_server::{Message, RequestId};
+use serde::Deserialize;
+
+/// Escapes in JSON can make a file of 1 MiB six times as long.
+pub(super) const MAX_MESSAGE_MIB: u64 = 16;
+const MAX_HEADER_BYTES: u64 = 1024;
+
+pub(super) enum Input {
+    Message(Message),
+    /// A message that is not UTF-8 or not JSON-RPC.
+    Malformed,
+    /// A header has announced a message that is too long.
+    TooLong,
+    /// That message has been skipped. It was this request, or had the text of this document.
+    Skipped {
+        request: Option<RequestId>,
+        document: Option<Uri>,
+    },
+}
+
+/// What is read of a message that is too long.
+#[derive(Default, Deserialize)]
+struct Envelope {
+    id: Option<RequestId>,
+    params: Option<Parameters>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Parameters {
+    text_document: Option<TextDocumentIdentifier>,
+}
+
+/// Passes on the next message.
+///
+/// # Errors
+/// If the input ends.
+pub(super) fn read(input: &mut impl BufRead, mut receive: impl FnMut(Input)) -> io::Result<()> {
+    let Some(length) = content_length(input)? else {
+        receive(Input::Malformed);
+        return Ok(());
+    };
+    let mut body = input.take(length);
+    if length > MAX_MESSAGE_MIB << 20 {
+        receive(Input::TooLong);
+        let Envelope { id, params } =
+            serde_json::from_reader(BufReader::new(&mut body)).unwrap_or_default();
+        io::copy(&mut body, &mut io::sink())?;
+        let document = params.and_then(|params| Some(params.text_document?.uri));
+        receive(Input::Skipped {
+            request: id,
+            document,
+        });
+        return Ok(());
+    }
+    let mut bytes = Vec::new();
+    body.read_to_end(&mut bytes)?;
+    receive(serde_json::from_slice(&bytes).map_or(Input::Malformed, Input::Message));
+    Ok(())
+}
+
+/// Reads the headers, up to the empty line.
+fn content_length(input: &mut impl BufRead) -> io::Result<Option<u64>> {
+    let mut length = None;
+    loop {
+        let mut line = Vec::new();
+        if input.take(MAX_HEADER_BYTES).read_until(b'\n', &mut line)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        if !line.ends_with(b"\n") {
+            input.skip_until(b'\n')?;
+        }
+        match String::from_utf8_lossy(&line).trim_end().split_once(": ") {
+            Some((name, value)) if name.eq_ignore_ascii_case("Content-Length") => {
+                length = value.parse().ok()
+            }
+            Some(_) => {}
+            None => return Ok(length),
+        }
+    }
+}
