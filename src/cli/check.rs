@@ -197,7 +197,13 @@ impl Check {
             outputs.write(&reports, self.verbose)?;
             destinations.write(checks, is_one, conclusion, &invocation())
         };
-        fencepost_memory::within(self.search.max_memory(), write).map_err(report_too_large)??;
+        if outputs.is_plain_text() && destinations.is_empty() {
+            // The text is the verdict itself, and needs no more than the check has.
+            write()?;
+        } else {
+            fencepost_memory::within(self.search.max_memory(), write)
+                .map_err(report_too_large)??;
+        }
         // The first search that was cut off had the largest share of the limits.
         let stopped = checks
             .iter()

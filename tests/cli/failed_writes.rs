@@ -34,7 +34,7 @@ fn what_an_attempt_has_left_does_not_block_a_report() {
     ] {
         let directory = directory_with(&[(left, "")]);
         shows(
-            &run_in(&directory, &format!("{check} {options}")),
+            &run_in(&directory, format!("{check} {options}").trim_end()),
             code,
             &[],
         );

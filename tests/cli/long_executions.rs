@@ -33,9 +33,9 @@ fn a_deadline_in_a_long_wait_is_missed_at_its_tick() {
 [service.store]
 code = """
 state
-  left: timer
+  delay: timer
 operation begin
-  left = 300
+  start delay for 300
 """
 [client.A]
 code = """
@@ -43,7 +43,7 @@ begin: store.begin
 wait any
 """
 [property]
-prompt = { whenever = "store.left > 0 and store.left < 200", eventually = "store.left > 400", within = 50 }
+prompt = { whenever = "store.delay is running and left of store.delay < 200", eventually = "store.delay is over", within = 50 }
 "#;
     let schedule = "model = \"m.toml\"\npath = [\"0 A runs begin\", \"1000 time passes\"]\n";
     let directory = directory_with(&[("m.toml", model), ("s.toml", schedule)]);

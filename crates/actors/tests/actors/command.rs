@@ -3,14 +3,14 @@
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::process::{self, ExitCode, Stdio};
-use std::{env, fs};
+use std::{env, fs, thread};
 
 use clap::Parser;
 use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
 use stateright::actor::Id;
 
 use crate::designs::beliefs::writing;
-use crate::toy::{SECOND, Toy, assert_contains, counter, idle, system, toy};
+use crate::toy::{Toy, assert_contains, counter, idle, system, toy};
 
 fn program(arguments: &[&str]) -> process::Command {
     let system = system([idle()])
