@@ -13,7 +13,7 @@ use crate::obstacle::{Obstacle, Reason, SchedulePart};
 use crate::plan::{ClientSchedule, Intent};
 
 /// With a step of 10 ms, a client that is always busy takes 120,000 in ten minutes.
-const MAX_STEPS: usize = 1_000_000;
+const MAX_STEPS: usize = 500_000;
 
 impl Executor<'_> {
     /// Stops at a model error, which the replay reports.

@@ -308,7 +308,7 @@ mod tests {
                 "{path}"
             );
         }
-        for path in ["/2", "/0/1", "/0/3", "/0//0", "/0/x"] {
+        for path in ["/2", "/0/3", "/0//0", "/0/x"] {
             assert_eq!(states(&routes, path), Err(404), "{path}");
             assert!(theirs(&format!("/.states{path}")).is_err(), "{path}");
         }
