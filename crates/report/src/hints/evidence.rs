@@ -7,7 +7,7 @@ use fencepost_oracle::Witness;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
 
-use crate::scope::coverage::source_line;
+use fencepost_check::source_line;
 
 pub(crate) fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
     let events = trace.steps.iter().map(|it| it.event.clone());

@@ -8,7 +8,7 @@ use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
 use crate::hints::evidence::statement;
-use crate::scope::coverage::source_line;
+use fencepost_check::source_line;
 
 /// Has no full stop.
 pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {
