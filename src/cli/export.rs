@@ -88,7 +88,7 @@ impl Export {
 
     /// The one search to export.
     fn query(&self, file: &ModelFile) -> Result<Query, CliError> {
-        let overrides = self.model_args.overrides()?;
+        let overrides = self.model_args.obeyed_overrides(file)?;
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
         let mut plan = plan.map_err(plan_error)?;

@@ -30,7 +30,7 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
         .into_iter()
         .map(|it| json!({ "verdict": it.verdict.word(), "from": it.from, "to": it.to }));
     let points = margin.points.keys().map(|&value| {
-        json!({ "value": value, "verdict": margin.verdict(value).word(), "vacuous": margin.is_vacuous(value) })
+        json!({ "value": value, "verdict": margin.verdict(value).word(), "vacuous": margin.verdict(value) == Verdict::Vacuous })
     });
     let view = |check| view(check, invocation);
     let edge = match margin

@@ -286,18 +286,6 @@ impl Margin<'_> {
         limits.map(limit_warning).collect()
     }
 
-    /// Whether a value is safe only because nothing happens that the properties are about.
-    fn is_vacuous(&self, value: i64) -> bool {
-        let mut rows = self
-            .checks
-            .get(&value)
-            .into_iter()
-            .flat_map(CheckResult::rows);
-        self.points[&value] == Probe::Passed
-            && !self.extended.contains(&value)
-            && rows.all(|row| row.vacuity().is_some())
-    }
-
     /// "safe up to 2.999 s; violated from 3 s; configured 50 ms".
     fn summary(&self) -> String {
         let key = &self.plan.tunable;

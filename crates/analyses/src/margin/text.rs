@@ -170,7 +170,7 @@ fn notes(margin: &Margin) -> Vec<String> {
     let vacuous: Vec<i64> = checked
         .iter()
         .copied()
-        .filter(|it| margin.is_vacuous(*it))
+        .filter(|value| margin.verdict(*value) == Verdict::Vacuous)
         .collect();
     let mut notes = vec![
         format!(
@@ -211,7 +211,10 @@ fn notes(margin: &Margin) -> Vec<String> {
         ));
     }
     if !vacuous.is_empty() {
-        notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
+        let rows = margin.all_checks().flat_map(CheckResult::rows);
+        let reason = rows.filter(|row| row.is_vacuous_gap()).find_map(|row| row.vacuity());
+        let reason = reason.unwrap_or_else(|| "no property applies".to_owned());
+        notes.push(format!("A proof is vacuous at {}, because {reason}. `check --set` shows the way out.", list(vacuous)));
     }
     if margin.values(Probe::Invalid).next().is_some() {
         notes.push("The model rejects the invalid values; `check --set` shows why.".to_string());

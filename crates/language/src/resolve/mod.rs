@@ -150,6 +150,7 @@ fn resolve_once(
     if !report.is_empty() {
         return Err(report.into_sorted());
     }
+    program.find_requests();
     if durations.is_none() {
         program.bound_instants(env.shift, clocks::max_skew(decl));
     }
