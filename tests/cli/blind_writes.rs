@@ -3,8 +3,8 @@
 use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
-const FAILED: &str = "FAILED (violated: belief-overlap)";
-const NO_GRANT: &str = "the store accepts a blind write without a grant";
+const FAILED: &str = "FAILED (violated: unlocked-write)";
+const NO_GRANT: &str = "The store accepts a blind write without a grant";
 const FENCED: &str = "name = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
         [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
         refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
@@ -38,7 +38,7 @@ fn neither_an_unrelated_refusal_nor_a_check_of_other_data_excuses_it() {
     shows(
         &check_text(&refusing, &["--accept", "false-rejection"]),
         1,
-        &["FAILED (violated: belief-overlap", NO_GRANT],
+        &["FAILED (violated: unlocked-write", NO_GRANT],
     );
     let counting = text
         .replace("full:   yes/no", "total:  data")
@@ -47,23 +47,30 @@ fn neither_an_unrelated_refusal_nor_a_check_of_other_data_excuses_it() {
 }
 
 #[test]
-fn the_user_can_accept_the_overlap() {
-    let text = model("cli/models/fail-open");
-    let unchecked = ["blind writes without a grant."];
-    shows(
-        &check_text(&text, &["--accept", "belief-overlap"]),
-        0,
-        &unchecked,
-    );
-    assert_check(
-        &format!("require = ['stale-overwrite']\n{text}"),
-        0,
-        &unchecked,
-    );
+fn a_client_that_goes_on_without_the_lock_fails_unless_that_is_accepted() {
+    let text = model("cli/models/goes-on-unlocked");
+    let repair = "`--set gives-up=true` (checked)";
+    assert_check(&text, 1, &[FAILED, NO_GRANT, repair]);
+    shows(&check_text(&text, &["--set", "gives-up=true"]), 0, &[]);
+    shows(&check_text(&text, &["--accept", "unlocked-write"]), 0, &[]);
+    let outsider = "[client.script]\ncode = '''\nwait any\nsave: store.put\n'''\n";
+    let never_asks = text.replace("gives-up = false", "gives-up = true") + outsider;
+    assert_check(&never_asks, 1, &[FAILED, NO_GRANT]);
 }
 
 #[test]
-fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
+fn unlocked_write_can_be_required_and_expected_with_either_word() {
+    assert_check(FENCED, 0, &["tolerated violations: belief-overlap"]);
+    assert_check(&format!("require = ['unlocked-write']\n{FENCED}"), 1, &[FAILED]);
+    shows(&check_text(FENCED, &["--property", "unlocked-write"]), 1, &[FAILED]);
+    for word in ["reached", "violated"] {
+        let variant = format!("[[variant]]\nname = 'v'\nexpect.unlocked-write = '{word}'\n");
+        assert_check(&format!("{FENCED}{variant}"), 0, &["as expected"]);
+    }
+}
+
+#[test]
+fn a_fence_excuses_two_holders_whether_or_not_it_has_to_refuse() {
     shows(
         &check_text(FENCED, &["--deny-warnings"]),
         0,
@@ -72,8 +79,7 @@ fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
     let idle = FENCED
         .replace("pace = 'any'\n", "")
         .replace("free:", "wait 5\nfree:");
-    let reason = "the store never refuses an earlier holder's write";
-    assert_check(&idle, 1, &[FAILED, reason]);
+    assert_check(&idle, 0, &["tolerated violations: belief-overlap"]);
 }
 
 #[test]
@@ -134,7 +140,7 @@ fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
             shows(
                 &check_text(&text, &["--engine", engine]),
                 1,
-                &["FAILED (violated: belief-overlap", reason],
+                &["FAILED (violated: ", reason],
             );
         }
     }
@@ -145,10 +151,10 @@ fn margin_and_sweep_do_not_excuse_it_either() {
     let text = model("cli/models/fail-open");
     let directory = directory_with(&[("m.toml", &text)]);
     let sweep = run_in(&directory, "sweep m.toml client.job.copies=1..2");
-    shows(&sweep, 0, &["is violated: belief-overlap"]);
+    shows(&sweep, 0, &["is violated: unlocked-write"]);
     assert!(!stdout(&sweep).contains("tolerated"));
     let margin = run_in(&directory, "margin m.toml pause");
-    shows(&margin, 0, &["At 0, belief-overlap fails"]);
+    shows(&margin, 0, &["At 0, unlocked-write fails"]);
 }
 
 #[test]
@@ -171,22 +177,19 @@ fn a_tolerated_overlap_does_not_end_the_search_for_a_margin() {
 }
 
 #[test]
-fn accepting_stale_overwrites_hides_no_overlap_from_margins_or_tried_faults() {
+fn accepting_stale_overwrites_hides_no_unlocked_write_from_margins_or_tried_faults() {
     let accept = "accept = ['stale-overwrite']\n";
     let fails_open = model("cli/models/fail-open");
     let timed = fails_open.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
-    let never_refuses = FENCED
-        .replace("pace = 'any'\n", "")
-        .replace("free:", "wait 5\nfree:");
-    for text in [fails_open.clone(), timed, never_refuses] {
+    for text in [fails_open.clone(), timed] {
         let directory = directory_with(&[("m.toml", &format!("{accept}{text}"))]);
         shows(&run_in(&directory, "check m.toml"), 1, &[FAILED]);
         let margin = run_in(&directory, "margin m.toml pause");
-        shows(&margin, 0, &["violated from 0", "belief-overlap fails"]);
+        shows(&margin, 0, &["violated from 0", "unlocked-write fails"]);
     }
     let without_loss = fails_open.replace("[network.lock.acquire]\nloss = \"any\"", "");
     let directory = directory_with(&[("m.toml", &without_loss)]);
     let line = "check m.toml --accept stale-overwrite --try-faults";
-    let row = "1 lost request to lock breaks: belief-overlap";
+    let row = "1 lost request to lock breaks: unlocked-write";
     shows(&run_in(&directory, line), 0, &[row]);
 }

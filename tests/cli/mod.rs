@@ -2,6 +2,7 @@
 
 mod acceptance;
 mod actions;
+mod agreement;
 mod algorithms;
 mod annotations;
 mod answers;
@@ -28,6 +29,7 @@ mod durations;
 mod empty_checks;
 mod encodings;
 mod ended_threads;
+mod evidence;
 mod explain;
 mod explore;
 mod explore_variants;
@@ -67,6 +69,7 @@ mod shared_locks;
 mod short_form_faults;
 mod short_report;
 mod shrinking;
+mod stale_reads;
 mod stateright;
 mod storage;
 mod storage_rows;

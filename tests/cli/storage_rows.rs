@@ -206,10 +206,35 @@ fn a_lost_answer_changes_no_signature() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_harmful_cell_fails_the_check_unless_its_row_is_left_out() {
+    let line = "check redis-single --storage sql --fencing reads";
+    let harm = "it loses an update if the lock service restarts";
+    for format in ["human", "github", "junit"] {
+        shows(&run(&format!("{line} --format {format}")), 1, &[harm]);
+    }
+    let with_rows = |rows| run(&format!("{line} --set only-fault={rows}"));
+    shows(&with_rows("pause,crash"), 0, &[]);
+    shows(&with_rows("restart,pause"), 1, &[harm]);
+    shows(&with_rows("pause,reboot"), 2, &["restart"]);
+    let margin = run("margin redis-single pause --storage sql --fencing reads --to 1s");
+    shows(&margin, 0, &["for the configured faults only"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_uncommitted_token_repeats_after_a_crash_of_postgresql() {
+    let line = "check postgres-locks --storage sql --fencing reads --set only-fault=restart";
+    shows(&run(line), 0, &[]);
+    let uncommitted = run(&format!("{line} --set locking=transaction"));
+    shows(&uncommitted, 1, &["violated: lost-update"]);
+}
+
+#[test]
 fn a_row_that_does_not_load_says_so() {
     let text = OWN_MODEL.replace("[storage]", "[storage]\nrestart = 'lock.evict'");
     let row = ["The lock service restarts error", "'only-fault=restart'"];
-    shows(&check_text(&text, &[]), 0, &row);
+    shows(&check_text(&text, &[]), 1, &row);
     let output = check_text(&text, &["--set", "only-fault=restart"]);
     shows(&output, 2, &["evict"]);
 }
