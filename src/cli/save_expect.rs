@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use fencepost_check::expectations::{Change, Recording, Update};
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
@@ -157,8 +157,9 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
             plan.configuration_name()
         ));
     }
-    let is_new_violation =
-        |it: &&PropertyResult| it.status.is_failure() && !is_left(it) && matches!(it.verdict, Verdict::Violated(_));
+    let is_new_violation = |it: &&PropertyResult| {
+        it.status.is_failure() && !is_left(it) && matches!(it.verdict, Verdict::Violated(_))
+    };
     let violation = checks
         .iter()
         .flat_map(CheckResult::rows_by_weight)

@@ -56,8 +56,12 @@ fn compare(text: &str) -> Result<Vec<i32>, String> {
         let (_, report) = run(line);
         serde_json::from_str::<Value>(&report).map_err(|_| format!("{report}\n{text}"))
     };
-    let margin = json(format!("margin m.toml pause --from 0 --to {LONGEST_PAUSE} --format json"))?;
-    let sweep = json(format!("sweep m.toml pause=0..{LONGEST_PAUSE} --format json"))?;
+    let margin = json(format!(
+        "margin m.toml pause --from 0 --to {LONGEST_PAUSE} --format json"
+    ))?;
+    let sweep = json(format!(
+        "sweep m.toml pause=0..{LONGEST_PAUSE} --format json"
+    ))?;
     let mut codes = Vec::new();
     for (pause, cell) in (0..).zip(sweep["cells"].as_array().unwrap()) {
         let (code, report) = run(format!("check m.toml --set pause={pause}"));
@@ -78,7 +82,9 @@ fn compare(text: &str) -> Result<Vec<i32>, String> {
         // A cell shows a stale write or a lost update even if it is tolerated.
         let shows_tolerated = of_sweep == 1 && report.contains("tolerated");
         if of_margin != code || (of_sweep != code && !shows_tolerated) {
-            return Err(format!("pause {pause}: margin {of_margin}, sweep {of_sweep}\n{report}\n{text}"));
+            return Err(format!(
+                "pause {pause}: margin {of_margin}, sweep {of_sweep}\n{report}\n{text}"
+            ));
         }
         codes.push(code);
     }
@@ -91,7 +97,11 @@ fn margin_and_sweep_agree_with_check_and_a_longer_pause_ends_no_failure() {
     let all = each_seed(seeds(40, 400), |seed| {
         let text = model(&mut Rng::new(seed));
         let codes = compare(&text)?;
-        if codes.iter().skip_while(|code| **code != 1).any(|code| *code != 1) {
+        if codes
+            .iter()
+            .skip_while(|code| **code != 1)
+            .any(|code| *code != 1)
+        {
             return Err(format!("{codes:?}\n{text}"));
         }
         Ok(codes)

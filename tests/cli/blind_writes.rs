@@ -61,8 +61,16 @@ fn a_client_that_goes_on_without_the_lock_fails_unless_that_is_accepted() {
 #[test]
 fn unlocked_write_can_be_required_and_expected_with_either_word() {
     assert_check(FENCED, 0, &["tolerated violations: belief-overlap"]);
-    assert_check(&format!("require = ['unlocked-write']\n{FENCED}"), 1, &[FAILED]);
-    shows(&check_text(FENCED, &["--property", "unlocked-write"]), 1, &[FAILED]);
+    assert_check(
+        &format!("require = ['unlocked-write']\n{FENCED}"),
+        1,
+        &[FAILED],
+    );
+    shows(
+        &check_text(FENCED, &["--property", "unlocked-write"]),
+        1,
+        &[FAILED],
+    );
     for word in ["reached", "violated"] {
         let variant = format!("[[variant]]\nname = 'v'\nexpect.unlocked-write = '{word}'\n");
         assert_check(&format!("{FENCED}{variant}"), 0, &["as expected"]);

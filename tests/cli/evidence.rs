@@ -19,7 +19,11 @@ fn a_forgotten_second_client_is_a_gap_in_every_command() {
     let text = shows(&check_text(&model, &[]), 3, &["add `copies = 2`"]);
     assert!(!text.contains("is safe"), "{text}");
     shows(&run(&model, "margin m.toml pause"), 3, &["vacuous up to"]);
-    shows(&run(&model, "sweep m.toml pause=1..2"), 3, &["In 2 cells a proof is vacuous"]);
+    shows(
+        &run(&model, "sweep m.toml pause=1..2"),
+        3,
+        &["In 2 cells a proof is vacuous"],
+    );
     let report = Checker::from_toml("m.toml", &model).unwrap().run().unwrap();
     assert!(!report.passed());
     assert_check(&with_two_clients(), 1, &["lost-update"]);
@@ -28,8 +32,15 @@ fn a_forgotten_second_client_is_a_gap_in_every_command() {
 #[test]
 fn a_saved_expectation_allows_a_vacuous_proof() {
     let directory = directory_with(&[("m.toml", &named("one-client"))]);
-    shows(&run_in(&directory, "check m.toml --save-expect"), 0, &["proved vacuously"]);
-    for line in ["check m.toml", "check m.toml --variant default --set pause=3"] {
+    shows(
+        &run_in(&directory, "check m.toml --save-expect"),
+        0,
+        &["proved vacuously"],
+    );
+    for line in [
+        "check m.toml",
+        "check m.toml --variant default --set pause=3",
+    ] {
         shows(&run_in(&directory, line), 0, &[]);
     }
 }
@@ -41,7 +52,12 @@ fn a_write_that_never_runs_is_a_gap_until_its_fault_is_enabled() {
     assert_check(&model.replace("if refused", "if not refused"), 0, &[]);
     let repairing = named("repair-log");
     assert_check(&repairing, 3, &["no holder ever reaches `write log blind`"]);
-    let crash = ["--set", "adversary.job.crashes=1", "--property", "stale-overwrite,lost-update"];
+    let crash = [
+        "--set",
+        "adversary.job.crashes=1",
+        "--property",
+        "stale-overwrite,lost-update",
+    ];
     shows(&check_text(&repairing, &crash), 0, &[]);
 }
 
@@ -64,9 +80,17 @@ fn a_time_needs_a_unit_unless_it_is_0_or_1() {
 
 #[test]
 fn an_option_that_loses_to_a_narrower_key_is_refused() {
-    let model = with_two_clients().replace("pauses = { count = 1, length = 20 }", "worker.pauses = { count = 1, length = 2 }");
+    let model = with_two_clients().replace(
+        "pauses = { count = 1, length = 20 }",
+        "worker.pauses = { count = 1, length = 2 }",
+    );
     assert_check(&model, 0, &[]);
-    for command in ["check m.toml", "margin m.toml lock.ttl", "sweep m.toml lock.ttl=9..10", "export m.toml"] {
+    for command in [
+        "check m.toml",
+        "margin m.toml lock.ttl",
+        "sweep m.toml lock.ttl=9..10",
+        "export m.toml",
+    ] {
         let output = run(&model, &format!("{command} --set pause=100"));
         shows(&output, 2, &["`adversary.worker.pauses`"]);
     }
@@ -84,16 +108,29 @@ fn a_property_that_is_required_and_accepted_is_required() {
 #[test]
 fn a_variant_with_an_old_bug_does_not_replace_the_check_of_the_design() {
     let model = named("own-settings");
-    assert_check(&model, 1, &["lost-update is violated with the file's own settings"]);
-    let fence = "operation read(token: counter)\n  if fenced\n    refuse if token < seen\n    seen = token";
-    assert_check(&model.replace("operation read(token: counter)", fence), 0, &[]);
+    assert_check(
+        &model,
+        1,
+        &["lost-update is violated with the file's own settings"],
+    );
+    let fence =
+        "operation read(token: counter)\n  if fenced\n    refuse if token < seen\n    seen = token";
+    assert_check(
+        &model.replace("operation read(token: counter)", fence),
+        0,
+        &[],
+    );
 }
 
 #[test]
 fn a_fenced_design_passes_with_every_pause() {
     for pause in 0..=5 {
         let option = format!("pause={pause}");
-        shows(&check_text(&named("shorter-pause"), &["--set", &option]), 0, &[]);
+        shows(
+            &check_text(&named("shorter-pause"), &["--set", &option]),
+            0,
+            &[],
+        );
     }
 }
 

@@ -12,12 +12,19 @@ fn assert_verdict(reader: &str, code: i32) {
     if reader.contains("serve db.row") {
         model = model.replace("return row", "read row");
     }
-    let word = if code == 0 { "stale-read never" } else { "violated: stale-read" };
+    let word = if code == 0 {
+        "stale-read never"
+    } else {
+        "violated: stale-read"
+    };
     for engine in ["fast", "plain", "stateright"] {
         shows(&check_text(&model, &["--engine", engine]), code, &[word]);
     }
     let instant = model.replace("delay = 1", "");
-    let timed = model.replace("delay = 1", "delay = ['1ms', '50ms']\n[time]\nstep = '10ms'");
+    let timed = model.replace(
+        "delay = 1",
+        "delay = ['1ms', '50ms']\n[time]\nstep = '10ms'",
+    );
     for model in [instant, timed] {
         shows(&check_text(&model, &[]), code, &[word]);
     }
@@ -32,7 +39,10 @@ fn a_write_during_the_request_makes_no_read_stale() {
 #[test]
 #[ignore = "slow"]
 fn each_request_may_read_anew() {
-    assert_verdict("loop\n  wait any\n  load: x = db.get\n  reply: serve x\n", 0);
+    assert_verdict(
+        "loop\n  wait any\n  load: x = db.get\n  reply: serve x\n",
+        0,
+    );
     assert_verdict("loop\n  load: x = db.get\n  reply: serve x\n", 0);
 }
 

@@ -2,8 +2,8 @@
 
 use fencepost_language::program::{CodeId, Pc};
 use fencepost_language::syntax::ast::Span;
-use fencepost_loader::{Model, Source};
 use fencepost_loader::origin::line_number;
+use fencepost_loader::{Model, Source};
 use fencepost_trace::escape::printable;
 
 /// "file:line", or the line in the output of the command that expands a short form.
@@ -33,4 +33,3 @@ pub fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
     let text = text.split('#').next().unwrap_or_default().trim();
     (place(source, &span), text.to_string())
 }
-

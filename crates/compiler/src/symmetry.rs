@@ -65,7 +65,10 @@ pub(crate) fn clients(
         let is_named = program
             .selected_property()
             .is_some_and(|it| it.named_clients.contains(&id));
-        if program.inhabitants(client.node).count() == 1 && !is_named && !has_named_requests(program, client) {
+        if program.inhabitants(client.node).count() == 1
+            && !is_named
+            && !has_named_requests(program, client)
+        {
             match sets
                 .iter_mut()
                 .find(|set| are_equivalent(program, client, &program.clients[usize::from(set[0])]))
@@ -83,7 +86,10 @@ pub(crate) fn clients(
 fn has_named_requests(program: &Program, client: &Client) -> bool {
     let requests = &program.annotations.requests;
     let mut values = (0..).take(program.data.len());
-    client.threads.clone().any(|thread| requests.mark(thread).is_some())
+    client
+        .threads
+        .clone()
+        .any(|thread| requests.mark(thread).is_some())
         && (requests.has_shared_marks() || values.any(|data| program.replicas(data).len() > 1))
 }
 

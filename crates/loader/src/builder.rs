@@ -213,7 +213,11 @@ impl ModelBuilder {
             Ok((program, rounded, omissions)) => errors.unless(|| Model {
                 environment: read.environment(),
                 rounded: [read.times.rounded, rounded].concat(),
-                warnings: read.broken_limits.iter().map(|limit| limit.warning.clone()).collect(),
+                warnings: read
+                    .broken_limits
+                    .iter()
+                    .map(|limit| limit.warning.clone())
+                    .collect(),
                 broken_limits: read.broken_limits,
                 bounds: [read.bounds, program.assumptions()].concat(),
                 program: Arc::new(program),

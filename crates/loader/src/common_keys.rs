@@ -1,6 +1,6 @@
 //! The keys that both forms have. Each form completes those whose values differ.
 
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::PropertyId;
 use serde_json::{Map, Value, json};
 
 use crate::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};

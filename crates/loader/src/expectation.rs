@@ -7,7 +7,7 @@ use fencepost_document::fields::Field;
 use fencepost_document::help::{Change, Help};
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::{Errors, SpecError};
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
+use fencepost_semantics::property::{PropertyId, PropertyInfo};
 
 use super::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};
 use super::model::Model;
@@ -105,7 +105,8 @@ fn expectation(
     let info = model.map(|model| PropertyInfo::new(&model.program, id));
     let is_goal = info.is_some_and(PropertyInfo::is_goal);
     let goal = info.filter(|_| is_goal);
-    let word = |verdict: ExpectedVerdict| goal.map_or(verdict.word(), |goal| goal.word(verdict.word()));
+    let word =
+        |verdict: ExpectedVerdict| goal.map_or(verdict.word(), |goal| goal.word(verdict.word()));
     let is_written = |word: &str| {
         let text = entry.node.text();
         text.is_some_and(|it| it.eq_ignore_ascii_case(word))

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_document::{SpecError, duration};
 use fencepost_document::wording::quoted;
+use fencepost_document::{SpecError, duration};
 use fencepost_language::program::site::Site;
 use fencepost_language::program::work::Unclear;
 use fencepost_language::program::{CodeId, Program};
@@ -39,7 +39,8 @@ pub(crate) fn worded(
             RemarkKind::Steps(nanos) if Some(nanos) == step => {}
             RemarkKind::Steps(nanos) => {
                 let meaning = format!("it counts steps, and means {}", duration::format(nanos));
-                let error = SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
+                let error =
+                    SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
                 omissions.push(error.help([format!(
                     "write a duration such as `{}`, or a parameter that each timed variant sets",
                     duration::literal(nanos)
@@ -55,12 +56,20 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
     let name = |code: CodeId| quoted(&program.codes[usize::from(code)].name);
     let place = |(code, pc, _): Site, span: Option<Span>| {
         let code = &program.codes[usize::from(code)];
-        sources[usize::from(code.source)].place(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]))
+        sources[usize::from(code.source)]
+            .place(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]))
     };
     let mark = program.marked_watchdog().map(|(site, worker)| {
-        let label = format!("it excuses renewals after {} has hung or ended", name(worker));
-        SpecError::at(&place(site, None), "this mark can hide a leaked lock", label)
-            .help(["remove it, and mark the work if that may last for ever"])
+        let label = format!(
+            "it excuses renewals after {} has hung or ended",
+            name(worker)
+        );
+        SpecError::at(
+            &place(site, None),
+            "this mark can hide a leaked lock",
+            label,
+        )
+        .help(["remove it, and mark the work if that may last for ever"])
     });
     let mut omissions = Vec::from_iter(mark);
     for (&site @ (code, _, lock), why) in &program.annotations.work.unclear {

@@ -46,7 +46,13 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
             lock,
             client,
             grant: grants.under(lock, at),
-            is_blind: matches!(seen, Observation::Wrote { from: Provenance::Nothing, .. }),
+            is_blind: matches!(
+                seen,
+                Observation::Wrote {
+                    from: Provenance::Nothing,
+                    ..
+                }
+            ),
         })
     };
     history.seen().filter_map(write).collect()
@@ -72,15 +78,21 @@ pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Opti
     let (program, leases) = (history.program, &grants.leases);
     let node = |client: ClientId| program.clients[usize::from(client)].node;
     let intrudes = |write: &Write| {
-        let mut neighbours = history.clients().filter(|other| node(*other) == node(write.client));
+        let mut neighbours = history
+            .clients()
+            .filter(|other| node(*other) == node(write.client));
         write.is_blind
             && neighbours.all(|client| leases.latest(write.lock, client, write.at).is_none())
-            && history.clients().any(|other| leases.holds(write.lock, other, write.at))
+            && history
+                .clients()
+                .any(|other| leases.holds(write.lock, other, write.at))
     };
     let counts_all = program.mode.unlocked_writes != UnlockedWrites::ForbiddenWithoutGrant;
     writes(history, grants, true)
         .iter()
-        .find(|write| !leases.holds(write.lock, write.client, write.at) && (counts_all || intrudes(write)))
+        .find(|write| {
+            !leases.holds(write.lock, write.client, write.at) && (counts_all || intrudes(write))
+        })
         .map(|it| Witness::UnlockedWrite(it.data, it.action(grants)))
 }
 

@@ -261,18 +261,31 @@ impl<'a> Versions<'a> {
                 self.access(at, by, replica);
             }
             Observation::Wrote { thread, data, from } => {
-                self.before_write(at, self.replica(data)?);
-                let outdated = self.write(at, thread, request(thread), self.replica(data)?, from);
+                let (by, replica) = (request(thread), self.replica(data)?);
+                self.before_write(at, replica);
+                let outdated = self.write(at, thread, by, replica, from);
                 return Some((seen, self.blame(at, thread, outdated?)));
             }
             Observation::Served(thread, data, from, window) => {
-                return Some((seen, self.serve(at, thread, self.replica(data)?, from, window)?));
+                return Some((
+                    seen,
+                    self.serve(at, thread, self.replica(data)?, from, window)?,
+                ));
             }
-            Observation::Called { thread, service, operation, server, answer: Response::Yes, .. } => {
+            Observation::Called {
+                thread,
+                service,
+                operation,
+                server,
+                answer: Response::Yes,
+                ..
+            } => {
                 let (program, data) = (self.history.program, self.replicas[0]);
                 let serving = self.serving.get_mut(&program.sender(thread))?;
                 if service == program.data[usize::from(data)].service
-                    && program.operations_with(data).contains_key(&(service, operation))
+                    && program
+                        .operations_with(data)
+                        .contains_key(&(service, operation))
                 {
                     serving.answered.insert(server.into());
                 }
@@ -314,9 +327,10 @@ impl<'a> Versions<'a> {
         }
         let last = self.applied.iter().filter_map(|applied| applied.last());
         let current = last.map(|(version, _)| *version).into_set();
-        let known = self.bases.iter_mut().filter(|(holder, basis)| {
-            matches!(holder, Holder::Replica(_)) || !basis.is_missing()
-        });
+        let known = self
+            .bases
+            .iter_mut()
+            .filter(|(holder, basis)| matches!(holder, Holder::Replica(_)) || !basis.is_missing());
         let source = self.source.as_mut().filter(|basis| !basis.is_missing());
         for basis in known.map(|(_, basis)| basis).chain(source) {
             if basis.versions.is_superset(&current) {
@@ -334,12 +348,21 @@ impl<'a> Versions<'a> {
     }
 
     /// What a `serve` lacks, unless it was up to date within its window.
-    fn serve(&self, at: Position, thread: ThreadId, replica: usize, from: Provenance, window: Window) -> Option<OutdatedUse> {
+    fn serve(
+        &self,
+        at: Position,
+        thread: ThreadId,
+        replica: usize,
+        from: Provenance,
+        window: Window,
+    ) -> Option<OutdatedUse> {
         let basis = match from {
             Provenance::Kept(is_current) => self.snapshot(replica, is_current),
             _ => self.basis(Holder::Agent(self.runner(thread))),
         };
-        let serving = self.runner(thread).and_then(|thread| self.serving.get(&thread));
+        let serving = self
+            .runner(thread)
+            .and_then(|thread| self.serving.get(&thread));
         let is_recent = serving.is_some_and(|serving| match from {
             Provenance::Kept(false) => !serving.lagged.contains(&replica),
             _ => basis.up_to_date_until > Some(serving.began),
@@ -393,7 +416,11 @@ impl<'a> Versions<'a> {
                 }
             }
             Signal::WritesFrom(_, data, snapshot) if self.replicas.contains(&data) => {
-                self.source = Some(snapshot.and_then(|it| self.carried(at, it)).unwrap_or_default());
+                self.source = Some(
+                    snapshot
+                        .and_then(|it| self.carried(at, it))
+                        .unwrap_or_default(),
+                );
             }
             Signal::Starts(starter, thread) => {
                 let starter = match starter {

@@ -227,7 +227,9 @@ impl<'a> ObservationView<'a> {
                 about(data(*of_data), by("write-refused", *thread))
             }
             Observation::Forgot(thread, of_data) => about(data(*of_data), by("forgot", *thread)),
-            Observation::Served(thread, of_data, ..) => about(data(*of_data), by("served", *thread)),
+            Observation::Served(thread, of_data, ..) => {
+                about(data(*of_data), by("served", *thread))
+            }
             Observation::Effect { thread, effect, .. } => about(
                 &program.effects[usize::from(*effect)],
                 by("effect", *thread),

@@ -10,7 +10,7 @@ use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
 use stateright::actor::Id;
 
 use crate::designs::beliefs::{overlapping_without_data, writing};
-use crate::toy::{SECOND, Toy, assert_contains, counter, idle, system, toy};
+use crate::toy::{Toy, assert_contains, counter, idle, system, toy};
 
 fn program(arguments: &[&str]) -> process::Command {
     let system = system([idle()])

@@ -140,9 +140,17 @@ impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it, but it needs evidence for every value.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        let target = self.tolerance.as_ref().map(|tolerance| &tolerance.unchanged);
+        let target = self
+            .tolerance
+            .as_ref()
+            .map(|tolerance| &tolerance.unchanged);
         let others = self.as_configured.iter().chain(target).map(Verdict::of);
-        let verdicts = Vec::from_iter(self.points.keys().map(|value| self.verdict(*value)).chain(others));
+        let verdicts = Vec::from_iter(
+            self.points
+                .keys()
+                .map(|value| self.verdict(*value))
+                .chain(others),
+        );
         let is_gap = |verdict: &Verdict| matches!(verdict, Verdict::Vacuous | Verdict::Unknown);
         if self.has_model_error() {
             Conclusion::Mistaken

@@ -212,9 +212,14 @@ fn notes(margin: &Margin) -> Vec<String> {
     }
     if !vacuous.is_empty() {
         let rows = margin.all_checks().flat_map(CheckResult::rows);
-        let reason = rows.filter(|row| row.is_vacuous_gap()).find_map(|row| row.vacuity());
+        let reason = rows
+            .filter(|row| row.is_vacuous_gap())
+            .find_map(PropertyResult::vacuity);
         let reason = reason.unwrap_or_else(|| "no property applies".to_owned());
-        notes.push(format!("A proof is vacuous at {}, because {reason}. `check --set` shows the way out.", list(vacuous)));
+        notes.push(format!(
+            "A proof is vacuous at {}, because {reason}. `check --set` shows the way out.",
+            list(vacuous)
+        ));
     }
     if margin.values(Probe::Invalid).next().is_some() {
         notes.push("The model rejects the invalid values; `check --set` shows why.".to_string());

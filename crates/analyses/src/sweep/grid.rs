@@ -193,7 +193,10 @@ impl Grid {
                 .all(|limit| limit.warning != *it)
         });
         let mut vacuous = IndexMap::new();
-        for reason in rows.into_iter().filter_map(|cell| cell.into_iter().find_map(|row| row.vacuity)) {
+        for reason in rows
+            .into_iter()
+            .filter_map(|cell| cell.into_iter().find_map(|row| row.vacuity))
+        {
             *vacuous.entry(reason).or_default() += 1;
         }
         let tolerated = series.iter().filter(|it| {

@@ -93,7 +93,10 @@ fn qualifications(grid: &Grid) -> Vec<String> {
         all.push("The model has an error, so no cell would pass `check`.".to_owned());
     }
     for (reason, count) in &grid.vacuous {
-        all.push(format!("{} a proof is vacuous, because {reason}. `check --set` shows the way out.", in_cells(*count)));
+        all.push(format!(
+            "{} a proof is vacuous, because {reason}. `check --set` shows the way out.",
+            in_cells(*count)
+        ));
     }
     for (message, count) in &grid.warnings {
         let cells = cells(*count);

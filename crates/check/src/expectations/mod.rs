@@ -80,7 +80,9 @@ impl Recording {
     /// If the file would not load afterwards.
     pub fn update(&self, checks: &[CheckResult]) -> Result<Option<Update>, Vec<SpecError>> {
         let old = Document::new(self.text.clone()).map_err(|it| vec![it])?;
-        let recorded = checks.iter().filter(|check| !check.plan.is_beside_variants());
+        let recorded = checks
+            .iter()
+            .filter(|check| !check.plan.is_beside_variants());
         let variants = Vec::from_iter(recorded.map(|it| self.changes(it, &old)));
         let document = self.edited(&old, &variants).map_err(|it| vec![it])?;
         let changes = Vec::from_iter(variants.into_iter().flat_map(|it| it.1));

@@ -101,7 +101,8 @@ impl CheckPlan {
             if self.deciding.contains(&Property::UnlockedWrite.into())
                 && query.model.program.mode.unlocked_writes == UnlockedWrites::Tolerated
             {
-                Arc::make_mut(&mut query.model.program).mode.unlocked_writes = UnlockedWrites::Forbidden;
+                Arc::make_mut(&mut query.model.program).mode.unlocked_writes =
+                    UnlockedWrites::Forbidden;
             }
         }
         queries
@@ -244,9 +245,9 @@ impl CheckPlan {
 
     /// Whether a violation can fail the check.
     pub fn can_fail_on(&self, id: PropertyId) -> bool {
-        self.requires(id) || id == Property::UnlockedWrite.into() && self.forbids_writes_without_grant()
+        self.requires(id)
+            || id == Property::UnlockedWrite.into() && self.forbids_writes_without_grant()
     }
-
 
     /// The same check, which also fails on these properties.
     pub fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {

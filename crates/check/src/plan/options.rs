@@ -124,7 +124,10 @@ impl Options {
                     .iter()
                     .all(|others| others.iter().any(|other| other.key == option.key));
                 if option.is_overruled() && (affects_none || compared.is_none()) {
-                    return Err((plan.origin.clone(), option.error().in_file(&plan.origin).into()));
+                    return Err((
+                        plan.origin.clone(),
+                        option.error().in_file(&plan.origin).into(),
+                    ));
                 }
                 if affects_none {
                     let plan = Arc::make_mut(plan);

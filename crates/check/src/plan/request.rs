@@ -189,7 +189,9 @@ impl<'a> Request<'a> {
             (self.properties(variant, &model), !self.by_name.is_empty());
         let decides = |id: &PropertyId| asked_by_name || model.requires(*id);
         let expecting = |is_wanted: &dyn Fn(&Expectation) -> bool| -> BTreeSet<PropertyId> {
-            let all = variant.into_iter().flat_map(|variant| &variant.expectations);
+            let all = variant
+                .into_iter()
+                .flat_map(|variant| &variant.expectations);
             let those = all.filter(|(_, expectation)| is_wanted(expectation));
             those.map(|(id, _)| *id).into_set()
         };
@@ -208,7 +210,8 @@ impl<'a> Request<'a> {
             expectations: None,
             deciding: properties.iter().copied().filter(decides).collect(),
             expected: expecting(&|expectation| {
-                self.overrides.is_empty() && expectation.expected.verdict != ExpectedVerdict::Unknown
+                self.overrides.is_empty()
+                    && expectation.expected.verdict != ExpectedVerdict::Unknown
             }),
             expected_vacuous: expecting(&|expectation| expectation.is_vacuous),
             accepted: Vec::new(),

@@ -3,8 +3,8 @@
 pub(crate) mod any_clients;
 pub(crate) mod budget;
 pub(crate) mod notice;
-pub mod second_checks;
 pub(crate) mod order;
 pub(crate) mod search;
+pub mod second_checks;
 pub(crate) mod session;
 pub(crate) mod storage_alone;

@@ -75,7 +75,12 @@ pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut CheckResult, alone: &CheckR
     for row in alone.rows() {
         let clients = own.has_any_clients().then_some(ClientScope::Any);
         let (plan, search) = (Arc::clone(own), Arc::clone(search));
-        let mut row = PropertyResult { plan, search, clients, ..row.clone() };
+        let mut row = PropertyResult {
+            plan,
+            search,
+            clients,
+            ..row.clone()
+        };
         row.status = row.decide();
         rest.properties.insert(row.id, row);
     }

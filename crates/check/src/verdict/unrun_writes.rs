@@ -22,7 +22,10 @@ impl Search {
         let unrun = self.unrun_writes.get_or_init(|| self.find_unrun_writes());
         let access = unrun.iter().find(is_judged)?;
         let (place, text) = source_line(&self.query.model, access.code, access.pc);
-        Some(format!("no holder ever reaches `{}` ({place})", printable(&text)))
+        Some(format!(
+            "no holder ever reaches `{}` ({place})",
+            printable(&text)
+        ))
     }
 
     /// Leaves out those that a parameter turns off. Empty if the search was not complete.
@@ -67,9 +70,14 @@ fn stands_for(program: &Program, ran: &Access, other: &Access) -> bool {
         (Instruction::Write(_, ran_basis), Instruction::Write(_, basis)) => {
             let written = ran.values(program);
             (*ran_basis != Basis::Blind || *basis == Basis::Blind)
-                && other.values(program).iter().any(|data| written.contains(data))
+                && other
+                    .values(program)
+                    .iter()
+                    .any(|data| written.contains(data))
         }
-        (Instruction::Effect(ran_effect, _), Instruction::Effect(effect, _)) => ran_effect == effect,
+        (Instruction::Effect(ran_effect, _), Instruction::Effect(effect, _)) => {
+            ran_effect == effect
+        }
         _ => false,
     };
     has_same_subject && ran.client == other.client && (ran.is_by_holder || !other.is_by_holder)

@@ -23,8 +23,8 @@ pub(crate) use self::clients::location_at;
 pub(crate) use self::services::{instances, server_name};
 pub(crate) use self::shape::{Constant, Scalar, Shape};
 pub(crate) use self::slots::*;
+pub(crate) use self::types::{FIRST_MARK, MAX_FRESH_IDS, just_replaced, lowest};
 use self::types::{Limits, Shapes};
-pub(crate) use self::types::{MAX_FRESH_IDS, lowest};
 use crate::ir::to_i32;
 
 impl Layout {

@@ -148,8 +148,20 @@ impl Shapes<'_> {
             Type::Instant { past, ahead } => {
                 (Sort::Instant, -i32::from(past), ahead.into(), true, Plain)
             }
-            Type::Copy(data) => (Sort::Copy(data), 0, just_replaced(self.program).max(1), true, Plain),
-            Type::Version(data) => (Sort::Version(data), 0, just_replaced(self.program).max(1), true, Plain),
+            Type::Copy(data) => (
+                Sort::Copy(data),
+                0,
+                just_replaced(self.program).max(1),
+                true,
+                Plain,
+            ),
+            Type::Version(data) => (
+                Sort::Version(data),
+                0,
+                just_replaced(self.program).max(1),
+                true,
+                Plain,
+            ),
             Type::Queue(..) | Type::Set(..) | Type::Record(_) | Type::Table(..) | Type::Data(_) => {
                 return None;
             }

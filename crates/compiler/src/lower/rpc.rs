@@ -237,7 +237,9 @@ impl<'a> Builder<'a> {
                 .iter()
                 .zip(reply.values.items().iter().map(|it| &it.1));
             self.when(reply.status.is(status::YES).and(carries), |b| {
-                b.signal_snapshots(invocation.thread, values, |it| Signal::ReplyCarries(invocation.thread, it));
+                b.signal_snapshots(invocation.thread, values, |it| {
+                    Signal::ReplyCarries(invocation.thread, it)
+                });
             });
         }
         let positive = sum(replies.iter().map(|it| it.status.is(status::YES)));

@@ -46,7 +46,11 @@ impl Builder<'_> {
     pub(super) fn serve_value(&mut self, scope: &Scope, snapshot: &Snapshot) {
         let thread = scope.actor.thread(self.program);
         let served = |data, from, is_in_request| {
-            let window = if is_in_request { Window::Request } else { Window::Now };
+            let window = if is_in_request {
+                Window::Request
+            } else {
+                Window::Now
+            };
             Observation::Served(thread, data, from, window)
         };
         let copy = match snapshot {
@@ -83,10 +87,18 @@ impl Builder<'_> {
             0 => cell,
             _ => has_mark(&cell, mark).if_else(3, cell.gt(2).if_else(1, &cell)),
         };
-        let unmarked = [Provenance::Nothing, Provenance::Kept(false), Provenance::Kept(true)];
+        let unmarked = [
+            Provenance::Nothing,
+            Provenance::Kept(false),
+            Provenance::Kept(true),
+        ];
         let cases = unmarked.map(|from| (from, false)).into_iter();
         let marked = mark.map(|_| (Provenance::Kept(false), true));
-        self.switch(index, Vec::from_iter(cases.chain(marked)), |b, (from, is_marked)| body(b, from, is_marked));
+        self.switch(
+            index,
+            Vec::from_iter(cases.chain(marked)),
+            |b, (from, is_marked)| body(b, from, is_marked),
+        );
     }
 
     /// Emits a signal for each kind of snapshot in some values that a thread takes, outdated ones first.
@@ -112,7 +124,13 @@ fn has_mark(cell: &Expr, mark: Option<u8>) -> Expr {
 }
 
 /// Adds the conditions under which a value contains each kind of snapshot.
-fn find(ty: &Type, value: &Value, mark: Option<u8>, exists: &Expr, found: &mut BTreeMap<SnapshotOf, Expr>) {
+fn find(
+    ty: &Type,
+    value: &Value,
+    mark: Option<u8>,
+    exists: &Expr,
+    found: &mut BTreeMap<SnapshotOf, Expr>,
+) {
     if let Type::Copy(data) = *ty {
         let cell = value.number_or(-1).plus(1);
         let (is_replaced, is_marked) = (cell.binary(BinOp::Bit, 0), has_mark(&cell, mark));
@@ -121,7 +139,11 @@ fn find(ty: &Type, value: &Value, mark: Option<u8>, exists: &Expr, found: &mut B
             (false, true, is_marked),
             (true, false, cell.is(2)),
         ] {
-            let snapshot = SnapshotOf { is_current, is_recent, data };
+            let snapshot = SnapshotOf {
+                is_current,
+                is_recent,
+                data,
+            };
             let occurs = found.entry(snapshot).or_insert(FALSE);
             *occurs = occurs.or(exists.and(condition));
         }

@@ -11,7 +11,7 @@ use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, 
 use fencepost_semantics::interpreter::signal::Signal;
 
 use super::builder::{Builder, EXIT, Flag, Scratch};
-use super::expression::{member_type, type_of};
+use super::expression::member_type;
 use super::scope::Scope;
 use super::value::Value;
 use crate::ir::{Event, Expr, FALSE, Sort, Stmt, TRUE};

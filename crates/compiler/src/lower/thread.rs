@@ -288,69 +288,68 @@ impl<'a> Builder<'a> {
     fn thread_line(&mut self, scope: &Scope, point: Point, line: &Instruction) {
         let thread = scope.actor.thread(self.program);
         let declared = &self.program.threads[usize::from(thread)];
-match line {
-                Instruction::Step if point.progress != Progress::Idle => {
-                    if point.progress == Progress::Tested {
-                        self.set(self.slots_of(thread).stepped, 0);
-                    }
-                    self.yield_at(thread, point.pc, ZERO);
+        match line {
+            Instruction::Step if point.progress != Progress::Idle => {
+                if point.progress == Progress::Tested {
+                    self.set(self.slots_of(thread).stepped, 0);
                 }
-                Instruction::Wait { .. }
-                | Instruction::WaitUntil(_)
-                | Instruction::WaitAny
-                | Instruction::NextTick
-                    if point.resumed =>
-                {
-                    self.continue_at(scope, point, point.pc + 1);
-                }
-                Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
-                    self.yield_at(thread, point.pc, ZERO);
-                }
-                Instruction::Wait {
-                    least: min,
-                    most: max,
-                } => {
-                    let ticks = self.wait_length(scope, min, max.as_ref());
-                    self.yield_at(thread, point.pc, self.countdown(thread, &ticks));
-                }
-                Instruction::Await { within, .. } if !point.resumed => {
-                    self.yield_with_timeout(scope, point.pc, within.as_ref());
-                }
-                Instruction::Await { notice, into, .. } => {
-                    let arrived = self.has_notification(declared.client, *notice);
-
-                    let into = into.as_ref().map(|it| self.address(scope, it));
-                    self.branch(
-                        arrived,
-                        |b| {
-                            let value =
-                                b.take_notification(declared.client, *notice, into.as_ref());
-                            b.signal_notice(thread, *notice, &value);
-                        },
-                        |b| {
-                            into.iter().for_each(|it| {
-                                b.store(
-                                    it,
-                                    &Value::decode(&it.shape, &vec![ZERO; it.shape.size().into()]),
-                                );
-                            });
-                        },
-                    );
-                    self.goto_line(point.pc + 1);
-                }
-                Instruction::Call(call) if self.is_blocking(thread, point.pc, call) => {
-                    self.blocking_call(scope, point, call);
-                }
-                Instruction::StopThread(other) if *other != declared.number => {
-                    self.statement(scope, point, line);
-                }
-                Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
-                    self.signal_giving_up(thread, point.pc);
-                    self.stop_thread(thread);
-                    self.goto(EXIT);
-                }
-                _ => self.statement(scope, point, line),
+                self.yield_at(thread, point.pc, ZERO);
             }
+            Instruction::Wait { .. }
+            | Instruction::WaitUntil(_)
+            | Instruction::WaitAny
+            | Instruction::NextTick
+                if point.resumed =>
+            {
+                self.continue_at(scope, point, point.pc + 1);
+            }
+            Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
+                self.yield_at(thread, point.pc, ZERO);
+            }
+            Instruction::Wait {
+                least: min,
+                most: max,
+            } => {
+                let ticks = self.wait_length(scope, min, max.as_ref());
+                self.yield_at(thread, point.pc, self.countdown(thread, &ticks));
+            }
+            Instruction::Await { within, .. } if !point.resumed => {
+                self.yield_with_timeout(scope, point.pc, within.as_ref());
+            }
+            Instruction::Await { notice, into, .. } => {
+                let arrived = self.has_notification(declared.client, *notice);
+
+                let into = into.as_ref().map(|it| self.address(scope, it));
+                self.branch(
+                    arrived,
+                    |b| {
+                        let value = b.take_notification(declared.client, *notice, into.as_ref());
+                        b.signal_notice(thread, *notice, &value);
+                    },
+                    |b| {
+                        into.iter().for_each(|it| {
+                            b.store(
+                                it,
+                                &Value::decode(&it.shape, &vec![ZERO; it.shape.size().into()]),
+                            );
+                        });
+                    },
+                );
+                self.goto_line(point.pc + 1);
+            }
+            Instruction::Call(call) if self.is_blocking(thread, point.pc, call) => {
+                self.blocking_call(scope, point, call);
+            }
+            Instruction::StopThread(other) if *other != declared.number => {
+                self.statement(scope, point, line);
+            }
+            Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
+                self.signal_giving_up(thread, point.pc);
+                self.stop_thread(thread);
+                self.goto(EXIT);
+            }
+            _ => self.statement(scope, point, line),
+        }
     }
 
     /// The countdown of a wait. `wait 1` means the next tick, however the node's clock runs.
@@ -387,7 +386,11 @@ match line {
             finish(b, &replies, true);
         };
         self.branch(is_pending, resume, |b| {
-            if b.program.annotations.requests.begins_with_call(scope.code, point.pc) {
+            if b.program
+                .annotations
+                .requests
+                .begins_with_call(scope.code, point.pc)
+            {
                 b.begin_request(scope, thread);
             }
             b.signal_call(scope, call);

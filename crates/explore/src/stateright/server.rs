@@ -109,7 +109,7 @@ impl Stateright {
                 let path = route.strip_prefix("/.states")?;
                 self.json(|| {
                     self.routes.states(path, |step, entry| {
-                        responses::complete(step.state, entry, is_brief)
+                        responses::complete(step.state, entry, is_brief);
                     })
                 })
             }

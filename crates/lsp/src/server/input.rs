@@ -77,7 +77,7 @@ fn content_length(input: &mut impl BufRead) -> io::Result<Option<u64>> {
         }
         match String::from_utf8_lossy(&line).trim_end().split_once(": ") {
             Some((name, value)) if name.eq_ignore_ascii_case("Content-Length") => {
-                length = value.parse().ok()
+                length = value.parse().ok();
             }
             Some(_) => {}
             None => return Ok(length),

@@ -242,8 +242,9 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
         return pass::result(check, is_brief);
     }
     // The proofs may be about another model than the user has meant.
-    let is_claimed =
-        check.conclusion() == Conclusion::Fails || check.plan.model.omissions.is_empty() && !check.rows().any(PropertyResult::is_vacuous_gap);
+    let is_claimed = check.conclusion() == Conclusion::Fails
+        || check.plan.model.omissions.is_empty()
+            && !check.rows().any(PropertyResult::is_vacuous_gap);
     let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
     let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
     if check.conclusion() == Conclusion::Unknown

@@ -26,7 +26,11 @@ impl Severity {
             Severity::Harm
         } else if check.rows().any(PropertyResult::is_defect) {
             Severity::Defect
-        } else if check.rows().any(|row| is_unknown(row) || row.is_vacuous_gap()) || check.rows().all(|it| it.vacuity().is_some()) {
+        } else if check
+            .rows()
+            .any(|row| is_unknown(row) || row.is_vacuous_gap())
+            || check.rows().all(|it| it.vacuity().is_some())
+        {
             Severity::Undecided
         } else {
             Severity::Sound

@@ -81,7 +81,9 @@ pub(crate) fn block(
     if is_one_model && (verbose || !begins_with_fix(&variants)) {
         block.fix = fixes(&variants);
     }
-    block.fix.extend(checks.iter().find_map(verdict::way_out_of_vacuity));
+    block
+        .fix
+        .extend(checks.iter().find_map(verdict::way_out_of_vacuity));
     if !verbose && !variants.is_empty() {
         if is_one_model {
             block
@@ -100,7 +102,7 @@ pub(crate) fn block(
     let unrecorded = variants
         .iter()
         .filter(|check| !check.plan.is_beside_variants())
-.find(|check| check.rows().any(|row| row.status == Status::Violated));
+        .find(|check| check.rows().any(|row| row.status == Status::Violated));
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));

@@ -38,7 +38,10 @@ pub fn sentence(row: &PropertyResult) -> String {
                 annotations::obstacle(row).unwrap_or(why.to_string())
             ),
             Verdict::Unknown(why) => format!("{name} is {scoped}: {why}"),
-            _ => format!("the proof of {name} is vacuous: {}", row.vacuity().unwrap_or_default()),
+            _ => format!(
+                "the proof of {name} is vacuous: {}",
+                row.vacuity().unwrap_or_default()
+            ),
         },
         Status::Good | Status::Finding | Status::Note => match row.vacuity() {
             Some(vacuity) => format!("{name} is {scoped}, but {vacuity}"),
@@ -75,7 +78,10 @@ pub(crate) fn names_by<L: Into<String>>(
 /// What keeps a check from passing: "unknown: stuck-lock", "no evidence for lost-update, because no write is ever accepted".
 pub(crate) fn gaps(check: &CheckResult) -> Vec<String> {
     let mut groups = IndexMap::<Option<String>, Vec<&str>>::new();
-    for row in check.rows_by_weight().filter(|row| row.status == Status::Unknown) {
+    for row in check
+        .rows_by_weight()
+        .filter(|row| row.status == Status::Unknown)
+    {
         groups.entry(row.vacuity()).or_default().push(row.name());
     }
     let gap = |(vacuity, names): (Option<String>, Vec<&str>)| match vacuity {

@@ -106,7 +106,11 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
 
 fn of_warning<'a>(check: &CheckResult, warning: Warning<'a>) -> Annotation<'a> {
     Annotation {
-        severity: if check.plan.denies_warnings { Severity::Error } else { Severity::Warning },
+        severity: if check.plan.denies_warnings {
+            Severity::Error
+        } else {
+            Severity::Warning
+        },
         place: warning::place(warning),
         title: title(&check.plan, "a warning about the model"),
         message: format!("{}.", warning::message(warning)),
@@ -143,7 +147,11 @@ fn of_row<'a>(
     place: Place<'a>,
     invocation: &Invocation,
 ) -> Annotation<'a> {
-    let verdict = if row.is_vacuous_gap() { "vacuous" } else { row.predicate() };
+    let verdict = if row.is_vacuous_gap() {
+        "vacuous"
+    } else {
+        row.predicate()
+    };
     let title = title(&row.plan, &format!("{} is {verdict}", row.name()));
     let notes = row
         .trace()

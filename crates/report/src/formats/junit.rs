@@ -150,8 +150,14 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
         class: class(suite, &row.plan),
         name: row.name().to_string(),
         time: Some(row.search.found.statistics.time / share.max(1)),
-        outcome: configuration::of_property(check, row, invocation)
-            .outcome(if row.is_vacuous_gap() { "vacuous" } else { row.word() }, &evidence(row)),
+        outcome: configuration::of_property(check, row, invocation).outcome(
+            if row.is_vacuous_gap() {
+                "vacuous"
+            } else {
+                row.word()
+            },
+            &evidence(row),
+        ),
     }
 }
 

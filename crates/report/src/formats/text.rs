@@ -143,10 +143,7 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
         lines.extend(summary);
         lines.push(painted(tone, &format!("The verdicts are {expectations}:")));
     } else {
-        lines.push(painted(
-            tone,
-            &format!("{}: {expectations}", plan.name),
-        ));
+        lines.push(painted(tone, &format!("{}: {expectations}", plan.name)));
         lines.extend(summary);
     }
     lines.join("\n") + "\n"
@@ -306,7 +303,9 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
     if let Some(limit) = check.cut_off() {
         lines.push(format!("cut off by {limit}"));
     } else if check.plan.model.omissions.is_empty()
-        && check.rows().any(|row| row.status == Status::Unknown && !row.is_vacuous_gap())
+        && check
+            .rows()
+            .any(|row| row.status == Status::Unknown && !row.is_vacuous_gap())
     {
         lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
     }
@@ -330,11 +329,18 @@ fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<S
         Status::Unexpected(expected) => (expected.line, verdict::sentence(row)),
         Status::Violated if row.plan.is_beside_variants() => (
             row.plan.line,
-            format!("{} is {} with the file's own settings, which are checked because no variant is safe", row.name(), row.word()),
+            format!(
+                "{} is {} with the file's own settings, which are checked because no variant is safe",
+                row.name(),
+                row.word()
+            ),
         ),
         Status::Unknown if row.is_vacuous_gap() => {
             let expected = row.plan.expectation(row.id);
-            (expected.map_or(row.plan.line, |expected| expected.line), verdict::sentence(row))
+            (
+                expected.map_or(row.plan.line, |expected| expected.line),
+                verdict::sentence(row),
+            )
         }
         Status::Violated => (
             row.plan.line,

@@ -23,7 +23,7 @@ pub(super) fn section(
         let class = match row.outcome {
             FaultOutcome::Survives => "verdict proved",
             FaultOutcome::Breaks => "verdict violated",
-            FaultOutcome::Undecided => "verdict unknown",
+            FaultOutcome::PartlyJudged | FaultOutcome::Undecided => "verdict unknown",
             FaultOutcome::Enabled | FaultOutcome::NotApplicable => "verdict",
         };
         format!("<tr><th scope=\"row\">{fault}</th><td><span class=\"{class}\">{result}</span></td><td>{details}</td><td><code>{command}</code></td></tr>")

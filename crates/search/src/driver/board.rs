@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_semantics::property::{CheckId, CheckSet, Property};
+use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
 use crate::engine::Restart;

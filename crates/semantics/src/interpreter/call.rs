@@ -112,7 +112,8 @@ impl Run<'_> {
                 self.signal(Signal::ReplyArrives(invocation, *server));
             }
             if let (Outcome::Yes(values), true) = (outcome, carries) {
-                let snapshots = snapshots_in(operation.answers.iter().zip(values), self.mark_of(thread));
+                let snapshots =
+                    snapshots_in(operation.answers.iter().zip(values), self.mark_of(thread));
                 self.signal_all(
                     snapshots
                         .into_iter()

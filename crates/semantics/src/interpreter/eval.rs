@@ -99,7 +99,7 @@ impl<'a> Run<'a> {
                 Value::Snapshot {
                     data,
                     current: true,
- marks: 0,
+                    marks: 0,
                 }
             }
             Expr::IsStopped(number) => Value::YesNo(self.is_stopped(frame.executor, *number)),

@@ -38,7 +38,15 @@ impl Clone for Value {
             Value::Timer(it) => Value::Timer(it),
             Value::Instant(it) => Value::Instant(it),
             Value::Id { pool, number } => Value::Id { pool, number },
-            Value::Snapshot { data, current, marks } => Value::Snapshot { data, current, marks },
+            Value::Snapshot {
+                data,
+                current,
+                marks,
+            } => Value::Snapshot {
+                data,
+                current,
+                marks,
+            },
             Value::Grant { to, left } => Value::Grant { to, left },
             Value::Data => Value::Data,
             Value::Stamp(ref stamp) => Value::Stamp(stamp.clone()),

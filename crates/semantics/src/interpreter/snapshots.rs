@@ -17,7 +17,14 @@ pub(super) fn snapshots_in<'a>(
     let (mut todo, mut found) = (Vec::from_iter(values), BTreeSet::new());
     while let Some(pair) = todo.pop() {
         match pair {
-            (Type::Copy(_), &Value::Snapshot { data, current, marks }) => {
+            (
+                Type::Copy(_),
+                &Value::Snapshot {
+                    data,
+                    current,
+                    marks,
+                },
+            ) => {
                 found.insert(SnapshotOf {
                     is_recent: marks & mark != 0,
                     is_current: current,
@@ -96,7 +103,10 @@ impl Run<'_> {
 type Visit<'a> = dyn Fn(DataId, &mut bool, &mut u8) + 'a;
 
 /// Outdates the snapshots and versions of a protected value.
-pub(super) fn outdate(program: &Program, data: DataId) -> impl Fn(DataId, &mut bool, &mut u8) + use<> {
+pub(super) fn outdate(
+    program: &Program,
+    data: DataId,
+) -> impl Fn(DataId, &mut bool, &mut u8) + use<> {
     let all_marks = program.annotations.requests.all_marks();
     move |of, current, marks| {
         if of == data && *current {
@@ -108,7 +118,12 @@ pub(super) fn outdate(program: &Program, data: DataId) -> impl Fn(DataId, &mut b
 /// Visits the snapshots and versions within some values.
 pub(super) fn visit_in<'a>(values: impl IntoIterator<Item = &'a mut Value>, visit: &Visit<'_>) {
     fn descend(value: &mut Value, visit: &Visit<'_>) {
-        if let Value::Snapshot { data, current, marks } = value {
+        if let Value::Snapshot {
+            data,
+            current,
+            marks,
+        } = value
+        {
             visit(*data, current, marks);
         } else if let Some(all) = value.parts_mut() {
             all.iter_mut().for_each(|part| descend(part, visit));

@@ -160,7 +160,12 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
-                if self.program().annotations.requests.begins_with_call(frame.code, pc) {
+                if self
+                    .program()
+                    .annotations
+                    .requests
+                    .begins_with_call(frame.code, pc)
+                {
                     self.begin_request(id, frame);
                 }
                 self.signal_call(frame, call)?;

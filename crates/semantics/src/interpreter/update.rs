@@ -8,10 +8,10 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoff;
 use super::eval::holder;
-use super::run::{Executor, Fallible, Frame, ModelError, Run, thread_of};
 use super::observation::Window;
+use super::run::{Executor, Fallible, Frame, ModelError, Run, thread_of};
+use super::signal::{Agent, Signal};
 use super::snapshots::{outdate, visit_in, visit_stored};
-use super::signal::Signal;
 use super::state::{PendingNotification, Value};
 use super::{ClearedBy, Observation, Provenance};
 
@@ -324,16 +324,28 @@ impl Run<'_> {
         let (data, from, is_in_request) = match snapshot {
             Snapshot::LastRead(data) => (*data, Provenance::LastRead, thread.is_some()),
             Snapshot::Copy(copy) => match self.eval(frame, copy)? {
-                Value::Snapshot { data, current, marks } => {
+                Value::Snapshot {
+                    data,
+                    current,
+                    marks,
+                } => {
                     let mark = thread.map_or(0, |thread| self.mark_of(thread));
-                    let has_mark = if current { mark != 0 } else { marks & mark != 0 };
+                    let has_mark = if current {
+                        mark != 0
+                    } else {
+                        marks & mark != 0
+                    };
                     (data, Provenance::Kept(current), has_mark)
                 }
                 _ => return Err(self.error("`serve` of a snapshot that is `none`")),
             },
         };
         if let Some(thread) = thread_of(frame.executor) {
-            let window = if is_in_request { Window::Request } else { Window::Now };
+            let window = if is_in_request {
+                Window::Request
+            } else {
+                Window::Now
+            };
             self.emit(Observation::Served(thread, data, from, window));
         }
         Ok(())

@@ -57,6 +57,7 @@ mod unlocked_write;
 mod uses;
 mod workers;
 
+pub use applicability::has_blind_write;
 pub use beliefs::{belief_change, reads_beliefs};
 pub use check::{CheckId, CheckSet};
 pub use control_flow::can_execute_twice;
@@ -71,7 +72,6 @@ pub use liveness::response_conditions;
 pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size};
 pub use name::{Level, Property};
 pub use rivals::Rivals;
-pub use applicability::has_blind_write;
 pub use subjects::Subjects;
 pub use uses::Uses;
 pub use workers::Workers;

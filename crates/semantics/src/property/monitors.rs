@@ -5,8 +5,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::mode::UnlockedWrites;
+use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, ThreadId};
 
 use super::acquisition::Acquisition;
@@ -536,7 +536,9 @@ fn monitor(
         Property::FalseRejection => Arc::new(FalseRejection),
         Property::UnlockedWrite => match program.mode.unlocked_writes {
             UnlockedWrites::Tolerated | UnlockedWrites::Forbidden => Arc::new(UnlockedWrite),
-            UnlockedWrites::ForbiddenWithoutGrant => Arc::new(WriteWithoutGrant::new(layout, program)),
+            UnlockedWrites::ForbiddenWithoutGrant => {
+                Arc::new(WriteWithoutGrant::new(layout, program))
+            }
         },
         Property::BeliefWithoutEnd | Property::StuckLock | Property::WorkDone => return None,
     })

@@ -74,7 +74,9 @@ impl WriteWithoutGrant {
 
     fn flags_on_node(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = SlotIndex> {
         let node = |client| self.nodes[usize::from(client)];
-        let neighbours = self.clients().filter(move |other| node(*other) == node(client));
+        let neighbours = self
+            .clients()
+            .filter(move |other| node(*other) == node(client));
         neighbours.map(move |other| self.flag(lock, other))
     }
 }
@@ -84,10 +86,19 @@ impl Monitor for WriteWithoutGrant {
         if let Some((lock, client)) = input.grant {
             set(memory, self.flag(lock, client), 1);
         }
-        let is_blind = matches!(input.seen, Observation::Wrote { from: Provenance::Nothing, .. });
+        let is_blind = matches!(
+            input.seen,
+            Observation::Wrote {
+                from: Provenance::Nothing,
+                ..
+            }
+        );
         let intrudes = |(lock, client)| {
-            self.flags_on_node(lock, client).all(|flag| get(memory, flag) == 0)
-                && self.clients().any(|other| ghost.ledger.holds_quorum(memory, lock, other))
+            self.flags_on_node(lock, client)
+                .all(|flag| get(memory, flag) == 0)
+                && self
+                    .clients()
+                    .any(|other| ghost.ledger.holds_quorum(memory, lock, other))
         };
         (is_blind && wrote(ghost, input).is_some_and(intrudes)).into()
     }
@@ -97,7 +108,8 @@ impl Monitor for WriteWithoutGrant {
             footprint.change(self.flag(lock, client));
         }
         if let Some((lock, client)) = wrote(ghost, input) {
-            self.flags_on_node(lock, client).for_each(|flag| footprint.read(flag));
+            self.flags_on_node(lock, client)
+                .for_each(|flag| footprint.read(flag));
             for other in self.clients() {
                 ghost.ledger.add_quorum_reads(lock, other, footprint);
             }

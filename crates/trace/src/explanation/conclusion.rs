@@ -92,7 +92,8 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
         Witness::LostUpdate(it) => context.lost_update(it),
         Witness::StaleRead(it) => {
             let earlier = it.request_began.filter(|began| *began < it.used.step);
-            let request = earlier.map(|began| format!(" The request began at {}.", context.time(began)));
+            let request =
+                earlier.map(|began| format!(" The request began at {}.", context.time(began)));
             format!(
                 "At {}, {} serves {}.{}",
                 context.time(it.used.step),

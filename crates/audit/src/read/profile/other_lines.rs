@@ -10,6 +10,7 @@ use super::{Meaning, restart};
 use crate::event::Op;
 use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, SECOND};
+use crate::zone::Offset;
 
 /// So many lines stay as they are at each end of a log, and on each side of a restart. At two for each second, they cover a
 /// shutdown and a start.
@@ -169,7 +170,7 @@ impl OtherLines {
     /// The lines with one process id and one form of time, between two that the profile knows or two long silences.
     fn groups(&self, batch: &[Activity<Stamps>]) -> Vec<Group> {
         let time = |index: usize| batch[index].time.first.local;
-        let form = |stamp: Stamp| (stamp.missing, stamp.zone.map(|zone| zone.nanos()));
+        let form = |stamp: Stamp| (stamp.missing, stamp.zone.map(Offset::nanos));
         let mut silences =
             Vec::from_iter((1..batch.len()).map(|index| time(index).abs_diff(time(index - 1))));
         silences.sort_unstable();

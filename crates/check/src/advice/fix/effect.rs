@@ -32,7 +32,6 @@ impl Assessment {
     }
 }
 
-
 /// The results of one check.
 #[derive(Clone, Debug)]
 pub(super) struct Assessments {
@@ -201,9 +200,7 @@ impl<'a> Goal<'a> {
         let assessments = all.iter().map(|id| (*id, after.get(*id)));
         let remains = |id: &PropertyId| {
             before.get(*id) == Assessment::Violated
-                && (!fixed.is_note(*id)
-                    || self.violated.contains(id)
-                    || after.failing.contains(id))
+                && (!fixed.is_note(*id) || self.violated.contains(id) || after.failing.contains(id))
         };
         let has_lapsed = |id: &PropertyId| {
             matches!(

@@ -56,12 +56,14 @@ fn why_not_passing(check: &CheckResult) -> Option<String> {
         return None;
     }
     let mut rows = check.rows_by_weight();
-    Some(match rows.find(|row| status(row).conclusion() != Conclusion::Holds) {
-        Some(row) if row.vacuity().is_some() => format!("{} is already vacuous", row.id),
-        Some(row) => format!("{} is already {}", row.id, row.word()),
-        None if check.properties.is_empty() => "nothing was checked".to_owned(),
-        None => "the model has an error".to_owned(),
-    })
+    Some(
+        match rows.find(|row| status(row).conclusion() != Conclusion::Holds) {
+            Some(row) if row.vacuity().is_some() => format!("{} is already vacuous", row.id),
+            Some(row) => format!("{} is already {}", row.id, row.word()),
+            None if check.properties.is_empty() => "nothing was checked".to_owned(),
+            None => "the model has an error".to_owned(),
+        },
+    )
 }
 
 fn assessment(row: &PropertyResult) -> Assessment {
@@ -374,7 +376,10 @@ fn caveats(
         _ if check.rows().all(|it| !is_progress(it.id)) => {
             vec!["progress is not judged, and the rest holds".to_owned()]
         }
-        _ => vec![format!("all holds but {}, which is not judged", joined(excused.iter().map(ToString::to_string).collect(), "and"))],
+        _ => vec![format!(
+            "all holds but {}, which is not judged",
+            joined(excused.iter().map(ToString::to_string).collect(), "and")
+        )],
     };
     if let Kind::Crash(of) | Kind::Restart(of) = kind
         && let [Machine::Server(service, _), ..] = of[..]

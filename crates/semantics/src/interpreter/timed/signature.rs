@@ -167,7 +167,12 @@ impl SignatureBuilder<'_> {
             (_, Value::Id { pool, number }) => {
                 self.mention(place.then(*number), &Domain::Client, *pool);
             }
-            (_, Value::Snapshot { marks: marks @ 1.., .. }) => self.add(place.then(*marks).then(false)),
+            (
+                _,
+                Value::Snapshot {
+                    marks: marks @ 1.., ..
+                },
+            ) => self.add(place.then(*marks).then(false)),
             (_, Value::YesNo(it) | Value::Snapshot { current: it, .. }) => {
                 self.add(place.then(*it));
             }

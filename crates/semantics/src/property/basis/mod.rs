@@ -63,12 +63,21 @@ impl Bases {
     pub fn is_outdated<S: Store + ?Sized>(&self, store: &S, seen: &Observation) -> S::Term {
         match *seen {
             Observation::Wrote { thread, data, from } => self.is_lost(store, thread, data, from),
-            Observation::Served(thread, data, from, window) => self.is_stale(store, thread, data, from, window),
+            Observation::Served(thread, data, from, window) => {
+                self.is_stale(store, thread, data, from, window)
+            }
             _ => Term::number(0),
         }
     }
 
-    fn is_stale<S: Store + ?Sized>(&self, store: &S, thread: ThreadId, data: DataId, from: Provenance, window: Window) -> S::Term {
+    fn is_stale<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        thread: ThreadId,
+        data: DataId,
+        from: Provenance,
+        window: Window,
+    ) -> S::Term {
         let is_replaced = from == Provenance::Kept(false);
         let Some((table, replica)) = self.find(data) else {
             return Term::number((is_replaced && window == Window::Now).into());
@@ -86,7 +95,13 @@ impl Bases {
         }
     }
 
-    fn is_lost<S: Store + ?Sized>(&self, store: &S, thread: ThreadId, data: DataId, from: Provenance) -> S::Term {
+    fn is_lost<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        thread: ThreadId,
+        data: DataId,
+        from: Provenance,
+    ) -> S::Term {
         let Some((table, replica)) = self.find(data) else {
             return Term::number((from == Provenance::Kept(false)).into());
         };
@@ -182,7 +197,9 @@ fn with_each_provenance(seen: &Observation) -> impl Iterator<Item = Observation>
     ];
     all.into_iter().filter_map(move |from| match *seen {
         Observation::Wrote { thread, data, .. } => Some(Observation::Wrote { thread, data, from }),
-        Observation::Served(thread, data, _, window) => Some(Observation::Served(thread, data, from, window)),
+        Observation::Served(thread, data, _, window) => {
+            Some(Observation::Served(thread, data, from, window))
+        }
         _ => None,
     })
 }
@@ -223,8 +240,14 @@ impl Table {
                     self.write(store, request(thread), replica, from);
                 }
             }
-            Observation::Called { thread, service, operation, server, answer: Response::Yes, .. }
-                if service == self.service && self.operations.contains_key(&(service, operation)) => {
+            Observation::Called {
+                thread,
+                service,
+                operation,
+                server,
+                answer: Response::Yes,
+                ..
+            } if service == self.service && self.operations.contains_key(&(service, operation)) => {
                 self.note_answer(store, thread, server.into());
             }
             Observation::Sent {
@@ -313,7 +336,10 @@ impl Table {
                 }
             }
             Signal::WritesFrom(thread, data, snapshot) => {
-                match (self.replica(data), snapshot.and_then(|it| self.version(thread, it))) {
+                match (
+                    self.replica(data),
+                    snapshot.and_then(|it| self.version(thread, it)),
+                ) {
                     (Some(replica), Some(version)) => {
                         self.write_from(store, &self.party(thread).request, replica, version);
                     }

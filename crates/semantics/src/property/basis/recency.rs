@@ -105,7 +105,9 @@ impl Table {
                     .and(self.lacks_any(store, Version::Of(id)).is(0)),
             };
             for &cell in &row.recent {
-                put(store, cell, |store| get(store, cell).or(is_up_to_date(store)));
+                put(store, cell, |store| {
+                    get(store, cell).or(is_up_to_date(store))
+                });
             }
         }
         let replaced = &self.rows[self.stored[replica]];

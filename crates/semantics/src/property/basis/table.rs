@@ -49,7 +49,11 @@ pub(super) struct Row {
 impl Row {
     /// The cells that describe a version, whoever has it.
     pub(super) fn ancestry(&self) -> impl Iterator<Item = Cell> {
-        self.current.iter().chain(&self.inherited).chain(&self.recent).copied()
+        self.current
+            .iter()
+            .chain(&self.inherited)
+            .chain(&self.recent)
+            .copied()
     }
 
     pub(super) fn cells(&self) -> impl Iterator<Item = Cell> {
@@ -194,7 +198,8 @@ impl Builder<'_, '_> {
         for reader in &self.table.readers {
             // With one replica, whatever another client has written is up to date when it is read.
             let exists = replicas > 1 || client == Some(reader.client);
-            row.recent.push(cell(exists, format!(": recent for {}", reader.name), 1));
+            row.recent
+                .push(cell(exists, format!(": recent for {}", reader.name), 1));
         }
         self.table.rows.push(row);
         self.table.lasting.push(self.table.rows.len() - 1);
@@ -282,7 +287,11 @@ impl Table {
 
         let field = &program.data[usize::from(data)];
         let needs_initial = is_replicated || takes_snapshots || program.uses_initial_basis(data);
-        let readers = if checks_serves { Reader::all(program, &replicas, allocate) } else { Vec::new() };
+        let readers = if checks_serves {
+            Reader::all(program, &replicas, allocate)
+        } else {
+            Vec::new()
+        };
         let mut flag = |exists: bool, name| exists.then(|| allocate(name, 1, Owner::World));
         let written = (0..replicas.len())
             .map(|at| flag(needs_initial, format!("{} ({at}) is written", field.name)));

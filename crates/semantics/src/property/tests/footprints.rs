@@ -5,8 +5,8 @@ use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
 
 use super::*;
-use crate::interpreter::observation::Window;
 use crate::interpreter::observation::Observation::*;
+use crate::interpreter::observation::Window;
 use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
 use crate::property::fixtures::{Small, owner, place};
 use crate::slots::{Owner, SlotType};
@@ -116,7 +116,7 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
         WriteRefused(thread, data),
         Forgot(thread, data),
         Served(thread, data, from, Window::Now),
-Served(thread, data, from, Window::Request),
+        Served(thread, data, from, Window::Request),
         Stopped(thread),
         Ticked,
     ];

@@ -119,7 +119,9 @@ fn a_basis_that_is_replaced_during_a_request_is_stale_in_the_next() {
     harness.loses(OTHER);
     assert!(!harness.serves_stale_in(Provenance::LastRead, Window::Request));
     assert!(harness.serves_stale_in(Provenance::LastRead, Window::Now));
-    harness.monitors.observe_signal(&mut harness.memory, &Signal::BeginsRequest(0));
+    harness
+        .monitors
+        .observe_signal(&mut harness.memory, &Signal::BeginsRequest(0));
     harness.loses(OTHER);
     assert!(harness.serves_stale_in(Provenance::LastRead, Window::Request));
 }
