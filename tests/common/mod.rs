@@ -101,7 +101,7 @@ pub(crate) fn violable(model: &Model) -> CheckSet {
 pub(crate) fn task(model: &Model, asked: CheckSet) -> Task {
     Task {
         program: Arc::clone(&model.program),
-        asked: asked,
+        asked,
     }
 }
 
