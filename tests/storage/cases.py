@@ -9,12 +9,14 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 
-import psycopg2
+import psycopg
 import servers
-from stores import LOST, MYSQL, OPENING_BALANCE, PAGE, POSTGRESQL, STUCK, Row, execute, recipe, report, timeout_of
+from stores import LOST, MYSQL, OPENING_BALANCE, PAGE, POSTGRESQL, STUCK, Row, execute, recipe, report
 
 SKIPPED, STALLED, BLOCKED = "skips a job", "stalls until a timeout", "blocks the row"
 POOL_SIZE, WORKERS = 20, 25
+# The integers are equal as floating-point numbers, and the texts in most collations.
+SIMILAR_IDS = (*range(1790000000000000001, 1790000000000000011), "a", "A", "ä", "7", "07", "x" * 254 + "a", "x" * 255)
 tokens = itertools.count(1)
 
 
@@ -31,9 +33,8 @@ def debits(store):
     return OPENING_BALANCE - store.balance()
 
 
-def similar_ids(store):
-    """Runs each job twice. The integers are equal as floating-point numbers, and the texts in most collations."""
-    jobs = [*range(1790000000000000001, 1790000000000000011), "a", "A", "ä", "7", "07", "x" * 254 + "a", "x" * 255]
+def similar_ids(store: Row, jobs: tuple[int | str, ...] = SIMILAR_IDS) -> str | None:
+    """Runs each job twice."""
     store.reset()
     for job in jobs * 2:
         attempt(store, job)
@@ -112,16 +113,18 @@ def full_pool(store, pool, shares_transaction):
     try:
         with ThreadPoolExecutor(WORKERS) as threads:
             list(threads.map(work, range(WORKERS), timeout=120))
-    except psycopg2.errors.QueryCanceled:
+    except psycopg.errors.QueryCanceled:
         return STALLED
     return None if debits(store) == WORKERS else LOST
 
 
 def check_pgbouncer(server, row, rules):
-    settings = recipe("A row in SQL")["PostgreSQL, each connection"].replace("SET", "ALTER ROLE pooled SET")
+    settings = recipe("A row in SQL")["PostgreSQL, each connection"]
     with closing(server.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE ROLE pooled LOGIN SUPERUSER")
-        list(execute(cursor, POSTGRESQL, settings, timeout_of(60)))
+        list(execute(cursor, POSTGRESQL, settings, {"seconds": 60}))
+        for (name,) in cursor.execute("SELECT name FROM pg_settings WHERE source = 'session'").fetchall():
+            cursor.execute(f"ALTER ROLE pooled SET {name} FROM CURRENT")
     with servers.pgbouncer(server, "pooled", POOL_SIZE) as pool:
         for rule in rules:
             with row(rule) as store:
@@ -148,4 +151,6 @@ def check_sql(server, dialect, rules):
         with row("cas", r"CAST| AS CHAR\(255\)") as store:
             yield report("MySQL, cas without `CAST`, similar ids", similar_ids(store), SKIPPED)
     else:
+        with row("cas") as store:
+            yield report("PostgreSQL, cas, an id with a trailing space", similar_ids(store, ("a", "a ")), SKIPPED)
         yield from check_pgbouncer(server, row, rules)

@@ -3,23 +3,22 @@
 The process stops only where the test asks it to. It learns of a fault only from its drivers.
 """
 
-import select
+import signal
 import time
 from contextlib import suppress
 from dataclasses import dataclass
 
-import psycopg2
+import psycopg
 import redis
-from psycopg2.extensions import POLL_OK, POLL_READ, set_wait_callback
 from servers import HOST, connect_to_postgresql
-from stores import POSTGRESQL, Refused, execute, timeout_of
+from stores import POSTGRESQL, Refused, execute
 
 # In seconds. The lease and the storage's timeout are the defaults of the models.
 LEASE, STORAGE_TIMEOUT, REDIS_TIMEOUT, RETRY_DELAY = 30, 60, 5, 0.25
 # Where a client can stop, in order.
 READY, READ, UPDATED, COMMITTED, FINISHED = "ready", "read", "updated", "committed", "finished"
 DEBITS = {"a": 10, "b": 1}
-ERRORS = (Refused, psycopg2.OperationalError, psycopg2.InterfaceError, redis.RedisError)
+ERRORS = (Refused, psycopg.OperationalError, psycopg.InterfaceError, redis.RedisError)
 
 
 class RedisLock:
@@ -59,19 +58,15 @@ class Job:
     unlocks_early: bool
 
 
+def time_out(*_: object) -> None:
+    raise psycopg.OperationalError("timeout")
+
+
 class Client:
     def __init__(self, job, pipe):
         self.job, self.pipe, self.stop = job, pipe, READY
         self.lock, self.is_holding, self.storage = job.lock(job.lock_port, job.key), False, None
-        set_wait_callback(self.wait_for_answer)
-
-    def wait_for_answer(self, connection):
-        """Gives the storage's connection a timeout, which psycopg2 lacks."""
-        timeout = STORAGE_TIMEOUT if connection is self.storage else None
-        while (state := connection.poll()) != POLL_OK:
-            reading, writing = ([connection], []) if state == POLL_READ else ([], [connection])
-            if not any(select.select(reading, writing, [], timeout)):
-                raise psycopg2.OperationalError("timeout")
+        signal.signal(signal.SIGALRM, time_out)
 
     def reach(self, point):
         if point in (self.stop, FINISHED):
@@ -82,10 +77,15 @@ class Client:
         options = f"-c search_path=run{self.job.key} -c application_name={self.job.name}"
         self.storage = connect_to_postgresql(self.job.storage_port, options=options)
         # The server's timeout is too long to discard a late write, so only the rule can refuse it.
-        self.execute(self.job.parts.get("PostgreSQL, each connection", ""), timeout_of(2 * STORAGE_TIMEOUT))
+        self.execute(self.job.parts.get("PostgreSQL, each connection", ""), {"seconds": 2 * STORAGE_TIMEOUT})
 
-    def execute(self, code, values):
-        list(execute(self.storage.cursor(), POSTGRESQL, code, values))
+    def execute(self, code: str, values: dict[str, object]) -> None:
+        """Gives the storage's statements a timeout, which psycopg lacks."""
+        signal.alarm(STORAGE_TIMEOUT)
+        try:
+            list(execute(self.storage.cursor(), POSTGRESQL, code, values))
+        finally:
+            signal.alarm(0)
 
     def release(self):
         if self.is_holding:

@@ -16,7 +16,7 @@ from stores import LOST, OPENING_BALANCE, POSTGRESQL, STUCK, TWICE, execute
 PATIENCE = 120
 # Forked processes share their memory, and the fork server has none of the test's threads and sockets.
 processes = multiprocessing.get_context("forkserver")
-processes.set_forkserver_preload(["boto3", "psycopg2", "pymysql", "redis"])
+processes.set_forkserver_preload(["boto3", "psycopg", "pymysql", "redis"])
 
 # The trigger tells the test which writes have been committed. No client reads its table.
 TABLES = """
@@ -91,7 +91,8 @@ class Run:
             wait([process.pipe for process in unfinished if process.point is None], timeout=1)
 
         with closing(self.storage.connect()) as connection, connection.cursor() as cursor:
-            cursor.execute(f"SET search_path = run{self.key}; SELECT balance, ARRAY(TABLE commits) FROM accounts")
+            cursor.execute(f"SET search_path = run{self.key}")
+            cursor.execute("SELECT balance, ARRAY(TABLE commits) FROM accounts")
             balance, commits = cursor.fetchone()
         counts = Counter(commits)
         harms = {

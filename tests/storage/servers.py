@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 import boto3
-import psycopg2
+import psycopg
 import pymysql
 import redis
 from botocore.config import Config
@@ -66,7 +66,7 @@ def running(command, port, connect, *, prepare=None, files=None, stop=signal.SIG
             while True:
                 try:
                     return connect().close()
-                except (psycopg2.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError) as error:
+                except (psycopg.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError) as error:
                     if process.poll() is not None or time.monotonic() > deadline:
                         raise failure() from error
                     time.sleep(0.2)
@@ -89,7 +89,7 @@ def running(command, port, connect, *, prepare=None, files=None, stop=signal.SIG
 
 
 def connect_to_postgresql(port, user="postgres", **options):
-    connection = psycopg2.connect(
+    connection = psycopg.connect(
         host=HOST, port=port, user=user, dbname="postgres", sslmode="disable", gssencmode="disable", **options
     )
     connection.autocommit = True

@@ -46,7 +46,7 @@ POSTGRESQL = Dialect(
     "PostgreSQL",
     "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL",
     "SELECT count(*) FROM pg_locks WHERE NOT granted",
-    lambda error: getattr(error, "pgcode", None) in ("40001", "40P01", "23505"),
+    lambda error: getattr(error, "sqlstate", None) in ("40001", "40P01", "23505"),
 )
 MYSQL = Dialect(
     "MySQL",
@@ -74,11 +74,6 @@ def execute(cursor, dialect, code, values):
         yield statement
 
 
-def timeout_of(seconds):
-    """The parameters of a connection's second timeout."""
-    return {"seconds": seconds, "milliseconds": seconds * 1000}
-
-
 def report(name, found, expected):
     """Prints and returns whether the harm that was found, if any, is the expected one."""
     has_passed = found == expected
@@ -98,7 +93,7 @@ class Row:
             list(self.run(self.observer, part, {}))
         for cursor in self.cursors:
             cursor.execute(f"{dialect.set_isolation} {isolation}")
-            list(self.run(cursor, f"{dialect.name}, each connection", timeout_of(timeout)))
+            list(self.run(cursor, f"{dialect.name}, each connection", {"seconds": timeout}))
 
     def close(self):
         for cursor in (self.observer, *self.cursors):
