@@ -7,18 +7,19 @@ import signal
 import time
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 
 import psycopg
 import redis
-from servers import HOST, connect_to_postgresql
+from servers import HOST, ask_consul, connect_to_postgresql
 from stores import POSTGRESQL, Refused, execute
 
-# In seconds. The lease and the storage's timeout are the defaults of the models.
-LEASE, STORAGE_TIMEOUT, REDIS_TIMEOUT, RETRY_DELAY = 30, 60, 5, 0.25
+# In seconds. The lease and the timeouts are the defaults of the models.
+LEASE, STORAGE_TIMEOUT, REDIS_TIMEOUT, RETRY_DELAY = 30, 60, 60, 0.25
 # Where a client can stop, in order.
 READY, READ, UPDATED, COMMITTED, FINISHED = "ready", "read", "updated", "committed", "finished"
 DEBITS = {"a": 10, "b": 1}
-ERRORS = (Refused, psycopg.OperationalError, psycopg.InterfaceError, redis.RedisError)
+ERRORS = (Refused, psycopg.OperationalError, psycopg.InterfaceError, redis.RedisError, ConnectionError)
 
 
 class RedisLock:
@@ -32,24 +33,54 @@ class RedisLock:
 
 
 class PostgresLock:
-    """An advisory lock of a session, on a connection of its own."""
+    """An advisory lock of a session, on a connection of its own. The locking statement returns a token."""
 
-    def __init__(self, port, key):
-        self.port, self.key, self.connection = port, key, connect_to_postgresql(port)
+    LOCK = "SELECT nextval('tokens') AS token FROM pg_advisory_lock(:id);"
+    UNLOCK = "SELECT pg_advisory_unlock(:id);"
 
-    def acquire(self):
+    def __init__(self, port: int, key: int) -> None:
+        self.port, self.values, self.connection = port, {"id": key}, connect_to_postgresql(port)
+        self.connection.execute("CREATE SEQUENCE IF NOT EXISTS tokens")
+
+    def acquire(self) -> int:
         if self.connection.closed:
             self.connection = connect_to_postgresql(self.port)
-        self.connection.cursor().execute("SELECT pg_advisory_lock(%s)", [self.key])
+        list(execute(self.connection.cursor(), POSTGRESQL, self.LOCK, self.values))
+        return self.values["token"]
 
-    def release(self):
-        self.connection.cursor().execute("SELECT pg_advisory_unlock(%s)", [self.key])
+    def release(self) -> None:
+        list(execute(self.connection.cursor(), POSTGRESQL, self.UNLOCK, self.values))
+
+
+class PostgresTransactionLock(PostgresLock):
+    """Its token is not committed until the release."""
+
+    LOCK = "BEGIN; SELECT nextval('tokens') AS token FROM pg_advisory_xact_lock(:id);"
+    UNLOCK = "COMMIT;"
+
+
+class ConsulLock:
+    """A key, held by a session with the default lock-delay. The session has no TTL, so only a fault can end it."""
+
+    def __init__(self, port: int, key: int) -> None:
+        self.put, self.key, self.session = partial(ask_consul, port, "PUT"), key, ""
+
+    def acquire(self) -> None:
+        self.session = self.put("session/create")["ID"]
+        while not self.put(f"kv/{self.key}?acquire={self.session}"):
+            time.sleep(RETRY_DELAY)
+
+    def release(self) -> None:
+        self.put(f"kv/{self.key}?release={self.session}")
+
+
+Lock = RedisLock | PostgresLock | ConsulLock
 
 
 @dataclass
 class Job:
     name: str
-    lock: type[RedisLock | PostgresLock]
+    lock: type[Lock]
     lock_port: int
     key: int
     storage_port: int
@@ -94,11 +125,11 @@ class Client:
                 self.lock.release()
 
     def attempt(self):
-        self.lock.acquire()
+        token = self.lock.acquire()
         self.is_holding = True
         if self.storage.closed:
             self.connect()
-        values = {"job": self.job.name}
+        values = {"job": self.job.name, "token": token}
         self.execute(self.job.parts["Read"], values)
         if values.get("done"):
             return

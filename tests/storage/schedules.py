@@ -9,6 +9,7 @@ from functools import partial
 
 from client import COMMITTED, FINISHED, LEASE, READ, STORAGE_TIMEOUT, UPDATED
 from proxy import ANSWERS, REQUESTS
+from run import Run
 
 # In seconds. The first is the default of `work`. The second outlasts the lease, within PostgreSQL's default `pause`.
 SHORT, LONG = 5, LEASE + 20
@@ -67,6 +68,16 @@ def lost_grant(run):
     reconnect_later(run)
 
 
+def late_grant(run: Run) -> None:
+    """The answer arrives as soon as B has the lock too, or else after longer than a lease."""
+    run.to_lock.hold(ANSWERS)
+    run.a.resume(READ)
+    run.to_lock.wait_until_caught()
+    run.b.run_until(READ, LONG)
+    run.to_lock.heal()
+    run.a.reach(READ)
+
+
 def silent_network(run):
     run.a.reach(READ)
     run.to_lock.hold(REQUESTS)
@@ -88,6 +99,12 @@ def restart(point, run):
     run.b.run_until(FINISHED, SHORT)
 
 
+def restart_during_long_work(run: Run) -> None:
+    run.a.reach(READ)
+    run.lock_server.restart()
+    run.b.reach(FINISHED)
+
+
 def lost_answer(run):
     send_commit(run, ANSWERS)
     run.b.run_until(READ, SHORT)
@@ -99,19 +116,22 @@ def at_each_point(schedule):
     return {f"after it has {point}": partial(schedule, point) for point in (READ, UPDATED, COMMITTED)}
 
 
-NO_FAULT, RESTART = "No fault", "The lock service restarts"
+# By their values of `only-fault`.
+NO_FAULT, CUT_OFF, RESTART = "none", "cut-off", "restart"
 ROWS = {
     NO_FAULT: {"slow work": slow_work, "a slow commit": slow_commit},
-    "The holder pauses": at_each_point(pause),
-    "The holder crashes": at_each_point(crash) | {"with its commit on the way": crash_while_committing},
-    "It is cut off from the lock": {
+    "pause": at_each_point(pause),
+    "crash": at_each_point(crash) | {"with its commit on the way": crash_while_committing},
+    CUT_OFF: {
         "a lost grant": lost_grant,
+        "a late grant": late_grant,
         "a silent network": silent_network,
         "a dropped connection": dropped_connection,
     },
     RESTART: {"after the holder has read": partial(restart, READ)},
-    "A write arrives late": {"a late commit": partial(slow_commit, delay=STORAGE_TIMEOUT + 20)},
-    "The answer to a write is lost": {"a dropped connection": lost_answer},
+    "late-request": {"a late commit": partial(slow_commit, delay=STORAGE_TIMEOUT + 20)},
+    "lost-answer": {"a dropped connection": lost_answer},
 }
 # An early unlock does its harm without any fault.
 EARLY_UNLOCK = {NO_FAULT: {"a slow commit": slow_commit}}
+ONLY_RESTART = {RESTART: {"the holder works until B has finished": restart_during_long_work}}

@@ -1,16 +1,20 @@
 """Starts scratch servers on loopback. Each context manager yields a `Server`."""
 
+import json
 import os
 import signal
 import socket
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
+from http import HTTPStatus
+from http.client import HTTPConnection
 from pathlib import Path
+from typing import Any
 
 import boto3
 import psycopg
@@ -22,13 +26,14 @@ from botocore.exceptions import BotoCoreError, ClientError
 HOST = "127.0.0.1"
 CREDENTIAL = "fencepost"
 NOBODY = 65534
+NOT_READY = (psycopg.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError, ConnectionError)
 
 
 @dataclass
 class Server:
     port: int
     connect: Callable
-    # Ends the server without a clean shutdown, and starts it again on the same files.
+    # Ends the server with its signal `stop`, and starts it again on the same files.
     restart: Callable[[], None]
 
 
@@ -66,7 +71,7 @@ def running(command, port, connect, *, prepare=None, files=None, stop=signal.SIG
             while True:
                 try:
                     return connect().close()
-                except (psycopg.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError) as error:
+                except NOT_READY as error:
                     if process.poll() is not None or time.monotonic() > deadline:
                         raise failure() from error
                     time.sleep(0.2)
@@ -96,16 +101,21 @@ def connect_to_postgresql(port, user="postgres", **options):
     return connection
 
 
-def postgresql():
+def postgresql(options: str = "") -> AbstractContextManager[Server]:
     port = free_port()
     programs = max(Path("/usr/lib/postgresql").iterdir()) / "bin"
     return running(
-        f"{programs}/postgres -D data -h {HOST} -p {port} -k {{}} -F -N 300",
+        f"{programs}/postgres -D data -h {HOST} -p {port} -k {{}} -F -N 300 {options}",
         port,
         partial(connect_to_postgresql, port),
         prepare=f"{programs}/initdb -D data -U postgres --auth trust --no-sync -E UTF8",
         stop=signal.SIGQUIT,
     )
+
+
+def idle_postgresql() -> AbstractContextManager[Server]:
+    """No background process writes to the log. Such a write would also save an uncommitted `nextval`, by chance."""
+    return postgresql("-c autovacuum=off -c wal_level=minimal -c max_wal_senders=0")
 
 
 def pgbouncer(database, user, size):
@@ -135,6 +145,44 @@ def redis_server():
         return client
 
     return running(f"redis-server --bind {HOST} --port {port}", port, connect)
+
+
+def ask_consul(port: int, method: str, path: str) -> Any:
+    with closing(HTTPConnection(HOST, port)) as connection:
+        connection.request(method, f"/v1/{path}")
+        response = connection.getresponse()
+        if response.status != HTTPStatus.OK:
+            raise ConnectionError(response.read())
+        return json.load(response)
+
+
+def consul_agent(name: str, gossip_port: int, options: str, stop: signal.Signals) -> AbstractContextManager[Server]:
+    port = free_port()
+    ports = {"http": port, "serf_lan": gossip_port, "server": free_port(), "serf_wan": -1, "dns": -1, "grpc": -1}
+
+    def connect() -> HTTPConnection:
+        if [check["Status"] for check in ask_consul(port, "GET", f"health/node/{name}")] != ["passing"]:
+            raise ConnectionError(f"{name} has not joined the cluster")
+        return HTTPConnection(HOST, port)
+
+    return running(
+        f"consul agent -node {name} -data-dir data -bind {HOST} -client {HOST} -config-file settings.json {options}",
+        port,
+        connect,
+        files={"settings.json": json.dumps({"ports": ports, "disable_update_check": True})},
+        stop=stop,
+    )
+
+
+@contextmanager
+def consul() -> Iterator[Server]:
+    """A client agent, whose restart is orderly: it leaves the cluster and joins again. Its server keeps running."""
+    port = free_port()
+    with (
+        consul_agent("server", port, "-server -bootstrap", signal.SIGKILL),
+        consul_agent("client", free_port(), f"-retry-join {HOST}:{port}", signal.SIGTERM) as agent,
+    ):
+        yield agent
 
 
 def mysql():

@@ -5,81 +5,121 @@ have their real lengths, so all schedules run at the same time, each with its ow
 """
 
 import itertools
-import re
+import json
 import resource
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
-from dataclasses import dataclass
+from contextlib import AbstractContextManager, ExitStack
+from dataclasses import dataclass, field
+from functools import cache
 
-import servers
-from client import PostgresLock, RedisLock
+from client import ConsulLock, Lock, PostgresLock, PostgresTransactionLock, RedisLock
 from run import Run
-from schedules import EARLY_UNLOCK, RESTART, ROWS, SHORT
+from schedules import CUT_OFF, EARLY_UNLOCK, NO_FAULT, ONLY_RESTART, RESTART, ROWS, SHORT
+from servers import Server, consul, idle_postgresql, postgresql, redis_server
 from stores import LOST, STUCK, TWICE, recipe, report
 
-LOCKS = {"redis-single": (RedisLock, servers.redis_server), "postgres-locks": (PostgresLock, servers.postgresql)}
-UNLOCKS_EARLY = "unlock=before-commit"
-BOUNDED_PAUSE = " for up to 60 s"
-COLUMNS = {
-    "As it is": {
+Schedules = dict[str, Callable[[Run], None]]
+SAFE, UNLOCKS_EARLY, READS = "safe", "--set unlock=before-commit", "--fencing reads"
+# The statements, by the value of `--fencing`.
+RULES = {
+    "off": {
         "Read": "SELECT balance FROM accounts WHERE id = :id;",
         "Write": "BEGIN; UPDATE accounts SET balance = :new WHERE id = :id; COMMIT;",
     },
-    "With a version column": recipe("A row in SQL") | recipe("cas"),
+    "cas": recipe("A row in SQL") | recipe("cas"),
+    "reads": recipe("A row in SQL") | recipe("reads"),
 }
 
 
 @dataclass
+class Table:
+    arguments: str
+    lock: type[Lock]
+    start: Callable[[], AbstractContextManager[Server]]
+    rows: dict[str, Schedules]
+    # Cells under "As it is" that must have this text, so that the model and the schedules cannot both miss a harm.
+    known: dict[str, str] = field(default_factory=dict)
+    work: str = f"works for up to {SHORT} s"
+
+
+TABLES = [
+    Table("redis-single", RedisLock, redis_server, ROWS, {CUT_OFF: LOST}),
+    Table(f"redis-single {UNLOCKS_EARLY}", RedisLock, redis_server, EARLY_UNLOCK, {NO_FAULT: LOST}),
+    Table("postgres-locks", PostgresLock, postgresql, ROWS),
+    Table(f"postgres-locks {UNLOCKS_EARLY}", PostgresLock, postgresql, EARLY_UNLOCK, {NO_FAULT: LOST}),
+    Table(f"postgres-locks {READS}", PostgresLock, idle_postgresql, ONLY_RESTART, {RESTART: SAFE}),
+    Table(
+        f"postgres-locks {READS} --set locking=transaction",
+        PostgresTransactionLock,
+        idle_postgresql,
+        ONLY_RESTART,
+        {RESTART: LOST},
+    ),
+    Table("consul", ConsulLock, consul, {NO_FAULT: ROWS[NO_FAULT]} | ONLY_RESTART, {RESTART: LOST}, "for any time"),
+]
+
+
+@dataclass
 class Cell:
-    lock: str
-    unlocks_early: bool
+    table: Table
     row: str
-    column: str
+    rule: str
     text: str
-    schedules: dict[str, Callable]
+    schedules: Schedules
 
 
-def cells(fencepost, lock, unlocks_early):
-    command = [fencepost, "check", lock, "--storage", "sql", *(["--set", UNLOCKS_EARLY] if unlocks_early else [])]
+def cells(fencepost: str, table: Table) -> Iterator[Cell]:
+    command = [fencepost, "check", *table.arguments.split(), "--storage", "sql", "--format", "json"]
     result = subprocess.run(command, capture_output=True, text=True)
-    table = re.search(r"^ +As it is.*\n(.+\n)+", result.stdout, re.M)
-    assert table, f"{command} has printed no table:\n{result.stdout}{result.stderr}"
-    assert f"works for up to {SHORT} s" in result.stdout, f"the table assumes other work:\n{result.stdout}"
-    (_, *columns), *rows = (re.split(" {2,}", line) for line in table[0].splitlines())
-    assert columns == list(COLUMNS), f"the table and the test have different columns:\n{table[0]}"
-    texts = {label.removesuffix(BOUNDED_PAUSE): rest for label, *rest in rows}
-    assert list(texts) == list(ROWS), f"the table and the test have different rows:\n{table[0]}"
-    for row, schedules in (EARLY_UNLOCK if unlocks_early else ROWS).items():
-        for column, text in zip(columns, texts[row], strict=True):
-            yield Cell(lock, unlocks_early, row, column, text, schedules)
+    assert result.stdout, f"{command} has printed no report:\n{result.stderr}"
+    answer = json.loads(result.stdout)["runs"][0]["single_faults"]
+    shown = f"{table.arguments}: {json.dumps(answer, indent=2)}"
+    assert table.work in answer["assumptions"], f"the table assumes other work:\n{shown}"
+    rows = {row["only_fault"]: row for row in answer["rows"] if row["only_fault"]}
+    assert list(rows) == list(ROWS), f"the table and the test have different rows:\n{shown}"
+    for name, text in table.known.items():
+        assert rows[name]["as_it_is"] == text, f"the row `{name}` must say `{text}`:\n{shown}"
+
+    codes = [{SAFE: 0, LOST: 1, TWICE: 1, "undecided": 3}[row["as_it_is"]] for row in rows.values()]
+    assert [row["exit_code"] for row in rows.values()] == codes, f"a row has the wrong exit code:\n{shown}"
+    assert result.returncode == (1 if 1 in codes else max(codes)), f"exit code {result.returncode} for {shown}"
+
+    for name, schedules in table.rows.items():
+        if READS in table.arguments:
+            yield Cell(table, name, "reads", rows[name]["as_it_is"], schedules)
+        else:
+            assert answer["rule"] == "cas", f"the table and the test have different columns:\n{shown}"
+            yield Cell(table, name, "off", rows[name]["as_it_is"], schedules)
+            yield Cell(table, name, "cas", rows[name]["with_rule"], schedules)
 
 
-def check(cell, harms):
-    """A cell names only its worst harm. The recipe must have none, whatever the table says."""
+def check(cell: Cell, harms: dict[str, set[str]]) -> bool:
+    """A cell names only its worst harm. `cas` must have none, whatever the table says."""
     found = next((harm for harm in (STUCK, LOST, TWICE) if any(harm in some for some in harms.values())), None)
-    name = f"{cell.lock}{', early unlock' if cell.unlocks_early else ''} | {cell.row} | {cell.column}"
-    has_passed = report(name, found, None if cell.text == "safe" else cell.text)
+    name = f"{cell.table.arguments} | {cell.row} | {'With a version column' if cell.rule == 'cas' else 'As it is'}"
+    has_passed = report(name, found, None if cell.text == SAFE else cell.text)
     for schedule, some in harms.items():
-        print(f"         {schedule}: {', '.join(sorted(some)) or 'safe'}")
-    return has_passed and (cell.column == "As it is" or not found)
+        print(f"         {schedule}: {', '.join(sorted(some)) or SAFE}")
+    return has_passed and not (cell.rule == "cas" and found)
 
 
-def main(fencepost):
-    expected = [cell for lock in LOCKS for early in (False, True) for cell in cells(fencepost, lock, early)]
+def main(fencepost: str) -> int:
+    expected = [cell for table in TABLES for cell in cells(fencepost, table)]
     # The pipes and sockets of all runs exceed the usual soft limit.
     _, limit = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
     with ExitStack() as stack:
-        storage, keys = stack.enter_context(servers.postgresql()), itertools.count()
-        shared = {lock: stack.enter_context(start()) for lock, (_, start) in LOCKS.items()}
+        storage, keys = stack.enter_context(postgresql()), itertools.count()
+        shared = cache(lambda start: stack.enter_context(start()))
 
-        def prepare(cell):
-            lock, start = LOCKS[cell.lock]
-            server = stack.enter_context(start()) if cell.row == RESTART else shared[cell.lock]
-            return Run(stack, next(keys), lock, server, storage, COLUMNS[cell.column], cell.unlocks_early)
+        def prepare(cell: Cell) -> Run:
+            table = cell.table
+            server = stack.enter_context(table.start()) if cell.row == RESTART else shared(table.start)
+            unlocks_early = UNLOCKS_EARLY in table.arguments
+            return Run(stack, next(keys), table.lock, server, storage, RULES[cell.rule], unlocks_early)
 
         # Every process is ready before any schedule starts, so that no start-up takes from a schedule's time.
         runs = [{name: prepare(cell) for name in cell.schedules} for cell in expected]
