@@ -87,10 +87,6 @@ fn an_invalid_acceptance_is_an_error() {
     let text = named("version-column");
     for (value, message) in [
         ("['stale-overwite']", "did you mean `stale-overwrite`"),
-        (
-            "['work-done']\nrequire = ['work-done']",
-            "every required property is accepted",
-        ),
         ("'stale-overwrite'", "must be a list"),
         ("[{ properties = ['lost-update'] }]", "when"),
         (

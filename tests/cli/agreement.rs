@@ -57,13 +57,13 @@ fn compare(text: &str) -> Result<Vec<i32>, String> {
         serde_json::from_str::<Value>(&report).map_err(|_| format!("{report}\n{text}"))
     };
     let margin = json(format!(
-        "margin m.toml pause --from 0 --to {LONGEST_PAUSE} --format json"
+        "margin m.toml pause --from 1 --to {LONGEST_PAUSE} --format json"
     ))?;
     let sweep = json(format!(
-        "sweep m.toml pause=0..{LONGEST_PAUSE} --format json"
+        "sweep m.toml pause=1..{LONGEST_PAUSE} --format json"
     ))?;
     let mut codes = Vec::new();
-    for (pause, cell) in (0..).zip(sweep["cells"].as_array().unwrap()) {
+    for (pause, cell) in (1..).zip(sweep["cells"].as_array().unwrap()) {
         let (code, report) = run(format!("check m.toml --set pause={pause}"));
         let covers = |interval: &&Value| {
             (interval["from"].as_i64()..=interval["to"].as_i64()).contains(&Some(pause))

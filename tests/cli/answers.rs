@@ -130,7 +130,7 @@ fn a_failure_without_a_fix_has_the_usual_repair_as_not_checked() {
         "{fix}"
     );
     assert!(
-        fix.contains("belief-overlap (not checked): Act as holder only"),
+        fix.contains("unlocked-write (not checked): Write only after"),
         "{fix}"
     );
 }
@@ -140,7 +140,7 @@ fn an_expected_fail_open_does_not_end_in_passed() {
     let directory = directory_with(&[("m.toml", &model("cli/models/fail-open"))]);
     shows(&run_in(&directory, "check m.toml --save-expect"), 0, &[]);
     let parts = [
-        "fail-open: violates belief-overlap with 1 lost message",
+        "fail-open: violates unlocked-write with 1 lost message",
         "AS EXPECTED",
     ];
     let text = shows(&run_in(&directory, "check m.toml"), 0, &parts);

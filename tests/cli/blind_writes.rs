@@ -159,7 +159,7 @@ fn margin_and_sweep_do_not_excuse_it_either() {
     let text = model("cli/models/fail-open");
     let directory = directory_with(&[("m.toml", &text)]);
     let sweep = run_in(&directory, "sweep m.toml client.job.copies=1..2");
-    shows(&sweep, 0, &["is violated: unlocked-write"]);
+    shows(&sweep, 3, &["is violated: unlocked-write"]);
     assert!(!stdout(&sweep).contains("tolerated"));
     let margin = run_in(&directory, "margin m.toml pause");
     shows(&margin, 0, &["At 0, unlocked-write fails"]);

@@ -192,7 +192,7 @@ fn released_models_pass_except_for_corrected_verdicts() {
         [
             "format-1/models/no-expiry.toml: leaked-lock work-done",
             "format-1/models/pause-against-lease.toml: lost-update stale-overwrite",
-            "format-1/models/sealed.toml: belief-overlap work-done",
+            "format-1/models/sealed.toml: work-done",
             "format-1/models/seeded-faults.toml: belief-without-end foreign-release stale-overwrite work-done",
             "format-2/models/no-expiry.toml: leaked-lock work-done",
             "format-2/models/redis-single.toml: stuck-lock",

@@ -41,10 +41,7 @@ pub(crate) fn worded(
                 let meaning = format!("it counts steps, and means {}", duration::format(nanos));
                 let error =
                     SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
-                omissions.push(error.help([format!(
-                    "write a duration such as `{}`, or a parameter that each timed variant sets",
-                    duration::literal(nanos)
-                )]));
+                omissions.push(error.help(["add the unit, such as `s` or `ms`, or use a parameter that each timed variant sets"]));
             }
         }
     }

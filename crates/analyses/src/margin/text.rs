@@ -1,6 +1,6 @@
 //! The text report of `margin`.
 
-use fencepost_check::{CheckResult, Conclusion, Status};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
 use fencepost_loader::PartialOption;
 use fencepost_report::closing::warning;

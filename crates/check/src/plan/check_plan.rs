@@ -169,7 +169,6 @@ impl CheckPlan {
         let id = Property::UnlockedWrite.into();
         !self.deciding.contains(&id)
             && !self.accepts(id)
-            && self.expectation(id).is_none()
             && self.model.listed_requirements().is_empty()
             && has_blind_write(&self.model.program)
     }

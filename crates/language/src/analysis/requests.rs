@@ -25,6 +25,11 @@ pub struct Requests {
 }
 
 impl Requests {
+    /// Whether any thread serves.
+    pub fn exist(&self) -> bool {
+        !(self.beginnings.is_empty() && self.first_calls.is_empty())
+    }
+
     /// Whether a request begins whenever a thread reaches a line, or resumes there.
     #[inline]
     pub fn begins_at(&self, code: CodeId, pc: Pc) -> bool {

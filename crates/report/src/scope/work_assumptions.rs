@@ -33,6 +33,10 @@ pub(crate) fn of(model: &Model) -> impl Iterator<Item = String> {
             has_threads_with_different_locks(program),
             "a thread works only under the locks that it names or inherits",
         ),
+        (
+            program.annotations.requests.exist(),
+            "a `serve` answers a request that began at its thread's last start, wait or loop",
+        ),
     ];
     for (applies, phrase) in rules {
         phrases.extend(applies.then(|| phrase.to_owned()));

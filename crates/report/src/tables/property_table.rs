@@ -97,7 +97,12 @@ pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
                 meaning = meaning.replace(&hint, &format!("see {first}"));
             }
         }
-        columns.line(row.name(), row.label(), style, &meaning)
+        let label = if row.is_vacuous_gap() {
+            "vacuous"
+        } else {
+            row.label()
+        };
+        columns.line(row.name(), label, style, &meaning)
     };
     let mut groups = IndexMap::<_, String>::new();
     let (stopped, rows): (Vec<_>, Vec<_>) =
@@ -196,6 +201,7 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
         Verdict::Proved | Verdict::ProvedWithin(_) => {
             let meaning = row.info().meaning(false);
             match row.vacuity() {
+                Some(vacuity) if row.is_vacuous_gap() => vacuity,
                 Some(vacuity) => format!("{meaning}: {vacuity}"),
                 None => meaning,
             }
