@@ -93,7 +93,7 @@ pub(super) struct Check {
     #[arg(long, conflicts_with = "save_expect")]
     try_faults: bool,
 
-    /// Exit with 1 if there is a warning, such as a vacuous proof
+    /// Exit with 1 if there is a warning, such as a parameter beyond its real limit
     #[arg(long)]
     deny_warnings: bool,
 

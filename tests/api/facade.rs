@@ -178,11 +178,7 @@ fn a_violation_appears_in_the_panic_and_in_every_format() {
 
 #[test]
 fn a_liveness_counterexample_ends_in_a_cycle() {
-    let checker = Checker::from_catalogue("study-guide")
-        .unwrap()
-        .variant("unfenced")
-        .set("lock.expiry", "never")
-        .property(StuckLock);
+    let checker = guide("off").set("lock.expiry", "never").property(StuckLock);
     let report = checker.run().unwrap();
     let counterexample = report.assert_violated(StuckLock);
     assert!(counterexample.cycle_start().unwrap() < counterexample.steps().len());

@@ -65,10 +65,12 @@ fn compare(text: &str) -> Result<Vec<i32>, String> {
     let mut codes = Vec::new();
     for (pause, cell) in (1..).zip(sweep["cells"].as_array().unwrap()) {
         let (code, report) = run(format!("check m.toml --set pause={pause}"));
-        let covers = |interval: &&Value| {
-            (interval["from"].as_i64()..=interval["to"].as_i64()).contains(&Some(pause))
-        };
-        let interval = margin["intervals"].as_array().unwrap().iter().find(covers);
+        // The pause is monotone, so a verdict reaches to the next interval, and the first one down to 1.
+        let intervals = margin["intervals"].as_array().unwrap();
+        let interval = intervals
+            .iter()
+            .rfind(|interval| interval["from"].as_i64() <= Some(pause))
+            .or(intervals.first());
         let of_margin = match interval.map(|interval| interval["verdict"].as_str().unwrap()) {
             Some("safe") => 0,
             Some("violated") => 1,

@@ -59,6 +59,41 @@ fn a_client_that_goes_on_without_the_lock_fails_unless_that_is_accepted() {
 }
 
 #[test]
+fn a_saved_write_without_a_grant_fails_its_run() {
+    let directory = directory_with(&[("m.toml", &model("cli/models/goes-on-unlocked"))]);
+    shows(
+        &run_in(&directory, "check m.toml --trace-out bug.toml"),
+        1,
+        &[],
+    );
+    shows(
+        &run_in(&directory, "run bug-unlocked-write.toml"),
+        1,
+        &["unlocked-write"],
+    );
+}
+
+#[test]
+fn a_write_without_a_grant_counts_for_shared_values_and_against_readers() {
+    let correct =
+        model("cli/models/goes-on-unlocked").replace("gives-up = false", "gives-up = true");
+    let heartbeat = correct
+        .replace(
+            "  row: data\n",
+            "  row: data\n  beat: data per client\n\noperation ping\n  write beat[caller] blind\n",
+        )
+        .replace("wait any\n", "wait any\nalive: store.ping\nask: wait 1\n");
+    assert_check(&heartbeat, 0, &[]);
+    let one_row = heartbeat.replace(" per client", "").replace("[caller]", "");
+    assert_check(&one_row, 1, &["unlocked-write violated"]);
+    assert_check(
+        &model("cli/models/writer-ignores-readers"),
+        1,
+        &["unlocked-write violated"],
+    );
+}
+
+#[test]
 fn unlocked_write_can_be_required_and_expected_with_either_word() {
     assert_check(FENCED, 0, &["tolerated violations: belief-overlap"]);
     assert_check(

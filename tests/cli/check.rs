@@ -106,9 +106,8 @@ fn a_property_selected_by_name_decides_the_exit_code() {
     assert_eq!(lost.status.code(), Some(1));
     let stale = fencepost(&["check", "--fencing", "on", "--property", "stale-overwrite"]);
     assert_eq!(stale.status.code(), Some(0));
-    let note = fencepost(&["check", "--fencing", "on", "--property", "unlocked-write"]);
-    assert_eq!(note.status.code(), Some(0), "a note is no failure");
-    assert!(stdout(&note).contains("an example of unlocked-write"));
+    let unlocked = fencepost(&["check", "--fencing", "on", "--property", "unlocked-write"]);
+    assert_eq!(unlocked.status.code(), Some(1));
 }
 
 #[test]

@@ -110,10 +110,10 @@ fn under_a_timeout_the_configured_rule_is_proved_before_the_check_and_only_once(
 fn a_small_limit_on_states_goes_to_the_cells_and_is_reported() {
     let output = run("check lease --storage sql --set pause=0 --max-states 2000");
     let parts = [
-        "BUT it loses an update if the holder pauses",
+        "FAILED (it loses an update if the holder pauses)",
         "CUT OFF by the limit of 2000 states",
     ];
-    shows(&output, 0, &parts);
+    shows(&output, 1, &parts);
 }
 
 #[test]

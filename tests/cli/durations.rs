@@ -130,7 +130,7 @@ fn a_counterexample_can_have_several_messages_in_flight() {
 fn margin_varies_a_fractional_parameter() {
     // 0.99 / 1.01 is 98.02%.
     shows(
-        &format!("margin {DRIFT} share --resolution 0.1%"),
+        &format!("margin {DRIFT} share --resolution 0.1% --from 1%"),
         0,
         &[", 98% and", "; violated at 98.1%"],
     );
@@ -246,30 +246,7 @@ fn a_duration_that_falls_below_zero_is_a_model_error() {
 }
 
 #[test]
-fn a_time_without_a_unit_is_a_warning() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("bare.toml");
-    let text = include_str!("../timed/pause-gap.toml").replace("wait 1s", "wait 1");
-    std::fs::write(&path, text).unwrap();
-    let check = format!("check {} --property belief-overlap", path.display());
-    shows(
-        &check,
-        0,
-        &["bare.toml:20: `1` has no unit, so it counts steps and means 10 ms"],
-    );
-    shows(
-        &format!("{check} --format github"),
-        0,
-        &["::warning ", "line=20"],
-    );
-    assert_eq!(json(&check)["runs"][0]["warnings"][0]["line"], 20);
-    let page = format!("{check} --trace-format html");
-    shows(&page, 0, &["<strong>Warning:</strong>", ".toml:20: "]);
-    assert!(!shows(&format!("check {GAP}"), 0, &[]).contains("warning"));
-}
-
-#[test]
-fn the_report_of_all_variants_has_each_distinct_warning_once() {
+fn the_report_of_all_variants_has_each_distinct_omission_once() {
     let model = |expected: &str| {
         let variant = |name: &str, step: &str| {
             format!(
@@ -278,19 +255,19 @@ fn the_report_of_all_variants_has_each_distinct_warning_once() {
         };
         let start = "format = 4\nname = 'bare'\ntime.step = '10ms'\n\
             service.idle.code = \"operation ping\\n  return\"\n\
-            [client.worker]\ncopies = 1\ncode = '''\nd = 1s\nwait 1\nassert d > 0\n'''\n";
+            [client.worker]\ncopies = 1\ncode = '''\nd = 1s\nwait 2\nassert d > 0\n'''\n";
         let variants = [("a", "10ms"), ("b", "20ms"), ("c", "10ms")];
         start.to_owned() + &variants.map(|(name, step)| variant(name, step)).concat()
     };
     for (expected, options, code) in [
-        ("proved", &[][..], 0),
-        ("proved", &["--verbose"], 0),
+        ("proved", &[][..], 3),
+        ("proved", &["--verbose"], 3),
         ("violated", &[], 1),
     ] {
         let output = check_text(&model(expected), options);
         let text = stdout(&output) + &stderr(&output);
         assert_eq!(output.status.code(), Some(code), "{text}");
-        for part in ["means 10 ms", "means 20 ms"] {
+        for part in ["means 20 ms", "means 40 ms"] {
             assert_eq!(text.matches(part).count(), 1, "{text}");
         }
     }
@@ -313,19 +290,20 @@ fn client_shows(code: &str, line: &str, exit_code: i32, parts: &[&str]) -> Strin
 }
 
 #[test]
-fn a_number_beside_a_duration_is_a_warning() {
-    let check = |time: &str, parts: &[&str]| {
+fn a_number_beside_a_duration_is_an_omission() {
+    let check = |time: &str, exit_code, parts: &[&str]| {
         let code = format!("d = limit\nwait {time}\nassert d > 0");
-        client_shows(&code, "check", 0, parts)
+        client_shows(&code, "check", exit_code, parts)
     };
     for time in ["1s + 2", "2 + limit", "min(limit, 2)", "3 * (d - 2)"] {
         check(
             time,
-            &["`2` has no unit, so it counts steps and means 20 ms"],
+            3,
+            &["`2` has no unit", "it counts steps, and means 20 ms"],
         );
     }
     for time in ["limit * 2", "d / 2", "limit + 0", "limit * (1 + 2)"] {
-        assert!(!check(time, &[]).contains("warning"), "{time}");
+        check(time, 0, &[]);
     }
 }
 

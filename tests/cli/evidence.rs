@@ -6,7 +6,7 @@ use super::fixtures::{assert_check, named};
 use crate::process::{check_text, directory_with, run_in, shows};
 
 fn run(model: &str, line: &str) -> std::process::Output {
-    run_in(directory_with(&[("m.toml", model)]), line)
+    run_in(&directory_with(&[("m.toml", model)]), line)
 }
 
 fn with_two_clients() -> String {
@@ -23,6 +23,16 @@ fn a_forgotten_second_client_is_a_gap_in_every_command() {
         &run(&model, "sweep m.toml pause=1..2"),
         3,
         &["In 2 cells a proof is vacuous"],
+    );
+    shows(
+        &check_text(&model, &["--property", "lost-update"]),
+        3,
+        &["the lock has only one client"],
+    );
+    shows(
+        &check_text(&model, &["--clients", "any"]),
+        1,
+        &["lost-update"],
     );
     let report = Checker::from_toml("m.toml", &model).unwrap().run().unwrap();
     assert!(!report.passed());
@@ -54,7 +64,7 @@ fn a_write_that_never_runs_is_a_gap_until_its_fault_is_enabled() {
     assert_check(&repairing, 3, &["no holder ever reaches `write log blind`"]);
     let crash = [
         "--set",
-        "adversary.job.crashes=1",
+        "adversary.job.crash=1",
         "--property",
         "stale-overwrite,lost-update",
     ];
@@ -82,7 +92,7 @@ fn a_time_needs_a_unit_unless_it_is_0_or_1() {
 fn an_option_that_loses_to_a_narrower_key_is_refused() {
     let model = with_two_clients().replace(
         "pauses = { count = 1, length = 20 }",
-        "worker.pauses = { count = 1, length = 2 }",
+        "worker.pauses = { count = 1, length = 1 }",
     );
     assert_check(&model, 0, &[]);
     for command in [
@@ -101,8 +111,6 @@ fn a_property_that_is_required_and_accepted_is_required() {
     let model = with_two_clients();
     let both = format!("require = ['lost-update']\naccept = ['lost-update']\n{model}");
     assert_check(&both, 1, &["violated: lost-update"]);
-    let options = ["--property", "lost-update", "--accept", "lost-update"];
-    shows(&check_text(&model, &options), 1, &["violated: lost-update"]);
 }
 
 #[test]

@@ -101,7 +101,7 @@ fn a_positive_answer_excuses_no_refusal() {
 }
 
 #[test]
-fn the_first_line_names_a_write_that_never_runs() {
+fn a_write_that_never_runs_is_named() {
     let effect = (
         "operation save\n  write result",
         "operation save\n  effect mail for caller",
@@ -122,16 +122,11 @@ fn the_first_line_names_a_write_that_never_runs() {
         (edited("never-saves", &in_store), "write result"),
         (named("refused-begin"), "write row blind"),
     ] {
-        let first = format!("passed without faults (`{statement}` NEVER RUNS");
-        let block = format!("No execution reaches `{statement}` (model.toml:");
-        shows(&check_text(&text, &[]), 0, &[&first, &block]);
+        let block = format!("no holder ever reaches `{statement}` (model.toml:");
+        shows(&check_text(&text, &[]), 3, &[&block]);
     }
-    assert_silent(&named("never-saves"), &["--set", "budget=9"], "NEVER RUN");
-    assert_silent(
-        &named("refused-begin"),
-        &["--set", "fixed=true"],
-        "NEVER RUN",
-    );
+    assert_silent(&named("never-saves"), &["--set", "budget=9"], "vacuous");
+    assert_silent(&named("refused-begin"), &["--set", "fixed=true"], "vacuous");
 }
 
 /// `guarded-save` with other operations and another end of the section, and the variables that they use.
@@ -163,9 +158,9 @@ fn a_write_that_runs_only_without_the_lock_is_named() {
         guarded_save(SAVE, late).replace("loop\n", "seed: db.save\nloop\n"),
     ] {
         shows(
-            &check_text(&text, &[]),
-            0,
-            &["a holder's `write extra blind` NEVER RUNS"],
+            &check_text(&text, &["--accept", "unlocked-write"]),
+            3,
+            &["no holder ever reaches `write extra blind`"],
         );
     }
 }
@@ -182,12 +177,15 @@ fn a_write_behind_a_flag_that_nobody_sets_is_named() {
         guarded_save(SAVE, "  local = no\n  if local\n    save: db.save\n"),
         guarded_save(SAVE, &format!("  wait work\n{if_ok}")) + "[parameter]\nwork = 1",
         guarded_save(in_store, call),
-        guarded_save(&in_store.replace("extra", "row"), call),
         guarded_save(argument, "  save: db.save(no)\n"),
         guarded_save(&ready("return flag"), IF_READY),
         guarded_save(&ready("return no"), IF_READY),
     ] {
-        shows(&check_text(&text, &[]), 0, &["blind` NEVER RUNS"]);
+        shows(
+            &check_text(&text, &[]),
+            3,
+            &["no holder ever reaches `write extra blind`"],
+        );
     }
 }
 
@@ -219,13 +217,10 @@ fn a_parameter_can_turn_off_a_write_through_an_answer_or_a_flag() {
 }
 
 #[test]
-fn a_check_of_all_variants_names_a_write_that_never_runs() {
+fn a_check_of_all_variants_names_the_proofs_that_it_expects_to_be_vacuous() {
     let directory = directory_with(&[("m.toml", &named("never-saves"))]);
     shows(&run_in(&directory, "check m.toml --save-expect"), 0, &[]);
-    let lines = [
-        "(variant default) (`write result` NEVER RUNS)",
-        "without faults; `write result` NEVER RUNS",
-    ];
+    let lines = ["without faults; vacuous: stale-overwrite, lost-update"];
     shows(&run_in(&directory, "check m.toml"), 0, &lines);
 }
 
@@ -425,16 +420,25 @@ fn only_data_that_two_holders_write_excuses_an_overlap() {
         with(("loop\n", "count: db.count\nloop\n")),
         with(("loop\n", "loop\n  count: db.count\n")),
         with(("lock.release\n", "lock.release\n  count: db.count\n")),
-        unreached.clone(),
-        unreached.replace("loop\n", "first: db.count\nloop\n"),
     ] {
         let phrases = [
             "violated: belief-overlap",
             "no two holders write the same value",
         ];
+        let text = format!("accept = ['unlocked-write']\n{text}");
         shows(&check_text(&text, &[]), 1, &phrases);
         shows(&check_text(&text, &["--accept", "belief-overlap"]), 0, &[]);
         shows(&check_text(&text, &["--set", "ttl=14"]), 0, &[]);
+    }
+    for text in [
+        unreached.clone(),
+        unreached.replace("loop\n", "first: db.count\nloop\n"),
+    ] {
+        shows(
+            &check_text(&text, &[]),
+            3,
+            &["no holder ever reaches `write total`"],
+        );
     }
     let held = with(("  free:", "  count: db.count\n  free:"));
     shows(
@@ -445,7 +449,7 @@ fn only_data_that_two_holders_write_excuses_an_overlap() {
 }
 
 #[test]
-fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
+fn margin_and_sweep_do_not_pass_if_the_shared_write_never_runs() {
     let shared = (
         "per client\n",
         "per client\n  total: data\n\noperation count\n  read total\n  write total\n",
@@ -469,15 +473,18 @@ fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
         ("timed.toml", &timed),
         ("reached.toml", &reached),
     ]);
-    // The holder waits for 8 ticks, or for 8 s and three steps.
-    for (line, phrase) in [
-        ("margin ticks.toml ttl", "At 8, belief-overlap fails"),
-        ("sweep ticks.toml ttl=7..10", "belief-overlap (2 cells)"),
-        ("margin timed.toml pause", "violated from 970 ms"),
-        ("margin reached.toml ttl --from 4 --to 4", "safe at 4"),
-        ("sweep reached.toml ttl=4..5", "asked fails (2 cells)"),
+    for (line, code, phrase) in [
+        ("margin ticks.toml ttl", 3, "vacuous at 1"),
+        (
+            "sweep ticks.toml ttl=7..10",
+            3,
+            "In 4 cells a proof is vacuous",
+        ),
+        ("margin timed.toml pause", 3, "vacuous up to"),
+        ("margin reached.toml ttl --from 4 --to 4", 0, "safe at 4"),
+        ("sweep reached.toml ttl=4..5", 0, "asked fails (2 cells)"),
     ] {
-        shows(&run_in(&directory, line), 0, &[phrase]);
+        shows(&run_in(&directory, line), code, &[phrase]);
     }
     let file = ModelFile::parse("m.toml", &edited("own-rows", &unreached)).unwrap();
     let plan = margin::Plan::new(&file, None, &[], "ttl", &[]).unwrap();
@@ -485,7 +492,7 @@ fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
     let mut session = session();
     let margin = plan.bisect(range, |plan| session.check_one(plan, None).map(Some));
     let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()), true);
-    assert!(text.contains("At 8, belief-overlap fails"), "{text}");
+    assert!(text.contains("no holder ever reaches"), "{text}");
 }
 
 #[test]
@@ -554,15 +561,4 @@ fn the_first_line_names_the_targets_that_an_option_misses() {
             "{report}"
         );
     }
-}
-
-#[test]
-fn a_property_that_is_both_required_and_accepted_gets_a_warning() {
-    let lists = "require = ['lost-update', 'work-done']\naccept = ['work-done']\n";
-    let text = lists.to_owned() + &named("create-if-absent");
-    shows(
-        &check_text(&text, &["--deny-warnings"]),
-        1,
-        &["model.toml:2: `work-done` is in both"],
-    );
 }

@@ -115,7 +115,8 @@ fn leaked_minorities_are_to_be_released() {
 fn only_a_lock_that_expires_needs_a_ttl() {
     let short = "name = 'short'\n[lock]\nservers = 1\ntoken = 'counter'\nexpiry = \"never\"\n\
                  [[client]]\nname = 'A'\nprogram = ['acquire', 'read', 'write', 'release']\n\
-                 [resource]\nfencing = 'on'\n[adversary]\npauses = 'none'\n";
+                 [[client]]\nname = 'B'\nprogram = ['acquire', 'read', 'write', 'release']\n\
+        [resource]\nfencing = 'on'\n[adversary]\npauses = 'none'\n";
     for model in [&model("replica-by-replica"), short] {
         assert_passes(model);
         assert_passes(&format!("{model}[time]\nstep = '1s'\n"));

@@ -1,7 +1,7 @@
 //! An option without effect is reported, with the key that wins.
 
 use super::fixtures::named;
-use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
+use crate::process::{check_text, directory_with, run, run_in, shows};
 
 #[test]
 fn an_option_without_effect_names_the_key_that_wins() {
@@ -29,9 +29,8 @@ fn an_option_without_effect_names_the_key_that_wins() {
     ] {
         let directory = directory_with(&[("m.toml", text)]);
         let line = format!("check m.toml --property grant-overlap --set {options}");
-        let reason = format!("has NO EFFECT, because `{winner}` wins)");
-        shows(&run_in(&directory, &line), 0, &[&reason]);
-        shows(&run_in(&directory, &(line + " --deny-warnings")), 1, &[]);
+        let reason = format!("has NO EFFECT, because `{winner}` wins");
+        shows(&run_in(&directory, &line), 2, &[&reason]);
     }
     for option in ["lock.ttl=8", "network.loss=any"] {
         let options = [
@@ -44,7 +43,7 @@ fn an_option_without_effect_names_the_key_that_wins() {
         shows(&check_text(&lossy, &options), 0, &[]);
     }
     let twice = "check --property lost-update --set pause=100 --set adversary.pauses.length=1";
-    assert!(stdout(&run(twice)).contains("`pause` has NO EFFECT"));
+    shows(&run(twice), 2, &["`pause` has NO EFFECT"]);
     shows(
         &run("margin study-guide pause --set client.*.pausable=false"),
         2,
@@ -68,15 +67,31 @@ fn an_option_without_effect_names_the_key_that_wins() {
 fn the_ttl_of_a_lock_without_expiry_has_no_effect() {
     let text = named("version-column").replace("ttl = 8", "expiry = 'never'");
     let directory = directory_with(&[("m.toml", &text)]);
-    for (line, code) in [
-        ("check m.toml --set lock.ttl=1 --deny-warnings", 1),
-        ("check m.toml --set service.lock.ttl=3", 0),
-        ("margin m.toml lock.ttl", 2),
-        ("sweep m.toml lock.ttl=1..3", 2),
-        ("check --set lock.expiry=never --set lock.ttl=3", 0),
+    for line in [
+        "check m.toml --set lock.ttl=1",
+        "check m.toml --set service.lock.ttl=3",
+        "margin m.toml lock.ttl",
+        "sweep m.toml lock.ttl=1..3",
     ] {
         let output = run_in(&directory, &format!("{line} --property lost-update"));
-        shows(&output, code, &["NO EFFECT, because `lock.expiry` wins"]);
+        shows(&output, 2, &["NO EFFECT, because `lock.expiry` wins"]);
+    }
+    let chosen = run("check --set lock.expiry=never --set lock.ttl=3 --property lost-update");
+    shows(&chosen, 0, &["NO EFFECT, because nothing"]);
+}
+
+#[test]
+fn a_fault_that_a_variant_sets_in_vain_is_an_omission() {
+    for setting in ["pause = 20", "'adversary.pauses' = 'any'"] {
+        let text =
+            named("own-pauses") + &format!("[[variant]]\nname = 'v'\nset = {{ {setting} }}\n");
+        for options in [&[][..], &["--variant", "v"]] {
+            shows(
+                &check_text(&text, options),
+                3,
+                &["`adversary.worker.pauses` wins"],
+            );
+        }
     }
 }
 

@@ -38,7 +38,7 @@ fn a_leak_has_its_own_search_only_without_a_proof() {
     let text = assert_report(
         &model("soundness/siblings-take-turns"),
         &["--verbose"],
-        0,
+        3,
         first,
     );
     assert!(!text.contains("(leaked-lock)"), "{text}");
@@ -51,14 +51,14 @@ fn a_leak_has_its_own_search_only_without_a_proof() {
 }
 
 #[test]
-fn a_watchdog_that_may_hide_a_defect_gets_a_warning() {
+fn a_watchdog_that_may_hide_a_defect_is_an_omission() {
     let correct = model("soundness/watchdog-stops-the-work");
-    assert!(!assert_report(&correct, &[], 0, "passed").contains("warning: "));
+    assert_report(&correct, &[], 0, "passed");
     assert_report(
         &correct.replace("loop", "loop indefinitely"),
         &[],
-        0,
-        "a leak may go unseen",
+        3,
+        "this mark can hide a leaked lock",
     );
 }
 

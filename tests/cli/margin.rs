@@ -189,7 +189,7 @@ fn the_summary_claims_nothing_between_checked_values() {
 #[test]
 fn an_empty_check_is_not_safe() {
     let model = "tests/cli/models/margin-of-an-empty-check.toml --property lost-update";
-    assert_eq!(run(&format!("check {model}")).0, 1);
+    assert_eq!(run(&format!("check {model}")).0, 3);
     for (key, summary) in [
         ("pause", "vacuous up to 40 s;"),
         (
@@ -201,7 +201,7 @@ fn an_empty_check_is_not_safe() {
         let report = margin(&format!("{model} {key}"));
         let found = report["summary"].as_str().unwrap();
         assert!(found.starts_with(summary), "{found}");
-        assert_eq!(report["exit_code"], 1);
+        assert_eq!(report["exit_code"], 3);
         assert_eq!(report["points"][0]["verdict"], "vacuous");
         assert_eq!(report["as_configured"]["verdict"], "vacuous");
     }

@@ -141,7 +141,6 @@ fn an_invalid_require_is_one_located_error() {
             "did you mean `lost-update`",
         ),
         (fenced("require = 'lost-update'"), "a list of properties"),
-        (fenced("require = ['unlocked-write']"), "cannot be required"),
         (fenced("require = []"), "no required property applies"),
         (fenced("require = ['stale-read']"), "has a `serve`"),
     ] {
@@ -208,9 +207,10 @@ fn a_sweep_does_not_count_a_property_in_a_cell_where_it_does_not_apply() {
 }
 
 #[test]
-fn a_sweep_warns_about_cells_whose_proofs_are_all_vacuous() {
+fn a_cell_with_a_vacuous_proof_is_unknown() {
     let model =
         include_str!("models/never-saves.toml").replace("write status blind", "read status");
-    let (_, text) = run(&model, "sweep budget=1..9..8 --property lost-update");
-    assert!(text.contains("in 1 cell, nothing was checked"), "{text}");
+    let (code, text) = run(&model, "sweep budget=1..9..8 --property lost-update");
+    assert_eq!(code, 3);
+    assert!(text.contains("In 1 cell a proof is vacuous"), "{text}");
 }

@@ -137,13 +137,13 @@ fn a_variant_and_a_property_select_what_is_saved() {
 #[test]
 fn nothing_is_saved_after_an_error_or_an_empty_check() {
     let invalid = format!("{MODEL}[[variant]]\nname = 'v'\nexpect.stuck-lock = 'prooved'\n");
-    let empty = include_str!("models/never-granted.toml");
+    let empty = include_str!("models/nothing-asked.toml");
     for (model, options, code, part) in [
         (MODEL, "b.toml", 2, "this is not TOML"),
         (MODEL, "--clients 3", 2, "cannot be used with"),
         (MODEL, "--variant x", 2, "has no variant `x`"),
         (&invalid, "--max-states 1", 2, "nothing was saved"),
-        (empty, "--threads 1", 1, "every proof is vacuous"),
+        (empty, "--threads 1", 3, "no property applies"),
     ] {
         let directory = directory_with(&[("a.toml", model), ("b.toml", "name = ")]);
         let output = run_in(&directory, &format!("check --save-expect a.toml {options}"));

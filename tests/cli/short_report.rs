@@ -45,11 +45,7 @@ fn a_pass_has_a_timeline_only_on_request() {
         assert!(parts.iter().all(|part| report.contains(part)), "{report}");
     }
     let named = run("check --fencing on --property unlocked-write");
-    shows(
-        &named,
-        0,
-        &["unlocked-write tolerated", "A's lease expires"],
-    );
+    shows(&named, 1, &["unlocked-write violated", "A's lease expires"]);
 }
 
 #[test]
@@ -107,7 +103,7 @@ fn a_pass_hides_no_defect_that_it_tolerates() {
     let defect = "the lock has a tolerated defect: two clients act as holder at once";
     shows(&run(short_lease), 0, &[defect]);
     let unrequired = manual::page("docs/examples/second.toml")
-        .replace("[parameter]", "require = ['lost-update']\n[parameter]")
+        .replace("[parameter]", "require = ['grant-overlap']\n[parameter]")
         .replace(
             "operation write(token: counter)\n",
             "operation write(token: counter)\n  refuse unless token < seen\n",

@@ -12,6 +12,9 @@ fn assert_verdict(reader: &str, code: i32) {
     if reader.contains("serve db.row") {
         model = model.replace("return row", "read row");
     }
+    if reader.contains("front.accept") {
+        model += "[service.front]\ncode = \"operation accept\\n  wait 0..any\"\n";
+    }
     let word = if code == 0 {
         "stale-read never"
     } else {
@@ -40,6 +43,14 @@ fn a_write_during_the_request_makes_no_read_stale() {
 #[ignore = "slow"]
 fn each_request_may_read_anew() {
     assert_verdict(
+        "loop\n  wait any\n  load: x = db.get\n  if x is not none\n    reply: serve x\n",
+        0,
+    );
+    assert_verdict(
+        "wait any\nloop\n  load: x = db.get\n  if x is not none\n    break\nreply: serve x\n",
+        0,
+    );
+    assert_verdict(
         "loop\n  wait any\n  load: x = db.get\n  reply: serve x\n",
         0,
     );
@@ -55,6 +66,8 @@ fn a_value_from_before_the_request_is_stale() {
 #[test]
 #[ignore = "slow"]
 fn a_cache_is_stale_in_a_later_request() {
+    assert_verdict("load: x = db.get\nrepeat 2\n  reply: serve x\n", 1);
+    assert_verdict("load: x = db.get\nnext: front.accept\nreply: serve x\n", 1);
     assert_verdict("load: x = db.get\nloop\n  reply: serve x\n", 1);
     let cached = "state\n  cache: copy of db.row\nloop\n  wait any\n  load: if cache is none\n    cache = db.get\n  reply: serve cache\n";
     assert_verdict(cached, 1);

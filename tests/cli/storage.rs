@@ -45,7 +45,9 @@ fn each_storage_gets_a_fix_that_it_offers_and_that_passes() {
 
 #[test]
 fn a_proof_with_the_token_says_where_to_get_it() {
-    let output = run("check redisson --storage sql --fencing reads --verbose");
+    let output = run(
+        "check redisson --storage sql --fencing reads --verbose --set only-fault=pause --property token-order,lost-update",
+    );
     shows(&output, 0, &["token-order always", "lockAndGetToken()"]);
 }
 
@@ -54,7 +56,7 @@ fn a_proof_with_the_token_says_where_to_get_it() {
 fn the_work_the_pause_and_the_delay_are_upper_bounds() {
     let base = "check redis-single --storage sql --property lost-update --set";
     shows(
-        &run(&format!("{base} pause=0")),
+        &run(&format!("{base} pause=0 --set only-fault=none")),
         0,
         &["passed without faults", "ttl=30s", "work=5s"],
     );
@@ -66,7 +68,16 @@ fn the_work_the_pause_and_the_delay_are_upper_bounds() {
         ("pause=0 --set storage-delay=5s", 0),
         ("pause=0 --set storage-delay=9s", 1),
     ] {
-        shows(&run(&format!("{base} {settings}")), code, &[]);
+        let row = if settings.starts_with("pause=0") {
+            "none"
+        } else {
+            "pause"
+        };
+        shows(
+            &run(&format!("{base} {settings} --set only-fault={row}")),
+            code,
+            &[],
+        );
     }
 }
 
@@ -80,7 +91,9 @@ fn the_margin_of_unbounded_work_starts_at_no_work() {
 #[test]
 #[ignore = "slow"]
 fn a_rule_can_have_the_name_of_a_parameter() {
-    let output = run("check etcd-mutex --storage sql --fencing reads --property lost-update");
+    let output = run(
+        "check etcd-mutex --storage sql --fencing reads --property lost-update --set only-fault=pause",
+    );
     shows(&output, 0, &["the create revision"]);
 }
 
@@ -290,26 +303,26 @@ fn the_table_of_storages_is_right_for_api() {
 }
 
 #[test]
-fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
+fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
     let command = "check redisson --storage api --set pause=2s";
     let output = run(&format!("{command} --deny-warnings"));
     shows(
         &output,
-        0,
+        1,
         &[
-            "BUT it pays twice if the holder crashes",
+            "FAILED (it pays twice if the holder crashes)",
             "--set 'only-fault=crash'",
             "An idempotency key is assumed not to have expired.",
         ],
     );
-    assert!(stdout(&output).lines().count() <= 36);
+    assert!(stdout(&output).lines().count() <= 40);
     shows(
         &run(&format!("{command} --format github")),
-        0,
-        &["::notice", "--fencing idempotency-key"],
+        1,
+        &["::error", "--fencing idempotency-key"],
     );
     let junit = run(&format!("{command} --format junit"));
-    shows(&junit, 0, &["notice: The check passes, but it pays twice"]);
+    shows(&junit, 1, &["It pays twice if the holder crashes"]);
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
@@ -344,8 +357,8 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         ),
         (
             "lease --set pause=0s",
-            0,
-            "BUT it loses an update if the holder pauses",
+            1,
+            "FAILED (it loses an update if the holder pauses)",
         ),
         ("lease --set work=45s", 1, "For the lock: `--set ttl="),
         (
@@ -362,8 +375,8 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         ),
         (
             "kubernetes-lease --storage sql --set pause=2s",
-            0,
-            "--set 'only-fault=late-request'",
+            1,
+            "--set 'only-fault=late-messages'",
         ),
         (
             "postgres-locks --storage sql --set pooled=true --fencing cas",
@@ -392,7 +405,11 @@ fn the_proof_without_the_lock_does_not_cover_a_model_that_touches_the_store() {
             "    work-on-storage\n",
             &format!("    work-on-storage\n    {meddling}\n"),
         );
-        let report = shows(&check_text(&text, &["--fencing", "cas"]), 0, &[]);
+        let report = shows(
+            &check_text(&text, &["--fencing", "cas", "--set", "only-fault=pause"]),
+            0,
+            &[],
+        );
         assert!(!report.contains("whatever the lock does"), "{report}");
     }
 }

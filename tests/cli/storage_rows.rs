@@ -19,20 +19,20 @@ const LABELS: [&str; 7] = [
 /// The first column for `sql` and `s3`, by the letters of [`column`].
 const DEFAULTS: [(&str, &str); 16] = [
     ("chubby", ".L.L.L2"),
-    ("consul", ".L.L.L2"),
+    ("consul", ".L.LLL2"),
     ("dynamodb-lock-client", ".L.L-L2"),
     ("etcd-election", ".L.L-L2"),
     ("etcd-mutex", ".L.L-L2"),
     ("hazelcast-fenced-lock", ".L.LLL2"),
-    ("kubernetes-lease", ".L..-L2"),
-    ("lease", ".L..-L2"),
+    ("kubernetes-lease", ".L.L-L2"),
+    ("lease", ".L.L-L2"),
     ("postgres-locks", "..LLLL2"),
-    ("redis-failover", ".L?.LL2"),
-    ("redis-raft", ".L...L2"),
-    ("redis-single", ".L..LL2"),
+    ("redis-failover", ".L?LLL2"),
+    ("redis-raft", ".L.L.L2"),
+    ("redis-single", ".L.LLL2"),
     ("redisson", ".L.LLL2"),
     ("redlock", ".L??LL2"),
-    ("shedlock", ".L..-L2"),
+    ("shedlock", ".L.L-L2"),
     ("zookeeper", ".L.L-L2"),
 ];
 
@@ -40,7 +40,7 @@ const DEFAULTS: [(&str, &str); 16] = [
 const OWN_MODEL: &str = "format = 9\nname = 'm'\n[storage]\n\
     [service.lock]\nuse = 'library/lock'\nttl = 9\n\
     [service.store]\nuse = 'library/sql'\nfencing = 'off'\n\
-    [client.app]\ncopies = 1\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \
+    [client.app]\ncopies = 2\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \
     hold\n  work-on-storage\n  free: drop\n  lock.release\n'''\n";
 
 /// A letter for each cell of "As it is".
@@ -85,7 +85,7 @@ fn a_lease_has_a_restart_only_if_it_forgets() {
     let refused = run("check lease --set only-fault=restart");
     shows(&refused, 2, &["needs `forgetful=true`"]);
     let forgetful = run("check lease --set forgetful=true");
-    assert_eq!(column(&forgetful), ".L..LL2");
+    assert_eq!(column(&forgetful), ".L.LLL2");
     assert!(!stdout(&forgetful).contains("warning"));
 }
 
@@ -127,7 +127,7 @@ fn lost_renewals_can_still_be_checked_alone() {
 #[ignore = "slow"]
 fn faults_that_do_harm_only_together_get_a_row() {
     let output = run("check kubernetes-lease --storage sql --set pause=2s --set stopping=2s");
-    assert_eq!(column(&output), "....-L2L");
+    assert_eq!(column(&output), "...L-L2L");
     assert!(!stdout(&output).contains("no unit"), "{}", stdout(&output));
     shows(
         &output,
@@ -143,8 +143,10 @@ fn faults_that_do_harm_only_together_get_a_row() {
 #[test]
 #[ignore = "slow"]
 fn the_token_keeps_out_a_late_write_of_any_recorded_job() {
-    let output = run("check kubernetes-lease --storage sql --fencing reads");
-    assert_eq!(column(&output), "....-..");
+    let output = run(
+        "check kubernetes-lease --storage sql --fencing reads --set only-fault=late-request,lost-answer",
+    );
+    assert_eq!(column(&output), "...?-..");
     shows(
         &output,
         0,
@@ -209,7 +211,7 @@ fn a_lost_answer_changes_no_signature() {
 #[ignore = "slow"]
 fn a_harmful_cell_fails_the_check_unless_its_row_is_left_out() {
     let line = "check redis-single --storage sql --fencing reads";
-    let harm = "it loses an update if the lock service restarts";
+    let harm = "loses an update if the lock service restarts";
     for format in ["human", "github", "junit"] {
         shows(&run(&format!("{line} --format {format}")), 1, &[harm]);
     }
@@ -217,6 +219,16 @@ fn a_harmful_cell_fails_the_check_unless_its_row_is_left_out() {
     shows(&with_rows("pause,crash"), 0, &[]);
     shows(&with_rows("restart,pause"), 1, &[harm]);
     shows(&with_rows("pause,reboot"), 2, &["restart"]);
+    for options in [
+        "only-fault=pause --set pause=0",
+        "pause=0 --set only-fault=pause",
+    ] {
+        shows(
+            &run(&format!("check lease --storage sql --set {options}")),
+            1,
+            &[],
+        );
+    }
     let margin = run("margin redis-single pause --storage sql --fencing reads --to 1s");
     shows(&margin, 0, &["for the configured faults only"]);
 }
@@ -288,7 +300,10 @@ fn a_job_that_is_sent_under_two_keys_pays_twice_in_either_order() {
             .replace("retry lock.acquire", "retry token = lock.acquire")
             .replace("work-on-storage", &format!("a: job = store.read(token)\n  b: {first}\n  c: {second}\n  d: store.record(job)"));
         shows(
-            &check_text(&model, &["--property", "duplicate-effect"]),
+            &check_text(
+                &model,
+                &["--property", "duplicate-effect", "--set", "only-fault=none"],
+            ),
             code,
             &[],
         );

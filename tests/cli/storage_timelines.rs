@@ -121,12 +121,12 @@ fn other_faults_and_long_waits_have_rows() {
     for (lock, setting, rows) in [
         (
             "redisson",
-            "only-fault=cut-off",
+            "only-fault=lost-messages",
             ["2 renewals lost", "works for"],
         ),
         (
             "hazelcast-fenced-lock",
-            "only-fault=cut-off",
+            "only-fault=lost-messages",
             ["renewals lost", "last of 11 writes"],
         ),
         (

@@ -129,18 +129,14 @@ fn without_a_counterexample_a_note_is_printed_and_no_file_written() {
 
 /// As the help of `--trace-out` says.
 #[test]
-fn examples_of_notes_and_html_pages_are_written_without_a_violation() {
+fn an_html_page_is_written_without_a_violation() {
     let here = empty();
-    let note = ["--fencing", "on", "--property", "unlocked-write"];
+
     let nothing = ["--fencing", "reads", "--property", "lost-update"];
-    for arguments in [
-        [&note[..], &["--trace-out", "note.svg"]],
-        [&nothing[..], &["--trace-out", "page.html"]],
-    ] {
-        let output = check(here.path(), &arguments.concat());
-        assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    }
-    assert_eq!(names(here.path()), ["note.svg", "page.html"]);
+    let arguments = [&nothing[..], &["--trace-out", "page.html"]];
+    let output = check(here.path(), &arguments.concat());
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert_eq!(names(here.path()), ["page.html"]);
 }
 
 #[test]

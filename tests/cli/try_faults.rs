@@ -45,7 +45,7 @@ fn texts(list: &Value) -> Vec<&str> {
     items(list).filter_map(Value::as_str).collect()
 }
 
-/// The table has `count` rows, and all but `others` survive.
+/// The table has `count` rows, and all but `others` survive as far as they are judged.
 fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
     let directory = directory_with(&[("new.toml", &template::text("new")), ("plain.toml", PLAIN)]);
     let json = |command: &str| -> Value {
@@ -65,6 +65,9 @@ fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
     let mut wrong = Vec::new();
     for row in rows {
         let (result, properties) = (row["result"].as_str().unwrap(), texts(&row["properties"]));
+        let is_partial = texts(&row["notes"]).concat().contains("not judged");
+        assert_eq!(is_partial, result == "partly judged", "{row}");
+        let result = if is_partial { "survives" } else { result };
         let found = match result {
             "breaks" => format!("{result} {}", properties.join(" ")),
             "undecided" => format!("{result} {}", texts(&row["notes"]).join(" ")),
@@ -206,7 +209,7 @@ fn a_fault_that_cannot_occur_is_not_survived() {
         "1 lost request to log survives",
         "1 lost answer from log does not apply",
         "clock drift of 25% does not apply",
-        "1 crash of lock survives: progress not judged; all its state is durable",
+        "1 crash of lock partly judged: progress is not judged, and the rest holds; all its state is durable",
         "1 crash of worker breaks: stuck-lock, leaked-lock fencepost check model.toml --set",
     ];
     shows(&check_text(PLAIN, &["--try-faults"]), 0, &parts);
@@ -301,11 +304,11 @@ fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
 fn a_fault_that_makes_a_client_fail_open_breaks_it() {
     let text = super::fixtures::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
     let rows = [
-        "1 lost request to lock breaks: belief-overlap",
+        "1 lost request to lock breaks: unlocked-write",
         "1 restart of bucket survives",
     ];
     shows(&check_text(&text, &["--try-faults"]), 0, &rows);
-    let accepted = check_text(&text, &["--try-faults", "--accept", "belief-overlap"]);
+    let accepted = check_text(&text, &["--try-faults", "--accept", "unlocked-write"]);
     shows(
         &accepted,
         0,

@@ -84,7 +84,7 @@ fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
         ("guides/ci", &[0, 0, 1][..]),
         ("guides/data", &[1]),
-        ("guides/storage", &[1, 0, 1, 0, 1]),
+        ("guides/storage", &[1, 0, 1, 1, 1, 0]),
         ("guides/study", &[1]),
         ("guides/threads", &[1, 0, 0, 2]),
         ("reference/audit", &[1, 1, 3, 0]),

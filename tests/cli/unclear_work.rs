@@ -3,9 +3,9 @@
 use super::fixtures::{assert_check, assert_proved, model};
 use crate::process::{check_text, shows};
 
-fn warning_at(text: &str, line: &str, message: &str) -> String {
+fn error_at(text: &str, line: &str, message: &str) -> String {
     let number = text.lines().position(|it| it.contains(line)).unwrap() + 1;
-    format!("warning: model.toml:{number}: {message}")
+    format!("error: {message} --> model.toml:{number}:")
 }
 
 #[test]
@@ -43,8 +43,8 @@ fn a_request_for_another_lock_is_work() {
 fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
     let text =
         model("cli/models/remote-job").replace("work: under", "work: under\n      lock.release");
-    let warning = warning_at(&text, "work: under", "this `under` begins no work");
-    assert_check(&text, 3, &[&warning, "belief-overlap unknown"]);
+    let error = error_at(&text, "work: under", "this `under` begins no work");
+    assert_check(&text, 3, &[&error, "belief-overlap unknown"]);
     let only_releases = text.replace(
         "      wait 1..9\ndone: drop\n",
         "      drop\ndone: wait 1\n",
@@ -73,7 +73,7 @@ fn a_job_without_end_fails() {
 }
 
 #[test]
-fn an_under_without_effect_warns_and_prevents_a_proof() {
+fn an_under_without_effect_prevents_a_proof() {
     for (name, reason) in [
         (
             "background-with-under",
@@ -82,25 +82,17 @@ fn an_under_without_effect_warns_and_prevents_a_proof() {
         ("remote-job", "no client on its node has a `hold`"),
     ] {
         let text = model(&format!("cli/models/{name}"));
-        let warning = warning_at(
-            &text,
-            "work: under",
-            &format!("this `under` begins no work, because {reason}"),
-        );
+        let error = error_at(&text, "work: under", "this `under` begins no work");
         assert_check(
             &text,
             3,
             &[
-                &warning,
+                &error,
+                reason,
                 "foreign-release unknown",
                 "belief-overlap unknown",
                 "belief-without-end unknown",
             ],
-        );
-        shows(
-            &check_text(&text, &["--deny-warnings"]),
-            1,
-            &["fails on 1 warning"],
         );
     }
 }
@@ -133,14 +125,14 @@ fn a_background_thread_may_name_the_grant_that_it_releases() {
 }
 
 #[test]
-fn the_annotation_that_a_warning_suggests_for_a_second_lock_decides_the_check() {
+fn the_annotation_that_an_error_suggests_for_a_second_lock_decides_the_check() {
     let text = model("cli/models/two-locks");
     let message = "the thread `pool` does not say whether it works under `lock.lead`";
     assert_check(
         &text,
         3,
         &[
-            &warning_at(&text, "thread pool", message),
+            &error_at(&text, "thread pool", message),
             "belief-overlap unknown",
         ],
     );
@@ -184,7 +176,9 @@ fn the_scope_says_where_work_is_assumed_to_end() {
     let permits = "state\n  holders: shared grant at most 2\noperation acquire\n  refuse if length of holders is 2\n  \
                    push caller to holders\noperation release\n  remove caller from holders\n'''\n";
     assert_check(
-        &semaphore.replace(service, permits),
+        &semaphore
+            .replace(service, permits)
+            .replace("copies = 2", "copies = 3"),
         0,
         &["the threads of a client use one permit together"],
     );
@@ -223,7 +217,7 @@ fn a_lock_that_is_taken_while_a_job_runs_must_be_stated() {
             text,
             3,
             &[
-                &warning_at(text, "thread flusher", message),
+                &error_at(text, "thread flusher", message),
                 "belief-overlap unknown",
             ],
         );

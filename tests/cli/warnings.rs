@@ -1,8 +1,6 @@
-//! Every kind of warning reaches every format, and `--deny-warnings`.
+//! A warning and a vacuous proof reach every format.
 
-use serde_json::Value;
-
-use crate::process::{check_text, field, shows, stdout, unwrapped};
+use crate::process::{check_text, shows, unwrapped};
 
 const MODEL: &str = include_str!("models/plain-lock.toml");
 const VARIANT: &str = r#"
@@ -17,60 +15,54 @@ belief-without-end = "proved"
 stuck-lock = "proved"
 "#;
 
-/// A model for each kind, with a part of its message.
-fn models() -> [(&'static str, String, &'static str); 2] {
-    [
-        ("vacuous", MODEL.replace(r#"["A", "B"]"#, "1"), "acuous"),
-        (
-            "code",
-            format!("{MODEL}[time]\nstep = '1ms'\n"),
-            "has no unit",
-        ),
-    ]
-}
-
 #[test]
 #[ignore = "slow"]
 fn a_warning_is_in_every_format_and_fails_only_if_denied() {
-    for (kind, model, message) in models() {
-        for (format, allowed, denied) in [
-            ("human", "Warning ", "FAILED BY WARNINGS"),
-            (
-                "github",
-                "::warning file=model.toml",
-                "::error file=model.toml",
-            ),
-            ("junit", "<testcase name=\"warnings\"", "type=\"warning\""),
-            ("markdown", "### Warnings", "--deny-warnings fails on"),
-            ("html", "<strong>Warning:</strong>", "FAILED BY WARNINGS"),
-            ("json", &format!("\"kind\": \"{kind}\""), "\"exit_code\": 1"),
-        ] {
-            let output = check_text(&model, &["--format", format]);
-            shows(&output, 0, &[message, allowed]);
-            assert!(!unwrapped(&output).1.contains(denied), "{kind} in {format}");
-            let output = check_text(&model, &["--format", format, "--deny-warnings"]);
-            shows(&output, 1, &[message, denied]);
-        }
+    let model = format!("{MODEL}[parameter]\nsize = 2\n[[limit]]\nrule = 'size < 2'\n");
+    let message = "size";
+    for (format, allowed, denied) in [
+        ("human", "Warning ", "FAILED BY WARNINGS"),
+        (
+            "github",
+            "::warning file=model.toml",
+            "::error file=model.toml",
+        ),
+        ("junit", "<testcase name=\"warnings\"", "type=\"warning\""),
+        ("markdown", "### Warnings", "--deny-warnings fails on"),
+        ("html", "<strong>Warning:</strong>", "FAILED BY WARNINGS"),
+        ("json", "\"kind\": \"code\"", "\"exit_code\": 1"),
+    ] {
+        let output = check_text(&model, &["--format", format]);
+        shows(&output, 0, &[message, allowed]);
+        assert!(!unwrapped(&output).1.contains(denied), "{format}");
+        let output = check_text(&model, &["--format", format, "--deny-warnings"]);
+        shows(&output, 1, &[message, denied]);
     }
 }
 
 #[test]
 fn a_proof_that_turns_vacuous_is_reported_at_its_expectation() {
     let model = format!("{MODEL}{VARIANT}");
-    let block = field(&stdout(&check_text(&model, &[])), "Warning").unwrap();
-    let named =
-        "Vacuous proof in plain-lock, variant alone: grant-overlap, double-grant, belief-overlap.";
-    assert!(block.starts_with(named), "{block}");
-    let report: Value =
-        serde_json::from_slice(&check_text(&model, &["--format=json"]).stdout).unwrap();
-    let warning = &report["runs"][0]["warnings"][1];
-    assert_eq!(warning["property"], "double-grant");
-    let line = model.lines().position(|it| it.starts_with("double-grant"));
-    assert_eq!(warning["line"], line.unwrap() + 1);
+    let line = model
+        .lines()
+        .position(|line| line.starts_with("double-grant"))
+        .unwrap()
+        + 1;
+    for (format, part) in [
+        (
+            "human",
+            format!("model.toml:{line}: the proof of double-grant is vacuous"),
+        ),
+        ("github", format!("line={line}")),
+        ("junit", "type=\"vacuous\"".to_owned()),
+        ("json", "too few clients".to_owned()),
+    ] {
+        shows(&check_text(&model, &["--format", format]), 3, &[&part]);
+    }
 }
 
 #[test]
-fn an_intended_vacuous_proof_has_no_warning() {
+fn an_intended_vacuous_proof_passes() {
     let variant = VARIANT
         .replace("overlap = \"proved", "overlap = \"proved vacuously")
         .replace("grant = \"proved", "grant = \"proved vacuously");
@@ -78,7 +70,7 @@ fn an_intended_vacuous_proof_has_no_warning() {
     for (option, code) in [
         ("--format=human", 0),
         ("--variant=alone", 0),
-        ("--clients=1", 1),
+        ("--clients=1", 3),
     ] {
         shows(&check_text(&model, &["--deny-warnings", option]), code, &[]);
     }

@@ -34,6 +34,14 @@ fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
         .collect()
 }
 
+/// The catalogue expects `unlocked-write` to be reached. A check that requires it calls that a violation.
+fn as_example((property, verdict): (Property, Verdict)) -> (Property, Verdict) {
+    match verdict {
+        Verdict::Violated(path) if property.is_note() => (property, Verdict::Reached(path)),
+        other => (property, other),
+    }
+}
+
 fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static str> {
     let variant = file.variant(variant).unwrap();
     let entries = variant.expectations.iter();
@@ -82,7 +90,7 @@ fn small_variants_meet_their_expectations() {
                     .rows()
                     .filter_map(|it| Some((it.id.built_in()?, it.verdict.clone())));
                 assert_eq!(
-                    words(&verdicts.collect()),
+                    words(&verdicts.map(as_example).collect()),
                     expected(&file, &variant.name),
                     "{name}, {}",
                     variant.name

@@ -277,7 +277,6 @@ fn invalid_variants_and_expectations_are_reported() {
         ("set     = {", "set = ["),
         ("set     = { \"resource.fencing\" = \"on\" }", "set = 1"),
         ("false-rejection =", "false-rejecton ="),
-        ("\"reached\"", "\"violated\""),
         ("\"proved within bounds\"", "\"reached\""),
         ("\"proved within bounds\"", "\"prooved\""),
         ("\"proved within bounds\"", "\"proved\""),

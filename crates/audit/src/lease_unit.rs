@@ -97,11 +97,16 @@ fn other_unit(
     let number = typical / history.ttl_unit().nanos();
     let is_round_in_milliseconds = number % (SECOND / MILLISECOND / 2) == 0;
     let is_round_in_seconds = number % (5 * MINUTE / SECOND) == 0 && !is_round_in_milliseconds;
+    let shortest = history
+        .records
+        .iter()
+        .filter_map(|record| lease(record, default))
+        .min();
     let has_real_clock = history.start().is_some_and(|start| start > YEAR);
     Ok(if history.ttl_unit() == Unit::Seconds {
         (typical > 60 * MINUTE && is_round_in_milliseconds).then_some(Unit::Milliseconds)
     } else {
-        (are_most_short || has_real_clock && (typical < SECOND || is_round_in_seconds))
+        (are_most_short || has_real_clock && (shortest < Some(SECOND) || is_round_in_seconds))
             .then_some(Unit::Seconds)
     })
 }

@@ -1,6 +1,6 @@
 //! The `clients` setting of variants and overrides: how many identical clients there are, in either form.
 //!
-//! A number resizes the list of clients. `any` leaves the document as it is; the check then asks for other numbers.
+//! A number resizes the list of clients. `any` only doubles a single client; the check then asks for other numbers.
 
 use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Value};
@@ -11,6 +11,7 @@ use fencepost_language::settings::client::MAX_CLIENTS;
 use super::common_keys::CLIENT_COUNT;
 use super::short;
 use crate::Source;
+use crate::settings::derived;
 
 pub(super) fn is_key(root: &Node, key: &str) -> bool {
     let is_parameter = |it: &Entry| it.node.entry(key).is_some();
@@ -33,7 +34,13 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         );
     }
     if is_any(entry) {
-        return Ok(());
+        // The properties without a proof for any number need a second client too.
+        return match root.entries_of("client") {
+            [kind] if kind.node.entry("copies").is_none() => {
+                apply(root, &derived(entry, &entry.key, Value::Whole(2)), layer)
+            }
+            _ => Ok(()),
+        };
     }
     let entry = entry.clone().in_layer(layer);
     let count = entry.node.whole().and_then(|it| usize::try_from(it).ok());

@@ -5,7 +5,7 @@ use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
-use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning, storage};
+use crate::{Model, ModelFile, Override, Settings, SingleFault, Variant, Warning, storage};
 
 /// An option that does not change the model, although it does not just repeat a value.
 #[derive(Clone, Debug)]
@@ -30,6 +30,24 @@ impl IgnoredOption {
         let ignored = |index| IgnoredOption::at(file, variant, options, index, None, true);
         let all = (0..options.len()).filter_map(ignored);
         all.filter(IgnoredOption::is_overruled).collect()
+    }
+
+    /// An omission for each fault that a variant sets in vain, because a narrower key wins.
+    #[must_use]
+    pub fn of_variant(file: &ModelFile, variant: &Variant) -> Vec<SpecError> {
+        let options = Vec::from_iter(variant.settings.iter().map(Override::of_entry));
+        let faults = (0..options.len()).filter(|index| is_fault(options[*index].key()));
+        let omission = |index| {
+            let option = IgnoredOption::at(file, None, &options, index, None, true)
+                .filter(IgnoredOption::is_overruled)?;
+            let error = SpecError::at(
+                &variant.settings[index].key_place,
+                option.summary(),
+                "it changes nothing",
+            );
+            Some(error.help([option.way_out()]))
+        };
+        faults.filter_map(omission).collect()
     }
 
     /// Whether it cannot be obeyed, because another key wins. It may be repeated, or be one that nothing reads.
@@ -122,12 +140,17 @@ impl IgnoredOption {
                 }
             }
         }
-        let changed = changes.first().map_or(option.key(), |change| &change.key);
+        // An option can change several keys, such as the count and the length of the pauses.
+        let has_no_rival = |key: &&str| !is_fault(key) || rival_keys(&with, key).is_empty();
+        let keys = changes.iter().map(|change| &*change.key);
+        let changed = keys.min_by_key(has_no_rival).unwrap_or(option.key());
         let parameter = with.get("parameter").and_then(|all| all.get(changed));
         let winners = if is_fault(changed) {
             Some(rival_keys(&with, changed)).filter(|keys| !keys.is_empty())?
         } else if let Some(expiry) = disabled_expiry(&with, changed) {
-            vec![expiry]
+            // A user who has turned expiry off does not count on the lease.
+            let is_chosen = options.iter().any(|other| expiry.ends_with(other.key()));
+            Vec::from_iter((!is_chosen).then_some(expiry))
         } else {
             parameter.filter(|_| !changes.is_empty())?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)

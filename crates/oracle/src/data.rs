@@ -2,11 +2,13 @@
 
 use std::collections::HashMap;
 
+use fencepost_language::analysis::shared_data::contested_values;
 use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::program::{ClientId, DataId, LockId};
 use fencepost_semantics::interpreter::observation::Provenance;
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{Observation, Value};
+use fencepost_semantics::property::holders_for;
 
 use super::grants::Grants;
 use super::history::{History, Position, What};
@@ -76,16 +78,20 @@ pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Opt
 /// A write is accepted from a client that holds no live quorum.
 pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     let (program, leases) = (history.program, &grants.leases);
-    let node = |client: ClientId| program.clients[usize::from(client)].node;
     let intrudes = |write: &Write| {
-        let mut neighbours = history
-            .clients()
-            .filter(|other| node(*other) == node(write.client));
+        let holds = |other| {
+            program
+                .sharing
+                .family(write.lock)
+                .any(|lock| leases.holds(lock, other, write.at))
+        };
+        let mut holders = holders_for(program, write.client).into_iter();
         write.is_blind
-            && neighbours.all(|client| leases.latest(write.lock, client, write.at).is_none())
+            && holders.all(|holder| leases.latest(write.lock, holder, write.at).is_none())
             && history
                 .clients()
-                .any(|other| leases.holds(write.lock, other, write.at))
+                .any(|other| other != write.client && holds(other))
+            && contested_values(program).contains(&write.data)
     };
     let counts_all = program.mode.unlocked_writes != UnlockedWrites::ForbiddenWithoutGrant;
     writes(history, grants, true)
@@ -93,7 +99,7 @@ pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Opti
         .find(|write| {
             !leases.holds(write.lock, write.client, write.at) && (counts_all || intrudes(write))
         })
-        .map(|it| Witness::UnlockedWrite(it.data, it.action(grants)))
+        .map(|write| Witness::UnlockedWrite(write.data, write.action(grants)))
 }
 
 /// The newest holder's write is refused while its lease is live.

@@ -41,7 +41,20 @@ impl Execution {
     ) -> Result<Execution, Obstacle> {
         let asked = applicable(&model, Property::ALL, loop_from.is_some());
         let others = with_other_properties(&model, loop_from.is_some());
-        Execution::replay(model, asked, others, events, loop_from)
+        let mut execution = Execution::replay(model, asked, others, events, loop_from)?;
+        let unlocked = Property::UnlockedWrite;
+        if execution.violations().contains(unlocked)
+            && let Some(strict) = execution.model.forbidding_writes_without_grant()
+            && Execution::replay(strict, asked, Vec::new(), events, loop_from)?
+                .violations()
+                .contains(unlocked)
+        {
+            let all = Property::ALL.map(PropertyId::from).into_iter();
+            let required = all.filter(|id| execution.model.requires(*id) || *id == unlocked.into());
+            let required = Vec::from_iter(required);
+            execution.model = execution.model.requiring(&required);
+        }
+        Ok(execution)
     }
 
     /// Whether the run violates neither a deciding built-in property nor a user property.

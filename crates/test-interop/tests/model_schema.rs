@@ -126,10 +126,6 @@ fn the_schema_and_the_parser_reject_the_same_values() {
         ),
         (
             r#"unlocked-write = "reached""#,
-            r#"unlocked-write = "violated""#,
-        ),
-        (
-            r#"unlocked-write = "reached""#,
             r#"unlocked-writes = "reached""#,
         ),
     ];

@@ -3,25 +3,29 @@
 //! Until then its messages stay in flight, and one that is due keeps time from passing. Conditions already see the state
 //! and the storage that it will start with. That shows them nothing new, since it can start at once.
 
+use std::sync::Arc;
+
 use stateright::actor::model_timeout;
 
-use super::reaction::{Call, Effects, Reaction};
+use super::reaction::{Effects, Reaction};
 use super::settings::Settings;
-use super::transition::Machine;
 use super::world::Process;
 use crate::limit::Limit::Unlimited;
 
 /// An actor before the first step, which starts those that are not marked as unstarted.
-pub(super) fn before_first_step(machine: &Machine, actor: usize) -> Process {
-    let settings = &machine.settings;
+pub(super) fn before_first_step(
+    settings: &Settings,
+    actor: usize,
+    start: impl FnOnce() -> Option<Arc<Reaction>>,
+) -> Process {
     if settings.late_starters.contains(&actor) {
         return Process {
             is_unstarted: true,
             ..Process::default()
         };
     }
-    match machine.call(actor, Call::Start { storage: None }) {
-        Ok(start) if !settings.starts_together && !is_timeless(settings, &start.effects) => {
+    match start() {
+        Some(start) if !settings.starts_together && !is_timeless(settings, &start.effects) => {
             waiting_for(&start)
         }
         // The first step reports a handler that fails.

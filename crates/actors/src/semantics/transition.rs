@@ -45,7 +45,9 @@ impl Machine {
         let actors = self.settings.names.len();
         let failure = self.validate().err();
         let process = |actor| match failure {
-            None => before_first_step(self, actor),
+            None => before_first_step(&self.settings, actor, || {
+                self.call(actor, Call::Start { storage: None }).ok()
+            }),
             Some(_) => Process::default(),
         };
         World {

@@ -290,7 +290,11 @@ impl Client<'_, '_> {
         let is_unchecked = match (record.op, record.result) {
             (Op::Release, Outcome::Ok) => record.owner.is_none(),
             (Op::Write, Outcome::Ok | Outcome::Unknown) => {
-                record.token().is_none() && record.based_on.is_none()
+                let history = self.timeline.history;
+                record.token().is_none()
+                    && record
+                        .based_on
+                        .is_none_or(|basis| history.text(basis).is_empty())
             }
             _ => false,
         };

@@ -3,6 +3,7 @@
 use crate::stamp;
 
 const NOT_TEXT: &str = "the line is binary data; unpack the file, or remove the data";
+const LOST_LINES: &str = "the line has a run of NUL bytes, which a crash leaves in place of lost lines; remove it to judge the rest";
 
 /// About two fifths of random bytes are not UTF-8, and a tenth are control characters. Text in another encoding has none of these.
 const MOST_INVALID: usize = 24;
@@ -21,6 +22,12 @@ pub(super) struct Garbled {
 impl Garbled {
     /// Returns whether the line has bytes that are not UTF-8.
     pub(super) fn add(&mut self, line: &str) -> Result<bool, String> {
+        // Rotation by truncation leaves NUL bytes only at the start of a file.
+        if self.has_text && line.contains("\0\0") {
+            return Err(LOST_LINES.to_owned());
+        }
+        self.invalid += usize::from(line.starts_with('\0'));
+        let line = line.trim_start_matches('\0');
         let first = (!line.is_ascii())
             .then(|| line.find(char::REPLACEMENT_CHARACTER))
             .flatten();

@@ -43,8 +43,8 @@ pub(super) fn line(
     require_text(buffer)
 }
 
-/// Refuses a line that no pattern could match, so that it does not pass for a line about something else. A crash or a
-/// truncation leaves a run of NUL bytes in an ordinary log, so a few runs are allowed.
+/// Refuses a line that no pattern could match, so that it does not pass for a line about something else. A
+/// truncation leaves a run of NUL bytes at the start of an ordinary log, and a message can have a stray one.
 fn require_text(line: &[u8]) -> Result<(), String> {
     let mut runs = memchr::memchr_iter(0, line).filter(|at| line.get(at + 1) != Some(&0));
     if runs.nth(2).is_some() {

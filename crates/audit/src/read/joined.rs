@@ -1,7 +1,11 @@
 //! Separates lines whose line break is lost, as when two processes write to one file.
 
+use std::collections::BTreeSet;
+
 use serde::de::IgnoredAny;
 
+use super::entries::Entries;
+use super::names::{TIMES, is_named};
 use super::syntax;
 use crate::stamp::{self, CLOCK_LENGTH, starts_with_level};
 
@@ -41,7 +45,8 @@ pub(super) fn in_text(text: &str) -> Option<usize> {
             return None;
         }
         if ends_like(between, lead) {
-            return Some(clock - lead.len()).filter(|start| is_certain || is_attached(start));
+            return Some(clock - lead.len())
+                .filter(|start| is_certain && !is_quoted(&text[..*start]) || is_attached(start));
         }
         // The name of a pod or a level can have another length.
         let opening = lead.find(char::is_alphabetic).and_then(|word| {
@@ -54,6 +59,37 @@ pub(super) fn in_text(text: &str) -> Option<usize> {
             .filter(|_| ends_like(between, date))?;
         Some(from + start).filter(is_attached)
     })
+}
+
+/// Whether a line that starts with a field has two times, and repeats another field too.
+pub(super) fn repeats_fields(text: &str, Entries(fields): &Entries<'_>) -> bool {
+    let has_two_times = || {
+        let times = fields.iter().filter(|(key, value)| {
+            is_named(key, &TIMES) && stamp::clocks(&value.text()).next().is_some()
+        });
+        has_repetition(times.map(|(key, _)| key))
+    };
+    let starts_with_field = text
+        .split(' ')
+        .next()
+        .is_some_and(|word| word.contains('='));
+    let others = fields
+        .iter()
+        .map(|(key, _)| key)
+        .filter(|key| !is_named(key, &TIMES));
+    starts_with_field && has_two_times() && has_repetition(others)
+}
+
+fn has_repetition<T: Ord>(mut items: impl Iterator<Item = T>) -> bool {
+    let mut seen = BTreeSet::new();
+    items.any(|item| !seen.insert(item))
+}
+
+/// Whether a text ends as the words before a quotation do.
+fn is_quoted(before: &str) -> bool {
+    before
+        .trim_end_matches(['"', '\''])
+        .ends_with([' ', '\t', '='])
 }
 
 /// What follows a time of day.

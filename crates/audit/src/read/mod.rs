@@ -203,6 +203,9 @@ impl Reader {
             let own = own.trim_end();
             let entries = unwrap::entries(own, dialect);
             let entries = entries.map_err(|error| syntax::json_error(line, &error))?;
+            if joined::repeats_fields(own, &entries) {
+                return Err((line, joined::RUNS_ON.to_owned()));
+            }
             events.add(entries, own, line, dialect)?;
             text = rest.trim_start();
         }

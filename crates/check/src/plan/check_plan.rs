@@ -13,7 +13,7 @@ use fencepost_loader::{
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::{Demand, Hints, Steps};
-use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::plan::clients::ClientFamily;
 use crate::run::search::{Method, Query};
@@ -169,8 +169,7 @@ impl CheckPlan {
         let id = Property::UnlockedWrite.into();
         !self.deciding.contains(&id)
             && !self.accepts(id)
-            && self.model.listed_requirements().is_empty()
-            && has_blind_write(&self.model.program)
+            && self.model.forbids_writes_without_grant()
     }
 
     /// The same check with this many clients.

@@ -85,7 +85,9 @@ impl<'a> Request<'a> {
     fn own_settings(&self, variants: &[CheckPlan]) -> Result<Option<CheckPlan>, RequestError> {
         let is_safe = |(variant, plan): (&Variant, &CheckPlan)| {
             let mut expectations = variant.expectations.iter();
-            expectations.all(|(id, expectation)| expectation.holds() || !plan.model.requires(*id))
+            expectations.all(|(id, expectation)| {
+                expectation.holds() && !expectation.is_vacuous || !plan.model.requires(*id)
+            })
         };
         let settings = self.file.settings(None, &[])?;
         if self.file.variants.iter().zip(variants).any(is_safe)

@@ -1,8 +1,5 @@
 //! Plans the second check that a result can need before it may pass.
 
-use std::sync::Arc;
-
-use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_semantics::property::Property;
 
 use crate::plan::check_plan::CheckPlan;
@@ -30,14 +27,13 @@ pub(crate) fn for_writes_without_grant(result: &CheckResult) -> Option<CheckPlan
         return None;
     }
     let mut plan = CheckPlan {
+        model: result.plan.model.forbidding_writes_without_grant()?,
         properties: vec![id],
         any_clients: None,
         method: Method::Ordinary,
         ..CheckPlan::clone(&result.plan)
     };
     plan.deciding.insert(id);
-    Arc::make_mut(&mut plan.model.program).mode.unlocked_writes =
-        UnlockedWrites::ForbiddenWithoutGrant;
     Some(plan)
 }
 

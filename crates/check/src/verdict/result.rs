@@ -6,7 +6,7 @@ use fencepost_document::collections::OrderBy;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Steps, Undecided, Verdict};
-use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
+use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
@@ -281,6 +281,9 @@ impl PropertyResult {
             Verdict::ProvedWithin(_) if is_vacuous => {
                 vacuous_word(ExpectedVerdict::ProvedWithinBounds)
             }
+            Verdict::Violated(_) if self.id == Property::UnlockedWrite.into() => {
+                Some(ExpectedVerdict::Reached.word())
+            }
             _ => Some(self.word()),
         }
     }
@@ -325,8 +328,20 @@ impl PropertyResult {
         }
         match self.search.vacuity(self.id) {
             Some(never) => Some(format!("{never} in this model")),
+            None if self.lacks_second_client() => Some("the lock has only one client".to_owned()),
             None => self.search.unrun_write(self.id),
         }
+    }
+
+    /// Whether it is about a harm that the lock is there to prevent, and nobody competes for the lock.
+    fn lacks_second_client(&self) -> bool {
+        let program = &self.model().program;
+        is_harm(self.id)
+            && program.clients.len() == 1
+            && program.annotations.contenders.is_empty()
+            && Property::GrantOverlap.not_asked(program).is_none()
+            && self.search.query.properties.contains(&self.id)
+            && self.clients != Some(ClientScope::Any)
     }
 
     /// What prevents a proof, apart from a limit.

@@ -143,7 +143,8 @@ impl Shapes<'_> {
                     )
                 }
             },
-            Type::Duration { .. } => unreachable!("`lower` rejects timed programs"),
+            // A timed program is laid out only to find its symmetry, on which a duration has no effect.
+            Type::Duration { optional } => (Sort::Number, 0, 0, optional, Plain),
             Type::Timer(max) => (Sort::Timer, 0, self.stretched(max).into(), false, Plain),
             Type::Instant { past, ahead } => {
                 (Sort::Instant, -i32::from(past), ahead.into(), true, Plain)

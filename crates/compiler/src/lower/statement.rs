@@ -37,6 +37,14 @@ impl<'a> Builder<'a> {
 
     /// Continues at a line after a jump, a test or the end of a wait.
     pub(super) fn continue_at(&mut self, scope: &Scope, from: Point, pc: Pc) {
+        if self
+            .program
+            .annotations
+            .requests
+            .begins_with_jump(scope.code, from.pc, pc)
+        {
+            self.begin_request(scope, scope.actor.thread(self.program));
+        }
         let progress = from.progress.after(self.program, scope.code, from.pc);
         self.goto(STAGES.len() * usize::from(pc) + progress as usize);
     }

@@ -6,7 +6,7 @@ use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::fault_kind::Kind;
 use crate::findings::Lifetime;
-use crate::names::{name_of, worker_name};
+use crate::names::name_of;
 use crate::server_kind::ServerKind;
 
 fn alternatives(texts: &[String]) -> String {
@@ -172,16 +172,6 @@ impl Report {
 
     fn worker_warnings(&self) -> Vec<String> {
         let findings = &self.findings;
-        let gave_up = findings.gave_up.first();
-        let gave_up = gave_up.filter(|_| self.missing_rival().is_none()).map(|(worker, schedule)| {
-            format!(
-                "Warning: worker {} gives up in {schedule}, without a fault of its own. A schedule without a rival \
-                 is no evidence for a pass ({} of {}). Let workers wait without a limit, and ask again after an error.",
-                worker_name(*worker),
-                findings.gave_up.len(),
-                self.schedules()
-            )
-        });
         let drops_late = findings.traits.drops_late.then(|| {
             "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
         });
@@ -216,7 +206,6 @@ impl Report {
         .into_iter()
         .flatten()
         .chain(self.ambiguities())
-        .chain(gave_up)
         .collect()
     }
 

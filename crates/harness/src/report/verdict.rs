@@ -15,8 +15,6 @@ use crate::expectations::Expected;
 use crate::findings::{EarlyEnd, Example, Lifetime, UndelayedCommit};
 use crate::names::{name_of, worker_name};
 use crate::property::{Cause, Property};
-use crate::schedule::Schedule;
-use crate::workload::Work;
 
 pub(super) enum Verdict {
     Violated,
@@ -80,16 +78,9 @@ impl Report {
             .or_else(|| self.undelayed_commit())
     }
 
-    /// A worker that gives up although no fault has happened and its turn would come, or that never competes.
-    pub(super) fn missing_rival(&self) -> Option<String> {
-        let gave_up = &self.findings.gave_up;
-        let is_needless = |schedule: &Schedule| {
-            schedule.fault_count() == 0 && !schedule.workload.0.contains(&Work::Endless)
-        };
-        let needless = gave_up.iter().find(|(_, schedule)| is_needless(schedule));
-        let (worker, schedule) = needless.or(gave_up
-            .first()
-            .filter(|_| gave_up.len() == self.schedules()))?;
+    /// A waiter that gives up cannot meet a holder that has outlasted its lease.
+    fn missing_rival(&self) -> Option<String> {
+        let (worker, schedule) = self.findings.gave_up.first()?;
         Some(format!(
             "worker {} gives up in {schedule} without a fault of its own, so the workers do not compete. \
              Let it ask for the lock in a loop until it holds",

@@ -1,7 +1,8 @@
 //! Where the requests begin that a thread answers with `serve`.
 //!
 //! A served value is stale only if it was replaced before the request began. A later beginning excuses less, so a
-//! request begins wherever a new one could have arrived: where the thread starts, waits, or repeats a loop.
+//! request begins wherever a new one could have arrived: where the thread starts, waits, repeats a loop, or
+//! has served a value that it will serve again. The last covers loops that the compiler has unrolled.
 //!
 //! A replaced snapshot has a *mark* for each serving thread in whose current request it was still current. A write
 //! sets all marks, and a thread removes its own when a request begins. If no snapshot can pass from one thread to
@@ -19,6 +20,8 @@ use crate::program::{
 pub struct Requests {
     beginnings: BTreeSet<(CodeId, Pc)>,
     first_calls: BTreeSet<(CodeId, Pc)>,
+    /// The line and the target of each jump that repeats a loop.
+    repetitions: BTreeSet<(CodeId, Pc, Pc)>,
     /// The threads that can serve a snapshot, directly or as their basis.
     marked: Vec<ThreadId>,
     shares_snapshots: bool,
@@ -40,6 +43,18 @@ impl Requests {
     #[inline]
     pub fn begins_with_call(&self, code: CodeId, pc: Pc) -> bool {
         self.first_calls.contains(&(code, pc))
+    }
+
+    /// Whether a request begins when a thread goes from one line to another.
+    #[inline]
+    pub fn begins_with_jump(&self, code: CodeId, from: Pc, to: Pc) -> bool {
+        self.repetitions.contains(&(code, from, to))
+    }
+
+    /// Whether a request can begin at a line, or with a jump from it.
+    pub fn can_begin_at(&self, code: CodeId, pc: Pc) -> bool {
+        let mut jumps = self.repetitions.range((code, pc, 0)..=(code, pc, Pc::MAX));
+        self.begins_at(code, pc) || jumps.next().is_some()
     }
 
     /// The position of a thread's mark.
@@ -88,12 +103,18 @@ impl Program {
                     Instruction::Call(call) => self.waits_for_event(call, &values),
                     _ => line.can_wait(),
                 };
-                let starts = pc == code.rests_first();
+                let starts = pc == code.rests_first() || follows_repeated_serve(&code.lines, pc);
                 if starts && !waits && line.can_wait() {
                     requests.first_calls.insert((thread.code, pc));
-                } else if starts || waits || repeats_steps(&code.lines, pc) {
+                } else if starts || waits {
                     requests.beginnings.insert((thread.code, pc));
                 }
+                let targets = line
+                    .targets()
+                    .filter(|target| repeats_steps(&code.lines, pc, *target));
+                requests
+                    .repetitions
+                    .extend(targets.map(|target| (thread.code, pc, target)));
             }
         }
         if requests.shares_snapshots {
@@ -120,15 +141,14 @@ impl Program {
         types.any(|ty| ty.count(is_snapshot, self) > 0)
     }
 
-    /// Whether a call blocks on a condition, as a long poll for the next request does, and is not the read itself.
+    /// Whether a call waits in its operation, as a long poll for the next request does, and is not the read itself.
     fn waits_for_event(&self, call: &Call, served: &BTreeSet<DataId>) -> bool {
         let mut lines = self.codes[usize::from(self.callee(call).code)].lines.iter();
         let is_accessed = |data: &DataId| {
             self.operations_with(*data)
                 .contains_key(&(call.service, call.operation))
         };
-        lines.any(|line| matches!(line, Instruction::WaitUntil(_)))
-            && !served.iter().all(is_accessed)
+        lines.any(|line| line.ends_step() && line.can_wait()) && !served.iter().all(is_accessed)
     }
 }
 
@@ -148,11 +168,17 @@ fn values_of(served: &Snapshot) -> Vec<DataId> {
     }
 }
 
-/// Whether a line jumps back over code that can end a step.
-fn repeats_steps(lines: &[Instruction], pc: Pc) -> bool {
-    let end = usize::from(pc);
-    lines[end].targets().any(|target| {
-        let mut body = lines.get(usize::from(target)..end).into_iter().flatten();
-        body.any(|line| line.ends_step() || line.can_wait())
-    })
+/// Whether a jump goes back over code that can end a step.
+fn repeats_steps(lines: &[Instruction], from: Pc, to: Pc) -> bool {
+    let mut body = lines
+        .get(usize::from(to)..usize::from(from))
+        .into_iter()
+        .flatten();
+    body.any(|line| line.ends_step() || line.can_wait())
+}
+
+/// Whether the line before this one is a `serve` that a later line repeats.
+fn follows_repeated_serve(lines: &[Instruction], pc: Pc) -> bool {
+    let (earlier, later) = lines.split_at(usize::from(pc));
+    matches!(earlier.last(), Some(last @ Instruction::Serve(_)) if later.contains(last))
 }

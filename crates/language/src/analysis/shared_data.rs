@@ -12,6 +12,8 @@ pub struct SharedData {
     pub written: BTreeSet<DataId>,
     /// Whether one of those writes is not blind.
     pub is_updated: bool,
+    /// Whether one of them can be refused.
+    pub can_be_refused: bool,
     /// The values that one may write and the other read.
     pub read: BTreeSet<DataId>,
     /// Whether both may perform an effect for the same job.
@@ -45,6 +47,7 @@ impl SharedData {
                 match (one.line(program), other.line(program)) {
                     (Instruction::Write(_, basis), Instruction::Write(..)) => {
                         shared.is_updated |= *basis != Basis::Blind && common.peek().is_some();
+                        shared.can_be_refused |= one.can_be_refused && common.peek().is_some();
                         shared.written.extend(common);
                     }
                     (Instruction::Write(..), Instruction::Read(_)) => shared.read.extend(common),
@@ -57,6 +60,28 @@ impl SharedData {
         }
         shared
     }
+}
+
+/// The values that one client may write, and another may write too or read as holder.
+#[must_use]
+pub fn contested_values(program: &Program) -> BTreeSet<DataId> {
+    let all = accesses(program);
+    let is_write = |access: &Access| matches!(access.line(program), Instruction::Write(..));
+    let mut contested = BTreeSet::new();
+    for write in all.iter().filter(|access| is_write(access)) {
+        let rivals = all.iter().filter(|other| {
+            other.client != write.client
+                && write.key.may_equal(&other.key)
+                && (is_write(other) || other.is_by_holder)
+        });
+        let values = write.values(program);
+        contested.extend(
+            rivals
+                .flat_map(|other| other.values(program))
+                .filter(|data| values.contains(data)),
+        );
+    }
+    contested
 }
 
 /// Whether an access is a write that builds on a holder's read, as a commit after the `drop` does.

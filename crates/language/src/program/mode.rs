@@ -30,6 +30,6 @@ pub enum UnlockedWrites {
     Tolerated,
     /// Every write without the lock is a violation.
     Forbidden,
-    /// Only a blind write is, if its node has never had a grant and another client has the lock. No fence orders such a write.
+    /// Only a blind write is, if its client has never had a grant and another has the lock. No fence orders such a write.
     ForbiddenWithoutGrant,
 }

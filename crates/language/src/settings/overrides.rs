@@ -58,6 +58,18 @@ impl Override {
         Override { text, entry }
     }
 
+    /// A setting of a variant, as if it were an option.
+    #[must_use]
+    pub fn of_entry(entry: &Entry) -> Override {
+        Override {
+            text: SourceText::argument(
+                "--set",
+                format!("{}={}", entry.key, entry.node.value.written()),
+            ),
+            entry: entry.clone(),
+        }
+    }
+
     /// One value of a sweep axis. Errors point to the axis's locations.
     pub fn number(key: &str, key_place: Location, number: u16, place: Location) -> Override {
         Override {

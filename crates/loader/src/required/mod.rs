@@ -3,10 +3,13 @@
 pub(crate) mod accepted;
 pub(crate) mod overlap;
 
+use std::sync::Arc;
+
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
 use fencepost_document::node::Node;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_language::program::mode::UnlockedWrites;
+use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
 use crate::Model;
 
@@ -38,6 +41,26 @@ impl Model {
             (None, Some(Property::BeliefOverlap)) => self.excuses_overlap(),
             (None, property) => property.is_some_and(Property::is_note),
         }
+    }
+
+    /// The model in which only a blind write without a grant violates `unlocked-write`. That is required by default, so this
+    /// is `None` if the model lists its requirements, accepts the property, or has no blind write.
+    #[must_use]
+    pub fn forbidding_writes_without_grant(&self) -> Option<Model> {
+        self.forbids_writes_without_grant().then(|| {
+            let mut model = self.clone();
+            Arc::make_mut(&mut model.program).mode.unlocked_writes =
+                UnlockedWrites::ForbiddenWithoutGrant;
+            model
+        })
+    }
+
+    /// Whether there is [such a model](Model::forbidding_writes_without_grant).
+    #[must_use]
+    pub fn forbids_writes_without_grant(&self) -> bool {
+        self.required.is_none()
+            && !self.accepted.contains(&Property::UnlockedWrite.into())
+            && has_blind_write(&self.program)
     }
 
     /// The properties that `require` lists; empty without the key.

@@ -31,7 +31,7 @@ impl Model {
             Property::LostUpdate => shared.is_updated,
             Property::StaleRead => !shared.read.is_empty() || !shared.written.is_empty(),
             Property::DuplicateEffect => shared.has_effect,
-            _ => !shared.written.is_empty(),
+            _ => shared.can_be_refused,
         });
         is_shared && self.not_asked(property).is_none()
     }

@@ -105,7 +105,7 @@ impl SingleFault {
         option.key() == Self::KEY && Self::all_in(option.entry()).is_ok_and(|all| all.len() > 1)
     }
 
-    /// Reads `"pause"`, `"pause,crash"` or a list. The result is in the order of the table, and not empty.
+    /// Reads `"pause"`, `"pause,crash"` or a list. The result is not empty, and in the order of the table, but with `none` last.
     fn all_in(entry: &Entry) -> Result<Vec<SingleFault>, SpecError> {
         let word = |word: &str| derived(entry, "", Value::Text(word.into())).node;
         let nodes = match (entry.node.list(), entry.node.text()) {
@@ -123,7 +123,9 @@ impl SingleFault {
             .choice(&choices)
         };
         let all: BTreeSet<_> = nodes.iter().map(read).collect::<Result<_, _>>()?;
-        Ok(Vec::from_iter(all))
+        let mut all = Vec::from_iter(all);
+        all.sort_by_key(|fault| *fault == SingleFault::None);
+        Ok(all)
     }
 }
 

@@ -311,7 +311,11 @@ fn every_generator_writes_valid_models() {
     ];
     for generator in generators {
         let is_complete = each_seed(seeds(8, 100), |seed| {
-            Ok(model(&generator(seed))?.omissions.is_empty())
+            // The generators of timed models count steps.
+            let omissions = model(&generator(seed))?.omissions;
+            Ok(omissions
+                .iter()
+                .all(|omission| omission.to_string().contains("has no unit")))
         });
         assert!(is_complete.contains(&true));
     }

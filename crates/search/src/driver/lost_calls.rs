@@ -115,7 +115,7 @@ fn has_signal(program: &Program, thread: ThreadId, line: usize) -> bool {
     Pc::try_from(line).map_or(true, |pc| {
         let mut signals = Agent::Thread(thread).signals_at(program, code, pc);
         signals.any(|signal| !matches!(signal, Signal::PassesMark(..)))
-            || program.annotations.requests.begins_at(code, pc)
+            || program.annotations.requests.can_begin_at(code, pc)
     })
 }
 

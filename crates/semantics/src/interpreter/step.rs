@@ -51,6 +51,14 @@ impl Run<'_> {
             }
             match next {
                 Next::Line(next) => {
+                    if self
+                        .program()
+                        .annotations
+                        .requests
+                        .begins_with_jump(code, pc, next)
+                    {
+                        self.begin_request(id, &mut frame);
+                    }
                     progress = progress.after(self.program(), code, pc);
                     pc = next;
                 }

@@ -73,5 +73,6 @@ pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size};
 pub use name::{Level, Property};
 pub use rivals::Rivals;
 pub use subjects::Subjects;
+pub use unlocked_write::holders_for;
 pub use uses::Uses;
 pub use workers::Workers;

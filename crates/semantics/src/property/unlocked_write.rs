@@ -2,12 +2,16 @@
 //!
 //! It is tolerated by default: study guide, 6.6, has a run in which it happens harmlessly.
 
-use fencepost_language::program::{Client, ClientId, LockId, Program};
+use std::collections::BTreeSet;
+
+use fencepost_language::analysis::shared_data::contested_values;
+use fencepost_language::program::{Client, ClientId, DataId, LockId, Program};
 
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
 use super::monitor::{Monitor, MonitorResult};
+use super::uses::Uses;
 use crate::interpreter::observation::{Observation, Provenance};
 use crate::slots::Owner;
 
@@ -39,14 +43,29 @@ impl Monitor for UnlockedWrite {
     }
 }
 
-/// The part of the property that no fence makes harmless: a blind write from a node that has never had a grant, while
-/// another client has the lock.
+/// The part of the property that no fence makes harmless: a blind write to a [contested](contested_values) value from a
+/// client that has never had a grant, while another client has the lock or one that excludes it.
 #[derive(Debug)]
 pub(super) struct WriteWithoutGrant {
-    /// The node of each client.
-    nodes: Vec<u8>,
+    contested: BTreeSet<DataId>,
+    /// For each lock, itself and those that it excludes.
+    families: Vec<Vec<LockId>>,
+    /// For each client, those whose grants count for it.
+    holders: Vec<Vec<ClientId>>,
     /// For each lock and client, whether it has had a grant.
     was_granted: Vec<Vec<SlotIndex>>,
+}
+
+/// The clients under whose grants a client can write: itself, or those of its node if it has no `hold`.
+#[must_use]
+pub fn holders_for(program: &Program, client: ClientId) -> Vec<ClientId> {
+    let (uses, mut locks) = (Uses::of(program), (0..).take(program.locks.len()));
+    if locks.any(|lock| uses.can_hold(client, lock)) {
+        return vec![client];
+    }
+    let node = |client: ClientId| program.clients[usize::from(client)].node;
+    let all = (0..).take(program.clients.len());
+    all.filter(|other| node(*other) == node(client)).collect()
 }
 
 impl WriteWithoutGrant {
@@ -58,9 +77,18 @@ impl WriteWithoutGrant {
             };
             (0..).zip(&program.clients).map(flag).collect()
         };
+        let (locks, clients) = (
+            (0..).take(program.locks.len()),
+            (0..).take(program.clients.len()),
+        );
         WriteWithoutGrant {
-            nodes: program.clients.iter().map(|client| client.node).collect(),
-            was_granted: (0..).take(program.locks.len()).map(flags).collect(),
+            contested: contested_values(program),
+            families: locks
+                .clone()
+                .map(|lock| program.sharing.family(lock).collect())
+                .collect(),
+            holders: clients.map(|client| holders_for(program, client)).collect(),
+            was_granted: locks.map(flags).collect(),
         }
     }
 
@@ -68,16 +96,19 @@ impl WriteWithoutGrant {
         self.was_granted[usize::from(lock)][usize::from(client)]
     }
 
-    fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
-        (0..).take(self.nodes.len())
+    /// The flags that excuse a client's write.
+    fn flags_for(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = SlotIndex> {
+        let holders = self.holders[usize::from(client)].iter();
+        holders.map(move |holder| self.flag(lock, *holder))
     }
 
-    fn flags_on_node(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = SlotIndex> {
-        let node = |client| self.nodes[usize::from(client)];
-        let neighbours = self
-            .clients()
-            .filter(move |other| node(*other) == node(client));
-        neighbours.map(move |other| self.flag(lock, other))
+    /// Each other client with each lock whose quorum forbids the write.
+    fn rivals(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = (LockId, ClientId)> {
+        let others = (0..)
+            .take(self.holders.len())
+            .filter(move |other| *other != client);
+        let locks = &self.families[usize::from(lock)];
+        others.flat_map(move |other| locks.iter().map(move |lock| (*lock, other)))
     }
 }
 
@@ -86,21 +117,18 @@ impl Monitor for WriteWithoutGrant {
         if let Some((lock, client)) = input.grant {
             set(memory, self.flag(lock, client), 1);
         }
-        let is_blind = matches!(
+        let is_unordered = matches!(
             input.seen,
-            Observation::Wrote {
-                from: Provenance::Nothing,
-                ..
-            }
+            Observation::Wrote { from: Provenance::Nothing, data, .. } if self.contested.contains(data)
         );
         let intrudes = |(lock, client)| {
-            self.flags_on_node(lock, client)
+            self.flags_for(lock, client)
                 .all(|flag| get(memory, flag) == 0)
                 && self
-                    .clients()
-                    .any(|other| ghost.ledger.holds_quorum(memory, lock, other))
+                    .rivals(lock, client)
+                    .any(|(held, other)| ghost.ledger.holds_quorum(memory, held, other))
         };
-        (is_blind && wrote(ghost, input).is_some_and(intrudes)).into()
+        (is_unordered && wrote(ghost, input).is_some_and(intrudes)).into()
     }
 
     fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
@@ -108,10 +136,10 @@ impl Monitor for WriteWithoutGrant {
             footprint.change(self.flag(lock, client));
         }
         if let Some((lock, client)) = wrote(ghost, input) {
-            self.flags_on_node(lock, client)
+            self.flags_for(lock, client)
                 .for_each(|flag| footprint.read(flag));
-            for other in self.clients() {
-                ghost.ledger.add_quorum_reads(lock, other, footprint);
+            for (held, other) in self.rivals(lock, client) {
+                ghost.ledger.add_quorum_reads(held, other, footprint);
             }
         }
     }

@@ -91,12 +91,13 @@ impl<'a> Line<'a> {
 
     /// The fields that may hold the times of the wrappers, from the innermost.
     pub(super) fn times(&self) -> impl Iterator<Item = Cow<'a, str>> {
-        let fields = self
-            .entries
-            .0
+        let Entries(all) = self.entries;
+        // A time in the innermost message is only quoted.
+        let is_own = |path: &str| depth(path) == 0 || depth(path) <= self.deepest_message();
+        let fields = all
             .iter()
             .rev()
-            .filter(|it| is_named(&it.0, &TIMES));
+            .filter(move |(path, _)| is_named(path, &TIMES) && is_own(path));
         let log4j = self.field(LOG4J_SECONDS).and_then(|seconds| {
             Some(format!("{seconds}.{:0>9}", self.field("instant.nanoOfSecond")?).into())
         });
@@ -108,15 +109,16 @@ impl<'a> Line<'a> {
         fields.iter().any(|(path, _)| is_named(path, &ZONES))
     }
 
+    fn deepest_message(&self) -> usize {
+        let Entries(fields) = self.entries;
+        let messages = fields.iter().filter(|(path, _)| is_named(path, &MESSAGES));
+        messages.map(|(path, _)| depth(path)).max().unwrap_or(0)
+    }
+
     /// From the innermost.
     pub(super) fn wrappers(&self) -> impl Iterator<Item = Wrapper<'a>> {
         let Entries(fields) = self.entries;
-        let depth = |path: &str| {
-            let parents = path.rsplit('.').skip(1);
-            parents.filter(|key| is_named(key, &MESSAGES)).count()
-        };
-        let messages = fields.iter().filter(|(path, _)| is_named(path, &MESSAGES));
-        let deepest = messages.map(|(path, _)| depth(path)).max().unwrap_or(0);
+        let deepest = self.deepest_message();
         let mut all = Vec::from_iter((0..=deepest).map(|_| Wrapper::default()));
         for (path, value) in fields {
             match (depth(path), value) {
@@ -176,4 +178,10 @@ impl<'a> Line<'a> {
                 .find_map(|it| it.1.word())
         })
     }
+}
+
+/// The number of messages around a field.
+fn depth(path: &str) -> usize {
+    let parents = path.rsplit('.').skip(1);
+    parents.filter(|key| is_named(key, &MESSAGES)).count()
 }

@@ -96,18 +96,20 @@ fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) 
             settle(row, Cell::Violates(harm));
         }
     }
-    // A row that the user has named gets all the states that it needs, until the check has failed.
-    let has_failed = check.conclusion_without_warnings() == Conclusion::Fails;
-    while base.model.storage_faults.named.len() > 1
-        && !has_failed
+    // A row that the user has named gets all the states that it needs, unless the check cannot pass anyway.
+    let has_passed = check.conclusion_without_warnings() == Conclusion::Holds;
+    if has_passed
+        && base.model.storage_faults.only.is_some()
         && rows.iter().all(|row| row.conclusion != Conclusion::Fails)
-        && let Some(row) = (rows.iter_mut()).find(|row| row.conclusion == Conclusion::Unknown)
     {
-        if row.as_it_is == Cell::Undecided {
+        let is_open = |row: &&mut StorageRow| {
+            row.as_it_is == Cell::Undecided && row.conclusion == Conclusion::Unknown
+        };
+        for row in rows.iter_mut().filter(is_open) {
             settle(row, cells::check_fully(session, &row.plan));
-        }
-        if row.conclusion == Conclusion::Unknown {
-            break;
+            if row.conclusion != Conclusion::Holds {
+                break;
+            }
         }
     }
     rows.extend(configured::row(check, &rows));
@@ -132,9 +134,12 @@ fn settle(row: &mut StorageRow, cell: Cell) {
 
 /// The harms that the check itself has ruled out for this row.
 fn proved_by(check: &CheckResult, fault: SingleFault) -> Vec<PropertyId> {
+    // A later option can weaken the fault of `only-fault`.
+    let is_unrestricted =
+        (check.plan.overrides.last()).is_none_or(|last| last.key() == SingleFault::KEY);
     // A proof without the lock covers every fault that leaves the messages of the storage alone.
     let is_covered = match fault {
-        _ if check.plan.model.storage_faults.only == Some(fault) => true,
+        _ if check.plan.model.storage_faults.only == Some(fault) && is_unrestricted => true,
         SingleFault::LateRequest | SingleFault::LostAnswer => false,
         // The write of a process that has crashed acts like one more client.
         SingleFault::Crash => check.without_lock == Some(WithoutLock::AnyClients),
