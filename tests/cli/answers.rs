@@ -123,7 +123,8 @@ fn a_pass_without_faults_says_so_and_suggests_some() {
 
 #[test]
 fn a_failure_without_a_fix_has_the_usual_repair_as_not_checked() {
-    let text = stdout(&check_text(&model("cli/models/fail-open"), &[]));
+    let options = ["--accept", "belief-overlap"];
+    let text = stdout(&check_text(&model("cli/models/fail-open"), &options));
     let fix = field(&text, "Fix").unwrap();
     assert!(
         fix.starts_with("None found: the model has no other variant"),
@@ -140,7 +141,7 @@ fn an_expected_fail_open_does_not_end_in_passed() {
     let directory = directory_with(&[("m.toml", &model("cli/models/fail-open"))]);
     shows(&run_in(&directory, "check m.toml --save-expect"), 0, &[]);
     let parts = [
-        "fail-open: violates unlocked-write with 1 lost message",
+        "fail-open: violates belief-overlap with 1 lost message",
         "AS EXPECTED",
     ];
     let text = shows(&run_in(&directory, "check m.toml"), 0, &parts);

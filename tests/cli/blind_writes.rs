@@ -3,7 +3,7 @@
 use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
-const FAILED: &str = "FAILED (violated: unlocked-write)";
+const FAILED: &str = "FAILED (violated: belief-overlap, unlocked-write)";
 const NO_GRANT: &str = "The store accepts a blind write without a grant";
 const FENCED: &str = "name = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
         [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
@@ -194,10 +194,14 @@ fn margin_and_sweep_do_not_excuse_it_either() {
     let text = model("cli/models/fail-open");
     let directory = directory_with(&[("m.toml", &text)]);
     let sweep = run_in(&directory, "sweep m.toml client.job.copies=1..2");
-    shows(&sweep, 3, &["is violated: unlocked-write"]);
+    shows(
+        &sweep,
+        3,
+        &["is violated: belief-overlap or unlocked-write"],
+    );
     assert!(!stdout(&sweep).contains("tolerated"));
     let margin = run_in(&directory, "margin m.toml pause");
-    shows(&margin, 0, &["At 0, unlocked-write fails"]);
+    shows(&margin, 0, &["At 0, belief-overlap fails"]);
 }
 
 #[test]
@@ -228,11 +232,11 @@ fn accepting_stale_overwrites_hides_no_unlocked_write_from_margins_or_tried_faul
         let directory = directory_with(&[("m.toml", &format!("{accept}{text}"))]);
         shows(&run_in(&directory, "check m.toml"), 1, &[FAILED]);
         let margin = run_in(&directory, "margin m.toml pause");
-        shows(&margin, 0, &["violated from 0", "unlocked-write fails"]);
+        shows(&margin, 0, &["violated from 0", "belief-overlap fails"]);
     }
     let without_loss = fails_open.replace("[network.lock.acquire]\nloss = \"any\"", "");
     let directory = directory_with(&[("m.toml", &without_loss)]);
     let line = "check m.toml --accept stale-overwrite --try-faults";
-    let row = "1 lost request to lock breaks: unlocked-write";
+    let row = "1 lost request to lock breaks: belief-overlap, unlocked-write";
     shows(&run_in(&directory, line), 0, &[row]);
 }

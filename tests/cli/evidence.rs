@@ -99,7 +99,7 @@ fn an_option_that_loses_to_a_narrower_key_is_refused() {
         "check m.toml",
         "margin m.toml lock.ttl",
         "sweep m.toml lock.ttl=9..10",
-        "export m.toml",
+        "export m.toml --format promela",
     ] {
         let output = run(&model, &format!("{command} --set pause=100"));
         shows(&output, 2, &["`adversary.worker.pauses`"]);

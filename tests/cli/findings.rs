@@ -21,7 +21,7 @@ fn a_finding_that_may_be_intended_does_not_pass() {
             "only acquires the lock again, add `under`",
         ),
         ("two-threads-hold", 1, "belief-overlap violated"),
-        ("delegated-write", 3, "this `under` begins no work"),
+        ("delegated-write", 1, "this `under` begins no work"),
         ("first-one-out-unlocks", 1, "is still at work"),
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
         ("nested-without-end", 3, "keeps nesting holds in a loop"),

@@ -36,7 +36,7 @@ fn a_write_that_is_refused_for_ever_is_failing_work_whoever_sends_it() {
     for edits in [&[][..], &[late], &[sent]] {
         let text = edited("status-first", edits);
         let cause = "calls `save-result` again and again, and that write always fails";
-        shows(&check_text(&text, &[]), 1, &["violated: work-done", cause]);
+        shows(&check_text(&text, &[]), 1, &["work-done; vacuous", cause]);
         assert_silent(&text, &["--set", "ttl=9"], "work-done");
     }
 }
@@ -116,9 +116,10 @@ fn a_write_that_never_runs_is_named() {
             "save: db.save(spare is running)",
         ),
     ];
+    let without_effect = check_text(&edited("never-saves", &[effect]), &[]);
+    shows(&without_effect, 3, &["no `effect` is ever reached"]);
     for (text, statement) in [
         (named("never-saves"), "write result"),
-        (edited("never-saves", &[effect]), "effect mail for caller"),
         (edited("never-saves", &in_store), "write result"),
         (named("refused-begin"), "write row blind"),
     ] {

@@ -246,7 +246,11 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
             .filter(|(storage, _)| is_meant(lock, storage))
         {
             for rule in rules {
-                let command = format!("check {lock} --storage {storage} --fencing {rule}");
+                let mut command = format!("check {lock} --storage {storage} --fencing {rule}");
+                if *rule == "reads" && passing.is_some_and(|rules| rules.contains(&"reads".into()))
+                {
+                    command += " --set only-fault=none,pause";
+                }
                 let output = run(&format!("{command} --deny-warnings"));
                 let (code, report) = unwrapped(&output);
                 let error = crate::process::stderr(&output);

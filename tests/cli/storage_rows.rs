@@ -126,16 +126,15 @@ fn lost_renewals_can_still_be_checked_alone() {
 #[test]
 #[ignore = "slow"]
 fn faults_that_do_harm_only_together_get_a_row() {
-    let output = run("check kubernetes-lease --storage sql --set pause=2s --set stopping=2s");
+    let output = run("check lease --storage sql --set pause=24s --set drift=10%");
     assert_eq!(column(&output), "...L-L2L");
     assert!(!stdout(&output).contains("no unit"), "{}", stdout(&output));
     shows(
         &output,
         1,
         &[
-            "it can go on after losing its lock (`stopping=2s`)",
             "The configured faults loses an update safe",
-            "`--set stopping=0` (checked against `lost-update`)",
+            "The holder pauses for up to 24 s safe safe",
         ],
     );
 }

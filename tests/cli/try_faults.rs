@@ -304,11 +304,14 @@ fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
 fn a_fault_that_makes_a_client_fail_open_breaks_it() {
     let text = super::fixtures::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
     let rows = [
-        "1 lost request to lock breaks: unlocked-write",
+        "1 lost request to lock breaks: belief-overlap, unlocked-write",
         "1 restart of bucket survives",
     ];
     shows(&check_text(&text, &["--try-faults"]), 0, &rows);
-    let accepted = check_text(&text, &["--try-faults", "--accept", "unlocked-write"]);
+    let accepted = check_text(
+        &text,
+        &["--try-faults", "--accept", "belief-overlap,unlocked-write"],
+    );
     shows(
         &accepted,
         0,

@@ -89,7 +89,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("guides/threads", &[1, 0, 0, 2]),
         ("reference/audit", &[1, 1, 3, 0]),
         ("reference/defects", &[0]),
-        ("reference/faults", &[1]),
+        ("reference/faults", &[2]),
         ("reference/properties", &[1]),
         ("start/proved", &[0]),
         ("start/start", &[1, 0, 0]),

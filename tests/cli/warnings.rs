@@ -18,7 +18,8 @@ stuck-lock = "proved"
 #[test]
 #[ignore = "slow"]
 fn a_warning_is_in_every_format_and_fails_only_if_denied() {
-    let model = format!("{MODEL}[parameter]\nsize = 2\n[[limit]]\nrule = 'size < 2'\n");
+    let model = MODEL.replace("wait 1", "wait size")
+        + "[parameter]\nsize = 2\n[[limit]]\nrule = 'size < 2'\n";
     let message = "size";
     for (format, allowed, denied) in [
         ("human", "Warning ", "FAILED BY WARNINGS"),

@@ -191,7 +191,7 @@ impl<A: Checkable> System<A> {
 
     /// Lets these actors crash, and restart from their storage at any time or never.
     ///
-    /// A crash falls between two handlers, or just before a `save` that follows a `send`.
+    /// A crash falls between two handlers, or between a handler's `send` and its `save`, in either order.
     /// An actor loses its state, its timers, its random choices, and the messages that arrive while it is down.
     pub fn crashes(
         self,

@@ -35,8 +35,9 @@ impl IgnoredOption {
     /// An omission for each fault that a variant sets in vain, because a narrower key wins.
     #[must_use]
     pub fn of_variant(file: &ModelFile, variant: &Variant) -> Vec<SpecError> {
+        let is_about_fault = |key: &str| is_fault(key) || matches!(key, "pause" | "drift");
         let options = Vec::from_iter(variant.settings.iter().map(Override::of_entry));
-        let faults = (0..options.len()).filter(|index| is_fault(options[*index].key()));
+        let faults = (0..options.len()).filter(|index| is_about_fault(options[*index].key()));
         let omission = |index| {
             let option = IgnoredOption::at(file, None, &options, index, None, true)
                 .filter(IgnoredOption::is_overruled)?;

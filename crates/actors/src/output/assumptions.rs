@@ -20,7 +20,7 @@ pub(crate) fn describe(plan: &Plan, without_events: &[BuiltIn]) -> String {
     );
     let mut unchecked = vec!["liveness without a time limit".to_owned()];
     if !plan.skipped.is_empty() {
-        unchecked.push(plan.skipped.join(", "));
+        unchecked.push(format!("{}: skipped", plan.skipped.join(", ")));
     }
     let never_at_work = !(settings.has_events || plan.has_own_belief_overlap());
     let without_events = if never_at_work {
@@ -147,7 +147,7 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     let atomic = if absent_faults.contains(&"crashes") {
         "is atomic"
     } else {
-        "can crash between a send and a later save"
+        "can crash between a send and a save, but not between two sends"
     };
     let mut lines = vec![match settings.tick {
         Some(tick) => format!("a tick is {tick:?}; a handler takes no time, and {atomic}"),
@@ -171,7 +171,7 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     }
     if !settings.lockstep.is_empty() {
         lines.push(format!(
-            "in lockstep, which hides split votes: {}",
+            "in lockstep, which hides split votes and different starts: {}",
             settings.list(&settings.lockstep)
         ));
     }
@@ -187,6 +187,11 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
              client's last access"
                 .to_owned(),
         );
+        if !absent_faults.contains(&"duplicates") {
+            lines.push(
+                "a write sets the value, so accepting it twice in a row is harmless".to_owned(),
+            );
+        }
     }
     lines
 }

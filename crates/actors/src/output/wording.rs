@@ -103,8 +103,12 @@ pub(super) fn sentence(names: &[&str], (made, events): &Made) -> String {
             text += &format!(" from version {}", versions.basis);
         }
     }
-    if made.crash.is_some() {
-        text += ", sends, and crashes before it saves";
+    if let Some(crash) = made.crash {
+        text += if crash.is_before_save {
+            ", sends, and crashes before it saves"
+        } else {
+            ", saves, and crashes before it sends"
+        };
     }
     printable(&text)
 }

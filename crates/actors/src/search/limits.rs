@@ -97,6 +97,12 @@ impl Growth {
         if self.worlds_beyond_boundary > worlds / 2 {
             "most states follow a time limit beyond the boundary; shorten it, retry less often"
                 .to_owned()
+        } else if settings.reordering
+            && settings.unlimited_duplicates().is_some()
+            && !settings.network_is_set()
+        {
+            "the copies of messages pile up; add `delay(Unlimited)`, or limit `duplicates`"
+                .to_owned()
         } else if let Some((actor, name)) = growing.max_by_key(|(actor, _)| actor.states.len())
             && let Some(newest) = &actor.newest
             && states <= 20 * worlds

@@ -7,7 +7,7 @@ use super::countdown::Countdown;
 use super::hold::{can_pause_first, with_holds};
 use super::network::Message;
 use super::settings::{FaultKind, Settings};
-use super::step::{CrashBeforeSave, Envelope, Input, Move, Step};
+use super::step::{CrashInHandler, Envelope, Input, Move, Step};
 use super::transition::{Machine, handlers_of};
 use super::world::World;
 use crate::limit::Limit;
@@ -279,7 +279,7 @@ fn with_crashes(machine: &Machine, world: &World, moves: &[Move]) -> Vec<Vec<Mov
     steps
 }
 
-/// The move, cut short before each `save` that follows a `send`.
+/// The move, cut short between each `send` and `save`, in either order.
 fn crashes_within(machine: &Machine, world: &World, whole: &Move) -> Vec<Move> {
     let (settings, actor) = (&machine.settings, whole.actor);
     let mut moves = Vec::new();
@@ -296,12 +296,15 @@ fn crashes_within(machine: &Machine, world: &World, whole: &Move) -> Vec<Move> {
             .enumerate()
         {
             // The whole move reports a failure.
-            let reaction = machine.call(actor, call);
-            for save in 0..reaction.map_or(0, |reaction| reaction.before_saves.len()) {
-                let crash = Some(CrashBeforeSave {
+            let Ok(reaction) = machine.call(actor, call) else {
+                continue;
+            };
+            for (index, point) in reaction.crash_points.iter().enumerate() {
+                let crash = Some(CrashInHandler {
                     fault,
                     handler,
-                    save,
+                    point: index,
+                    is_before_save: point.is_before_save,
                 });
                 moves.push(Move {
                     crash,

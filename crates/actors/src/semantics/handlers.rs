@@ -207,7 +207,9 @@ impl Handlers {
 }
 
 fn renamed(mut reaction: Reaction, rename: impl Fn(usize) -> usize) -> Reaction {
-    for effects in iter::once(&mut reaction.effects).chain(&mut reaction.before_saves) {
+    let partial = reaction.crash_points.iter_mut();
+    for effects in iter::once(&mut reaction.effects).chain(partial.map(|point| &mut point.effects))
+    {
         for (dst, _) in &mut effects.commands.sends {
             *dst = rename(*dst);
         }

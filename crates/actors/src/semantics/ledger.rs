@@ -50,8 +50,15 @@ struct Grant {
 struct Version {
     resource: usize,
     number: u64,
-    /// The writer and its message, until it reads again. An equal message is a retry.
-    request: Option<(usize, Value)>,
+    /// An equal message is a retry, until the writer reads again and then sends one.
+    request: Option<Request>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Request {
+    writer: usize,
+    msg: Value,
+    has_read_again: bool,
 }
 
 /// The highest token of the earlier grants, and the lowest of the later ones.
@@ -394,17 +401,33 @@ impl Ledger {
                 "a write does not raise the version; count the writes",
             );
         }
-        let request = Some((write.src, write.msg.clone()));
-        let replaced = old.filter(|old| old.request != request);
+        let (replaced, last) = old.map(|old| (old.number, old.request)).unzip();
+        let repeated = last
+            .flatten()
+            .filter(|last| last.writer == write.src && last.msg == write.msg);
+        let is_retry = repeated.is_some();
+        let request = repeated.unwrap_or_else(|| Request {
+            writer: write.src,
+            msg: write.msg.clone(),
+            has_read_again: false,
+        });
         self.versions.insert(
             index,
             Version {
                 resource,
                 number: new,
-                request,
+                request: Some(request),
             },
         );
-        replaced.map(|old| old.number != basis)
+        replaced.filter(|_| !is_retry).map(|number| number != basis)
+    }
+
+    pub(crate) fn send(&mut self, src: usize, dst: usize, msg: &Value) {
+        if let Ok(index) = self.find_version(dst) {
+            self.versions[index]
+                .request
+                .take_if(|last| last.has_read_again && last.writer == src && last.msg == *msg);
+        }
     }
 
     /// Only the writer knows the new value: from the message at `index` until its next read.
@@ -463,10 +486,10 @@ impl Ledger {
         if let Some(is_outdated) = context.answer_is_outdated {
             client.outdated_at.set(src, is_outdated);
             network.end_basis(dst, src);
-            if let Ok(version) = self.find_version(src) {
-                self.versions[version]
-                    .request
-                    .take_if(|(writer, _)| *writer == dst);
+            if let Ok(version) = self.find_version(src)
+                && let Some(last) = &mut self.versions[version].request
+            {
+                last.has_read_again |= last.writer == dst;
             }
         }
         for earlier in network.link(src, dst).start..index {

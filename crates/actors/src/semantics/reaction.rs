@@ -78,8 +78,26 @@ pub(crate) struct Effects {
 pub(crate) struct Reaction {
     pub(crate) state: Value,
     pub(crate) effects: Effects,
-    /// For each `save` that follows a `send`, the effects up to that point.
-    pub(crate) before_saves: Vec<Effects>,
+    /// The points between a `send` and a `save`, in either order.
+    pub(crate) crash_points: Vec<CrashPoint>,
+}
+
+#[derive(Clone, PartialEq)]
+pub(crate) struct CrashPoint {
+    pub(crate) is_before_save: bool,
+    /// What has happened up to here.
+    pub(crate) effects: Effects,
+}
+
+impl CrashPoint {
+    /// The events so far, except for a read whose answer has not left.
+    fn set_events(&mut self, so_far: &[Event]) {
+        let Effects { commands, events } = &mut self.effects;
+        *events = so_far.to_vec();
+        events.retain(|event| {
+            !matches!(event.kind, Kind::Read(_)) || commands.sends_to(event.client)
+        });
+    }
 }
 
 impl Reaction {
@@ -142,33 +160,39 @@ pub(crate) fn react<A: Checkable>(
         commands: Commands::default(),
         events,
     };
-    let mut before_saves = Vec::new();
+    let mut crash_points = Vec::<CrashPoint>::new();
+    let mut was_save = None;
     for command in out {
-        match &command {
-            Command::Send(dst, msg) => {
-                let sent = Observation::Sent {
-                    src: id,
-                    dst: *dst,
-                    msg,
-                    state: &*next,
+        if let Command::Send(..) | Command::Save(_) = command {
+            let is_save = matches!(command, Command::Save(_));
+            if was_save.replace(is_save) == Some(!is_save) {
+                let mut point = CrashPoint {
+                    is_before_save: is_save,
+                    effects: effects.clone(),
                 };
-                mapping(sent, &mut effects.events);
+                point.set_events(&effects.events);
+                crash_points.push(point);
             }
-            Command::Save(_) if !effects.commands.sends.is_empty() => {
-                let mut so_far = effects.clone();
-                so_far.events.retain(|event| {
-                    !matches!(event.kind, Kind::Read(_)) || so_far.commands.sends_to(event.client)
-                });
-                before_saves.push(so_far);
+        }
+        if let Command::Send(dst, msg) = &command {
+            let sent = Observation::Sent {
+                src: id,
+                dst: *dst,
+                msg,
+                state: &*next,
+            };
+            mapping(sent, &mut effects.events);
+            // A saved write or grant has happened, even if its event is mapped to an answer that never leaves.
+            if let Some(point) = crash_points.last_mut().filter(|last| !last.is_before_save) {
+                point.set_events(&effects.events);
             }
-            _ => {}
         }
         effects.commands.add::<A>(command, values);
     }
     Reaction {
         state: values.intern(next.into_owned()),
         effects,
-        before_saves,
+        crash_points,
     }
 }
 

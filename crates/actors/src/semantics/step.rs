@@ -23,17 +23,18 @@ pub(crate) struct Move {
     pub(crate) input: Input,
     /// The index of the fault that it uses up.
     pub(crate) fault: Option<usize>,
-    pub(crate) crash: Option<CrashBeforeSave>,
+    pub(crate) crash: Option<CrashInHandler>,
 }
 
 /// A crash within a move.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct CrashBeforeSave {
+pub(crate) struct CrashInHandler {
     pub(crate) fault: usize,
     /// The index of the handler among those that the move runs.
     pub(crate) handler: usize,
-    /// An index into that handler's `Reaction::before_saves`.
-    pub(crate) save: usize,
+    /// An index into that handler's `Reaction::crash_points`.
+    pub(crate) point: usize,
+    pub(crate) is_before_save: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -172,7 +172,7 @@ impl Machine {
             let reaction = self.call(actor, call)?;
             let crash = next.crash.filter(|crash| crash.handler == handler);
             let effects = crash.map_or(&reaction.effects, |crash| {
-                &reaction.before_saves[crash.save]
+                &reaction.crash_points[crash.point].effects
             });
             let is_repeated =
                 self.folds_resends && !is_held && self.can_repeat(world, next, received, &reaction);
@@ -375,6 +375,7 @@ impl Machine {
             settings.require_actor("a message", dst)?;
             let is_read =
                 |event: &Event| matches!(event.kind, Kind::Read(_)) && event.client == dst;
+            world.ledger.send(src, dst, &msg);
             let mut context = world
                 .ledger
                 .context(src, dst, effects.events.iter().any(is_read));

@@ -166,3 +166,35 @@ fn a_crash_between_a_send_and_its_save_repeats_a_token() {
         }
     }
 }
+
+#[test]
+fn a_crash_between_a_save_and_its_send_loses_the_message() {
+    for resends in [false, true] {
+        let worker = toy(move |input, _, o| match input {
+            Start(None) => o.set_timer(0, after(1)),
+            Start(Some(_)) if !resends => {}
+            _ => {
+                o.save(1);
+                o.send(Id::from(1), 1);
+            }
+        });
+        let waiter = toy(|input, is_told, _| {
+            if let Msg(_) = input {
+                *is_told = 1;
+            }
+        });
+        let report = system([worker, waiter])
+            .crashes([0], 1)
+            .never_longer_than("told", SECOND, |state| {
+                state.actor(0).is_some() && state.storage(0).is_some() && state.actor(1) == Some(&0)
+            })
+            .check()
+            .unwrap();
+        if resends {
+            report.assert_passed();
+        } else {
+            report.assert_violated("told");
+            assert_contains(report, "saves, and crashes before it sends");
+        }
+    }
+}

@@ -231,11 +231,15 @@ fn a_panic_is_visible() {
     assert_verdict(slow([sender(1, &[1, 2]), actor]), "panic", Violated);
 }
 
-/// The same write is a retry, unless its client has read in between.
+/// The same write is a retry, unless its client has read before it sends it.
 #[test]
 fn the_answer_to_a_read_is_visible() {
     let client = toy(|input, state, o| match input {
-        Start(_) => [1, 2, 2].into_iter().for_each(|msg| send(o, 1, msg)),
+        Start(_) => {
+            [1, 2].into_iter().for_each(|msg| send(o, 1, msg));
+            o.set_timer(0, after(1));
+        }
+        Timeout(_) => send(o, 1, 2),
         _ => *state = 1,
     });
     let resource = toy(|input, _, o| {

@@ -146,6 +146,47 @@ fn an_ignored_answer_does_not_turn_a_retry_into_a_lost_update() {
 }
 
 #[test]
+fn a_late_copy_of_a_write_loses_nothing_but_a_new_write_from_the_old_version_does() {
+    const READ: u32 = 0;
+    const WRITE: u32 = 1;
+    const VALUE: u32 = 2;
+    for writes in [1, 2] {
+        let store = toy(|input, _, o| {
+            if let Msg(READ) = input {
+                o.send(1.into(), VALUE);
+            }
+        });
+        let client = toy(move |input, answers, o| match input {
+            Start(_) => o.send(0.into(), READ),
+            _ if *answers < 2 => {
+                *answers += 1;
+                if *answers <= writes {
+                    o.send(0.into(), WRITE);
+                }
+            }
+            _ => {}
+        });
+        let report = system([store, client])
+            .duplicates(2)
+            .reordering()
+            .events(|seen| match seen {
+                Sent { src, dst, msg, .. } if *msg == VALUE => Some(Event::read(src, dst)),
+                Received { src, dst, msg, .. } if *msg == WRITE => {
+                    Some(Event::versioned_write(dst, src, 0, 1))
+                }
+                _ => None,
+            })
+            .check()
+            .unwrap();
+        if writes == 1 {
+            report.assert_proved("lost-update");
+        } else {
+            report.assert_violated("lost-update");
+        }
+    }
+}
+
+#[test]
 fn a_program_can_suggest_its_own_fix() {
     let check = |name| {
         system([idle()])

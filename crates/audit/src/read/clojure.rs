@@ -3,7 +3,7 @@
 
 use clojure_reader::edn;
 
-use super::{BadLine, syntax};
+use super::{BadLine, json};
 
 /// The reader needs some hundred bytes for each level. A nested exception has about ten levels.
 const DEEPEST: usize = 1_000;
@@ -40,7 +40,7 @@ pub(super) fn to_edn(mut text: &str, line: u32) -> Result<String, BadLine> {
         if brackets + tags > DEEPEST {
             let message =
                 format!("the EDN is nested more than {DEEPEST} levels deep; remove the value");
-            return Err((syntax::line_after(line, output.as_bytes()), message));
+            return Err((json::line_after(line, output.as_bytes()), message));
         }
         if token
             .trim_start_matches(['-', '+'])

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use serde::de::IgnoredAny;
 
 use super::entries::Entries;
+use super::json;
 use super::names::{TIMES, is_named};
-use super::syntax;
 use crate::stamp::{self, CLOCK_LENGTH, starts_with_level};
 
 pub(super) const RUNS_ON: &str = "the line runs into the next; restore the line break";
@@ -18,7 +18,7 @@ const MOST_OBJECTS: usize = 32;
 
 /// Where the next line begins, in a text that starts like JSON but is not one value.
 pub(super) fn in_json(text: &str) -> Option<usize> {
-    if let Ok((IgnoredAny, length)) = syntax::read_json(text, 1) {
+    if let Ok((IgnoredAny, length)) = json::read_json(text, 1) {
         let rest = &text[length..];
         return (rest.contains("{\"") || stamp::clocks(rest).next().is_some()).then_some(length);
     }
@@ -85,11 +85,9 @@ fn has_repetition<T: Ord>(mut items: impl Iterator<Item = T>) -> bool {
     items.any(|item| !seen.insert(item))
 }
 
-/// Whether a text ends as the words before a quotation do.
+/// Whether a text ends with a label or an opening quote.
 fn is_quoted(before: &str) -> bool {
-    before
-        .trim_end_matches(['"', '\''])
-        .ends_with([' ', '\t', '='])
+    before.trim_end().ends_with([':', '=']) || before.ends_with(" \"")
 }
 
 /// What follows a time of day.

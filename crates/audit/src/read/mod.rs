@@ -10,6 +10,7 @@ mod fields;
 mod input;
 mod jepsen;
 mod joined;
+mod json;
 mod lines;
 mod listed;
 mod logfmt;
@@ -202,7 +203,7 @@ impl Reader {
             let (own, rest) = text.split_at(next.unwrap_or(text.len()));
             let own = own.trim_end();
             let entries = unwrap::entries(own, dialect);
-            let entries = entries.map_err(|error| syntax::json_error(line, &error))?;
+            let entries = entries.map_err(|error| json::json_error(line, &error))?;
             if joined::repeats_fields(own, &entries) {
                 return Err((line, joined::RUNS_ON.to_owned()));
             }

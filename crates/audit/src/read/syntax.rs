@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 
+use super::json::{line_after, read_json};
 use super::{BadLine, clojure, jepsen, joined};
 
 /// The loggers of the operations in Jepsen's text log, in older and newer versions.
@@ -120,40 +121,6 @@ impl<'a> Values<'a> {
         }
         self.rest = rest;
     }
-}
-
-pub(super) fn line_after(line: u32, text: &[u8]) -> u32 {
-    let breaks = text.iter().filter(|it| **it == b'\n');
-    breaks.fold(line, |line, _| line.saturating_add(1))
-}
-
-pub(super) fn read_json<'a, T: Deserialize<'a>>(
-    text: &'a str,
-    line: u32,
-) -> Result<(T, usize), BadLine> {
-    let mut values = serde_json::Deserializer::from_str(text).into_iter();
-    match values.next() {
-        Some(Ok(value)) => Ok((value, values.byte_offset())),
-        Some(Err(error)) => Err(json_error(line, &error)),
-        None => Err((line, "expected a JSON object".to_owned())),
-    }
-}
-
-/// The error of a value that begins on a line.
-pub(super) fn json_error(line: u32, error: &serde_json::Error) -> BadLine {
-    let text = error.to_string();
-    let why = text.rsplit_once(" at line ").map_or(&*text, |it| it.0);
-    let place = match error.line() {
-        ..=1 => format!("at column {}", error.column()),
-        2 => "on the next line".to_owned(),
-        later => format!("{} lines below", later - 1),
-    };
-    let message = match error.classify() {
-        serde_json::error::Category::Data => why.to_owned(),
-        _ if error.is_eof() => "the line is cut off; complete or remove it".to_owned(),
-        _ => format!("not valid JSON: {why} {place}; each line must be one JSON object"),
-    };
-    (line, message)
 }
 
 fn read_edn(text: &str, line: u32) -> Result<(Value, usize), BadLine> {

@@ -7,9 +7,9 @@ use csv::{ReaderBuilder, StringRecord, Trim};
 use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
 use super::events::Events;
+use super::json::line_after;
 use super::names::{CLIENT, OP, START};
 use super::names::{MESSAGES, TIMES, is_named};
-use super::syntax::line_after;
 use super::{BadLine, input};
 
 /// The delimiter, if the line is a header: it names `op`, and `client` or `start`. The header of a collector's export

@@ -8,8 +8,8 @@ use super::dialect::Dialect;
 use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::names::{MESSAGES, OP, is_named};
-use super::syntax::{self, Values};
-use super::{BadLine, logfmt, templates};
+use super::syntax::Values;
+use super::{BadLine, json, logfmt, templates};
 
 /// The fields on the way from a batch to its lines.
 const BATCHES: [&str; 10] = [
@@ -70,7 +70,7 @@ pub(super) fn entries<'a>(text: &'a str, dialect: &Dialect) -> serde_json::Resul
         .iter()
         .any(|it| text.contains(it))
     };
-    serde_json::from_str(object).or_else(|error| match syntax::read_json(object, 1) {
+    serde_json::from_str(object).or_else(|error| match json::read_json(object, 1) {
         Ok((entries, length)) if !names_op(&object[length..]) => Ok(entries),
         _ if names_op(text) || error.is_data() || error.is_eof() && !has_prefix => Err(error),
         _ if has_prefix => Ok(pairs()),
@@ -190,7 +190,7 @@ impl<'a, F: FnMut(Entries<'a>, u32) -> Result<(), BadLine>> Batch<'a, '_, F> {
             let (before, rest) = self
                 .text
                 .split_at(text.as_ptr().addr() - self.text.as_ptr().addr());
-            (self.text, self.line) = (rest, syntax::line_after(self.line, before.as_bytes()));
+            (self.text, self.line) = (rest, json::line_after(self.line, before.as_bytes()));
             item.0.extend(label.cloned());
             (self.add)(item, self.line)?;
         }

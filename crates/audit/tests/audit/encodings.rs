@@ -60,6 +60,10 @@ fn what_is_not_text_is_refused_with_its_cause() {
         // PowerShell appends in UTF-16.
         ([LOG.into(), utf16(LOG)].concat(), unmarked),
         (utf32.collect(), "UTF-32"),
+        (
+            [LOG.as_bytes(), b"\n", &[0; 100], LOG.as_bytes()].concat(),
+            "lost lines",
+        ),
         (gzip(&gzip(LOG.as_bytes())), "gzip twice"),
         ([b"\x04\x22\x4d\x18", LOG.as_bytes()].concat(), "lz4"),
     ] {

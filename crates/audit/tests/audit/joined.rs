@@ -66,6 +66,7 @@ fn a_quoted_time_begins_no_line() {
         "wrote backup2026-03-04T10:00:50.000+01:00 to disk",
         "due=\"2026-03-04 10:00:50,000\" late=no",
         "endtime=\"2026-03-04T10:00:50Z\" late=no",
+        "upstream: 2026-03-04T10:00:50Z\tERROR disk",
     ] {
         for layout in &LAYOUTS[..7] {
             let log = format!("{}\n{}", layout(1, ACQUIRED), layout(2, text));
@@ -78,9 +79,31 @@ fn a_quoted_time_begins_no_line() {
 }
 
 #[test]
+fn a_time_field_inside_a_message_is_not_the_time_of_its_line() {
+    let json = LAYOUTS[8];
+    for quoted in [
+        "time=2026-03-04T10:00:05Z",
+        r#"{\"time\":\"2026-03-04T10:00:05Z\"}"#,
+    ] {
+        let log = format!(
+            "{}\n{}",
+            json(1, ACQUIRED),
+            json(30, &format!("the body of the hook is {quoted}"))
+        );
+        let history = files(&[("a", &log), ("b", &json(20, ACQUIRED))]);
+        assert_eq!(verdict(&history), Possible, "{log}");
+    }
+}
+
+#[test]
 fn what_cannot_be_separated_is_refused() {
     let json = LAYOUTS[8];
+    let time_last = |at, text| format!(r#"level=info msg="{text}" time=2026-03-04T10:00:{at}Z"#);
     for (log, cause) in [
+        (
+            time_last(10, ACQUIRED) + &time_last(30, FAILED),
+            "runs into the next",
+        ),
         (
             klog(1, ACQUIRED) + &python(30, FAILED),
             "runs into the next",

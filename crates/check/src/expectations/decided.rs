@@ -18,7 +18,7 @@ impl CheckResult {
         for row in self.rows() {
             match &row.verdict {
                 Verdict::Unknown(why) => reasons.push(format!("`{}` is unknown ({why})", row.id)),
-                _ => verdicts.push((row.id, row.word().to_owned())),
+                _ => verdicts.extend(row.word_to_expect().map(|word| (row.id, word.to_owned()))),
             }
         }
         match verdicts.is_empty() {

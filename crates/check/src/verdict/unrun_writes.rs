@@ -42,8 +42,13 @@ impl Search {
             })
         };
         let mut unrun = enabled_accesses(program);
+        let gaps = Vec::from_iter(self.found.coverage.iter().flat_map(|it| &it.never));
         unrun.retain(|access| {
-            takes_lock(access) && !ran.iter().any(|other| stands_for(program, other, access))
+            let is_called = !gaps
+                .iter()
+                .any(|gap| gap.code == access.code && matches!(gap.what, UncoveredKind::Code));
+            takes_lock(access)
+                && !(is_called && ran.iter().any(|other| stands_for(program, other, access)))
         });
         unrun
     }
@@ -63,7 +68,7 @@ impl Search {
     }
 }
 
-/// Whether a statement that has run shows the proofs at least as much as another would. So code that only repairs a value
+/// Whether a statement that has run shows the proofs at least as much as another would. So a branch that only repairs a value
 /// after a crash leaves no gap while crashes are off.
 fn stands_for(program: &Program, ran: &Access, other: &Access) -> bool {
     let has_same_subject = match (ran.line(program), other.line(program)) {

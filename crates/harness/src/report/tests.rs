@@ -168,6 +168,7 @@ fn a_schedule_in_which_the_rival_gave_up_is_not_counted() {
         .gave_up
         .push((1, example("restart").schedule));
     assert!(report.text().contains("9 schedules"), "{}", report.text());
+    assert_eq!(report.status(), Status::Passed);
 }
 
 #[test]

@@ -79,11 +79,15 @@ impl Report {
     }
 
     /// A waiter that gives up cannot meet a holder that has outlasted its lease.
+    /// After a fault of the server, it is like a worker that crashes.
     fn missing_rival(&self) -> Option<String> {
-        let (worker, schedule) = self.findings.gave_up.first()?;
+        let (worker, schedule) = self.findings.gave_up.iter().find(|(_, schedule)| {
+            let mut faults = schedule.faults.iter();
+            !faults.any(|fault| fault.kind.strikes_server())
+        })?;
         Some(format!(
-            "worker {} gives up in {schedule} without a fault of its own, so the workers do not compete. \
-             Let it ask for the lock in a loop until it holds",
+            "worker {} gives up in {schedule} without a fault of its own, so the workers do not compete \
+             (let it ask for the lock in a loop until it holds)",
             worker_name(*worker)
         ))
     }

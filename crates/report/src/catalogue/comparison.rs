@@ -23,7 +23,8 @@ const CHOOSING: &str = "## Choosing a lock\n\n\
     that is harmless, with exact clocks and instant requests unless stated. A system's page has the pauses for \
     other settings, what else breaks the lock, and the commands that check each claim. Most claims are for two \
     clients; see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n\n\
-    The last column says whether the lock's own token protects a row, with `--storage sql --fencing reads`.\n\n\
+    The last column says whether the lock's own token protects a row from a holder that pauses.\n\
+    `--storage sql --fencing reads` shows what other faults do to it.\n\n\
     | Model | System | Tolerated pause | Token |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
@@ -31,7 +32,7 @@ const CHOOSING: &str = "## Choosing a lock\n\n\
 struct Row {
     model: String,
     system: String,
-    /// The rules that pass, of all storages. `tests/cli/storage.rs` verifies them.
+    /// The rules that pass, of all storages; for `reads`, under pauses only. `tests/cli/storage.rs` verifies them.
     passing_rules: Option<Vec<String>>,
     breaks: Vec<Claim>,
     pauses: Vec<Claim>,

@@ -169,6 +169,10 @@ fn places(row: &PropertyResult) -> Vec<Place<'_>> {
     let places = match row.status {
         Status::Unexpected(it) => [Some((&*plan.origin, it.line, it.column)), step()],
         Status::Violated => [condition(), step()],
+        _ if row.is_vacuous_gap() => {
+            let expected = plan.expectation(row.id);
+            [expected.map(|it| (&*plan.origin, it.line, it.column)), None]
+        }
         _ => [None, None],
     };
     let mut places = Vec::from_iter(places.into_iter().flatten());

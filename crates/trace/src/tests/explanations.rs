@@ -49,7 +49,7 @@ snapshot_tests! {
     a_stuck_lock_needs_no_holder: "fair-lock-drift", StuckLock,
         ["B crashes", "A repeats `acquire`, which is refused"];
     a_stale_copy_names_its_server: "zombie-controller", StaleRead,
-        ["A's `elect` on server 1 sets `cache`", "lacks A's write at tick 2"];
+        ["A's `elect` on server 1 sets `cache`", "lacks A's write at tick 4"];
     a_client_can_overwrite_its_own_write: "late-produce", StaleOverwrite,
         ["sent at tick 2, is still in flight", "overwrites A's write"];
     an_effect_is_shown_beside_a_release: "prefetch-outwaits", DuplicateEffect,

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Meaning;
 use super::calendar::{nearest, zone_of};
-use super::log::{Activity, Log, Mark, Shows, Stamps};
+use super::log::{Log, Mark};
 use super::other_lines::OtherLines;
+use super::shown::{Activity, Shows, Stamps};
 use crate::date::Missing;
 use crate::history::{History, Name};
 use crate::stamp::Stamp;

@@ -2,7 +2,8 @@
 
 use jiff::Span;
 
-use super::log::{Log, Mark, Stamps};
+use super::log::{Log, Mark};
+use super::shown::Stamps;
 use crate::date::{Calendar, Missing};
 use crate::history::History;
 use crate::stamp::Stamp;

@@ -8,8 +8,8 @@ use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{SourceText, SpecError, toml};
 use regex::{Regex, RegexSet};
 
-use super::log::Shows;
 use super::pattern::regex;
+use super::shown::Shows;
 use super::{Definition, EXPIRY, Kind, Meaning, Profile, Restart, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};

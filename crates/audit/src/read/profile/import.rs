@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::headers::{Header, Headers};
-use super::log::{Activity, Log, Mark, Shows, Stamps, StoredTtl};
+use super::log::{Log, Mark, StoredTtl};
+use super::shown::{Activity, Shows, Stamps};
 use super::source::{Source, header_pid};
 use super::times::{LineTimes, Message, clear_part};
 use super::unread::Doubt;

@@ -19,6 +19,7 @@ mod pattern;
 mod processes;
 mod restart;
 mod run_on;
+mod shown;
 mod source;
 mod threads;
 mod times;
@@ -33,7 +34,7 @@ use std::sync::{Arc, OnceLock};
 use fencepost_document::{SpecError, read};
 use regex::{Captures, Regex, RegexSet};
 
-use self::log::Shows;
+use self::shown::Shows;
 use super::compression;
 use super::names::index_of;
 use crate::error::Error;

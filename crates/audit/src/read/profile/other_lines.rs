@@ -4,9 +4,12 @@
 //! its lines. The audit looks closer only around a restart, and at the end of a log.
 
 use std::collections::BTreeMap;
+use std::hash::BuildHasher;
 
-use super::log::{Activity, Shows, Stamps};
-use super::{Meaning, restart};
+use foldhash::fast::FixedState;
+
+use super::Meaning;
+use super::shown::{Activity, Shows, Stamps};
 use crate::event::Op;
 use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, SECOND};
@@ -109,7 +112,7 @@ impl OtherLines {
     pub(super) fn silence_before(&self, time: Stamp, message: &str) -> Shows {
         let last = self.timed.last();
         let is_silent = last.is_none_or(|last| time.local - last.time.first.local >= SECOND);
-        let words = is_silent.then(|| restart::key_words(message));
+        let words = is_silent.then(|| key_words(message));
         words.flatten().map_or(Shows::Nothing, Shows::Silence)
     }
 
@@ -218,4 +221,23 @@ struct Group {
     /// The indexes of its earliest line and of its latest.
     ends: [usize; 2],
     count: usize,
+}
+
+/// A hash of the longest run of plain words after a line's header, by which a repetition of the line is recognised.
+fn key_words(line: &str) -> Option<u32> {
+    const MOST_WORDS: usize = 4;
+    let header = line
+        .as_bytes()
+        .windows(2)
+        .position(|pair| matches!(pair, b"] " | b": "));
+    let words = Vec::from_iter(line[header.unwrap_or(0)..].split(' ').take(32));
+    let is_plain = |word: &str| {
+        let word = word.trim_matches('"');
+        !word.is_empty() && word.bytes().all(|it| it.is_ascii_alphabetic())
+    };
+    let run = words.split(|it| !is_plain(it)).max_by_key(|it| it.len())?;
+    let hash = FixedState::default().hash_one(&run[..run.len().min(MOST_WORDS)]);
+    u32::try_from(hash >> u32::BITS)
+        .ok()
+        .filter(|_| !run.is_empty())
 }

@@ -1,12 +1,11 @@
 //! Tells the lines of a former holder from those of its restart.
 
 use std::collections::BTreeSet;
-use std::hash::BuildHasher;
 
 use fencepost_document::collections::IntoTree;
-use foldhash::fast::FixedState;
 
-use super::log::{Activity, Log, Shows};
+use super::log::Log;
+use super::shown::{Activity, Shows};
 use crate::time::{Nanos, SECOND};
 
 /// The longest that a start or a shutdown is taken to last. Kubernetes gives a shutdown as long.
@@ -88,23 +87,4 @@ pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSe
     let pids = earlier.iter().filter_map(|(line, _)| line.pid);
     pids.filter(|pid| new.pid.map_or(changes_on_restart(*pid), |it| it != *pid))
         .into_set()
-}
-
-/// A hash of the longest run of plain words after a line's header, by which a repetition of the line is recognised.
-pub(super) fn key_words(line: &str) -> Option<u32> {
-    const MOST_WORDS: usize = 4;
-    let header = line
-        .as_bytes()
-        .windows(2)
-        .position(|pair| matches!(pair, b"] " | b": "));
-    let words = Vec::from_iter(line[header.unwrap_or(0)..].split(' ').take(32));
-    let is_plain = |word: &str| {
-        let word = word.trim_matches('"');
-        !word.is_empty() && word.bytes().all(|it| it.is_ascii_alphabetic())
-    };
-    let run = words.split(|it| !is_plain(it)).max_by_key(|it| it.len())?;
-    let hash = FixedState::default().hash_one(&run[..run.len().min(MOST_WORDS)]);
-    u32::try_from(hash >> u32::BITS)
-        .ok()
-        .filter(|_| !run.is_empty())
 }

@@ -7,63 +7,12 @@
 //! during the request, but not whether that replica was lagging. It is taken to lag if the replica has replaced, during
 //! the request, any lagging version of which the thread may have a snapshot.
 
-use fencepost_language::program::{ClientId, DataId, Instruction, Program, Snapshot, ThreadId};
+use fencepost_language::program::ThreadId;
 
 use super::rows::{Version, any, get, put, put_number};
 use super::store::{Store, Term};
-use super::table::{Allocate, Cell, Table};
+use super::table::Table;
 use crate::interpreter::observation::Provenance;
-use crate::slots::Owner;
-
-/// A thread that serves the value. Each row has a [flag](super::table::Row::recent) for it.
-#[derive(Clone, Debug)]
-pub(super) struct Reader {
-    thread: ThreadId,
-    pub(super) client: ClientId,
-    pub(super) name: String,
-    /// For each of several replicas, whether a replaced snapshot of it is taken to lag.
-    lagged: Vec<Cell>,
-    /// For each of several replicas, whether it has answered the thread since its last write. Without the slot, the
-    /// thread can get snapshots in other ways too.
-    answered: Vec<Cell>,
-}
-
-impl Reader {
-    /// The readers of a value.
-    pub(super) fn all(
-        program: &Program,
-        replicas: &[DataId],
-        allocate: &mut Allocate<'_>,
-    ) -> Vec<Reader> {
-        let is_replicated = replicas.len() > 1;
-        let serves_basis = Instruction::Serve(Snapshot::LastRead(replicas[0]));
-        let threads = (0..).take(program.threads.len()).filter(|thread| {
-            if is_replicated {
-                program.annotations.requests.mark(*thread).is_some()
-                    && program.has_ambiguous_snapshots()
-            } else {
-                program.thread_code(*thread).lines.contains(&serves_basis)
-            }
-        });
-        let value = &program.data[usize::from(replicas[0])].name;
-        Vec::from_iter(threads.map(|thread| {
-            let (client, name) = (program.client_of(thread), program.thread_name(thread));
-            let mut flags = |exists: bool, what: &str| {
-                Vec::from_iter((0..replicas.len()).map(|at| {
-                    let name = format!("{name}: replica {at} of {value} {what}");
-                    (is_replicated && exists).then(|| allocate(name, 1, Owner::Client(client)))
-                }))
-            };
-            Reader {
-                lagged: flags(true, "lagged"),
-                answered: flags(program.snapshots_come_from_own_calls(), "answered"),
-                thread,
-                client,
-                name,
-            }
-        }))
-    }
-}
 
 impl Table {
     pub(super) fn reader(&self, thread: ThreadId) -> Option<usize> {

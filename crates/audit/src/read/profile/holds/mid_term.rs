@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Holder, State};
 use crate::history::{Begins, History, Name};
-use crate::read::profile::log::{Log, Mark, Shows, StoredTtl};
+use crate::read::profile::log::{Log, Mark, StoredTtl};
 use crate::read::profile::processes::Clients;
+use crate::read::profile::shown::Shows;
 use crate::read::profile::{Meaning, restart};
 use crate::time::{MINUTE, Nanos, SECOND};
 

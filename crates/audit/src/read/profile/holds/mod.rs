@@ -5,9 +5,10 @@ mod mid_term;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::later_ends::{self, Unplaced};
-use super::log::{Activity, Log, Mark, Shows};
+use super::log::{Log, Mark};
 use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
+use super::shown::{Activity, Shows};
 use super::{Definition, Kind, Meaning, calendar, threads};
 use crate::event::Op;
 use crate::history::{Begins, Bound, Extent, History, Name, Record, Wait};
