@@ -171,13 +171,12 @@ fn the_checker_needs_no_command_line_server_allocator_or_harness() {
 #[ignore = "slow"]
 fn no_files_import_each_other() {
     let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
-    for directory in crates.chain([PathBuf::new()]) {
-        let found = imports::in_cycles(&directory.join("src"));
-        assert!(
-            found.is_empty(),
-            "move what these files share to a file below them: {found:#?}"
-        );
-    }
+    let sources = crates.chain([PathBuf::new()]).map(|it| it.join("src"));
+    let found = Vec::from_iter(sources.flat_map(|source| imports::in_cycles(&source)));
+    assert!(
+        found.is_empty(),
+        "move what these files share to a file below them: {found:#?}"
+    );
 }
 
 #[test]

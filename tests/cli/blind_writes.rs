@@ -3,7 +3,8 @@
 use super::fixtures::{assert_check, model};
 use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
-const FAILED: &str = "FAILED (violated: belief-overlap, unlocked-write)";
+const FAILED: &str = "FAILED (violated: unlocked-write)";
+const BOTH_FAILED: &str = "FAILED (violated: belief-overlap, unlocked-write)";
 const NO_GRANT: &str = "The store accepts a blind write without a grant";
 const FENCED: &str = "name = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
         [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
@@ -18,11 +19,11 @@ fn a_holder_that_writes_without_a_grant_fails_in_every_engine() {
         shows(
             &check_text(&text, &["--engine", engine]),
             1,
-            &[FAILED, NO_GRANT],
+            &[BOTH_FAILED, NO_GRANT],
         );
     }
     let timed = text.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
-    assert_check(&timed, 1, &[FAILED, NO_GRANT]);
+    assert_check(&timed, 1, &[BOTH_FAILED, NO_GRANT]);
     let fixed = text.replace("if call was refused\n            stop", "stop");
     shows(
         &check_text(&fixed, &["--deny-warnings", "--verbose"]),
@@ -230,7 +231,7 @@ fn accepting_stale_overwrites_hides_no_unlocked_write_from_margins_or_tried_faul
     let timed = fails_open.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
     for text in [fails_open.clone(), timed] {
         let directory = directory_with(&[("m.toml", &format!("{accept}{text}"))]);
-        shows(&run_in(&directory, "check m.toml"), 1, &[FAILED]);
+        shows(&run_in(&directory, "check m.toml"), 1, &[BOTH_FAILED]);
         let margin = run_in(&directory, "margin m.toml pause");
         shows(&margin, 0, &["violated from 0", "belief-overlap fails"]);
     }

@@ -155,3 +155,19 @@ fn a_fault_is_not_survived_if_a_required_property_is_not_judged() {
     let row = "1 crash of lock partly judged";
     shows(&check_text(&model, &["--try-faults"]), 0, &[row]);
 }
+
+#[test]
+fn a_variant_whose_fault_loses_to_a_narrower_key_passes_in_no_command() {
+    let model = with_two_clients().replace(
+        "pauses = { count = 1, length = 20 }",
+        "worker.pauses = { count = 1, length = 1 }",
+    ) + "[[variant]]\nname = 'long'\nset = { pause = 100 }\n";
+    for command in [
+        "check m.toml",
+        "margin m.toml lock.ttl",
+        "sweep m.toml lock.ttl=9..10",
+    ] {
+        let output = run(&model, &format!("{command} --variant long"));
+        assert_eq!(output.status.code(), Some(3), "{command}: {output:?}");
+    }
+}

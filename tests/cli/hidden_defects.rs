@@ -36,7 +36,8 @@ fn a_write_that_is_refused_for_ever_is_failing_work_whoever_sends_it() {
     for edits in [&[][..], &[late], &[sent]] {
         let text = edited("status-first", edits);
         let cause = "calls `save-result` again and again, and that write always fails";
-        shows(&check_text(&text, &[]), 1, &["work-done; vacuous", cause]);
+        shows(&check_text(&text, &[]), 1, &["work-done; vacuous"]);
+        shows(&check_text(&text, &["--property=work-done"]), 1, &[cause]);
         assert_silent(&text, &["--set", "ttl=9"], "work-done");
     }
 }

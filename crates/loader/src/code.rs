@@ -201,6 +201,14 @@ impl ParseCache {
     }
 }
 
+/// Each name in the code, outside comments, with its offset.
+pub(crate) fn names(code: &str) -> impl Iterator<Item = (usize, &str)> {
+    let lines = code.lines().filter_map(|line| line.split('#').next());
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
+    let names = lines.flat_map(move |line| line.split(is_separator));
+    names.map(move |name| (name.as_ptr().addr() - code.as_ptr().addr(), name))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -35,6 +35,11 @@ impl IgnoredOption {
     /// An omission for each fault that a variant sets in vain, because a narrower key wins.
     #[must_use]
     pub fn of_variant(file: &ModelFile, variant: &Variant) -> Vec<SpecError> {
+        let find = || Self::overruled_faults(file, variant);
+        variant.overruled.get_or_init(find).clone()
+    }
+
+    fn overruled_faults(file: &ModelFile, variant: &Variant) -> Vec<SpecError> {
         let is_about_fault = |key: &str| is_fault(key) || matches!(key, "pause" | "drift");
         let options = Vec::from_iter(variant.settings.iter().map(Override::of_entry));
         let faults = (0..options.len()).filter(|index| is_about_fault(options[*index].key()));

@@ -19,7 +19,7 @@ use super::directory::Directory;
 use super::formatted::Formatted;
 use super::model::Model;
 use super::origin::{in_full, is_built_in};
-use super::settings::Settings;
+use super::settings::{Settings, VARIANT_LAYER};
 use super::storage::{self, STORAGE};
 use super::variant::{self, Validation, Variant};
 use super::{client_count, file_format, form, overrides, short};
@@ -441,7 +441,7 @@ impl ModelFile {
         let mut all = [storage::single_fault::default_pause(choice)]
             .into_iter()
             .chain(settings);
-        all.try_for_each(|entry| form::apply(document, &entry, variant::LAYER))
+        all.try_for_each(|entry| form::apply(document, &entry, VARIANT_LAYER))
     }
 }
 

@@ -9,6 +9,9 @@ use fencepost_language::settings::Override;
 
 use crate::storage::unlock;
 
+/// Variants override the model, and the command line overrides variants.
+pub(crate) const VARIANT_LAYER: usize = 1;
+
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
 /// Table names omitted from keys: `--set fence=reads`, not `--set parameter.fence.value=reads`.

@@ -12,11 +12,9 @@ use fencepost_semantics::property::PropertyId;
 
 use super::expectation::{self, Bounds, Expectation};
 use super::model::Model;
+use super::settings::VARIANT_LAYER;
 use super::variant_kind::VariantKind;
 use super::{form, keys, short};
-
-/// Variants override the model, and the command line overrides variants.
-pub(super) const LAYER: usize = 1;
 
 const MAX_NAME_LEN: usize = 60;
 
@@ -38,12 +36,14 @@ pub struct Variant {
     pub(super) settings: Vec<Entry>,
     /// Its model, from its validation or its first use; `None` if it has errors.
     pub(super) model: OnceLock<Option<Model>>,
+    /// An omission for each fault that it sets in vain, from its first use.
+    pub(super) overruled: OnceLock<Vec<SpecError>>,
 }
 
 impl Variant {
     pub(super) fn apply(&self, root: &mut Node) -> Result<(), SpecError> {
         let mut settings = self.settings.iter();
-        settings.try_for_each(|entry| form::apply(root, entry, LAYER))
+        settings.try_for_each(|entry| form::apply(root, entry, VARIANT_LAYER))
     }
 
     /// Returns the omissions among them.
@@ -138,6 +138,7 @@ fn read<'a>(
         column,
         settings: Vec::new(),
         model: OnceLock::new(),
+        overruled: OnceLock::new(),
     };
     if let Some(summary) = fields.optional("summary") {
         variant.summary = errors.take(summary.text()).map(ToString::to_string);

@@ -119,17 +119,6 @@ impl Options {
         };
         let each = Vec::from_iter(own.chain(compared).map(ignored));
         for (plan, options) in plans.iter_mut().zip(&each) {
-            let omissions = plan.file.iter().flat_map(|file| {
-                let variant = file
-                    .variants
-                    .iter()
-                    .find(|variant| Some(&variant.name) == plan.variant.as_ref());
-                variant
-                    .into_iter()
-                    .flat_map(|variant| IgnoredOption::of_variant(file, variant))
-            });
-            let omissions = Vec::from_iter(omissions);
-            Arc::make_mut(plan).model.omissions.extend(omissions);
             for option in options {
                 let affects_none = each
                     .iter()

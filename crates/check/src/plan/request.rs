@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use fencepost_document::SpecError;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::settings::Override;
-use fencepost_loader::{Expectation, ExpectedVerdict, Model, ModelFile, Settings, Variant};
+use fencepost_loader::{
+    Expectation, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, Variant,
+};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::plan::check_plan::CheckPlan;
@@ -186,7 +188,11 @@ impl<'a> Request<'a> {
             .to_string()
     }
 
-    pub(crate) fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
+    pub(crate) fn plan_for(&self, variant: Option<&Variant>, mut model: Model) -> CheckPlan {
+        if let Some(variant) = variant {
+            let overruled = IgnoredOption::of_variant(self.file, variant);
+            model.omissions.extend(overruled);
+        }
         let (properties, asked_by_name) =
             (self.properties(variant, &model), !self.by_name.is_empty());
         let decides = |id: &PropertyId| asked_by_name || model.requires(*id);

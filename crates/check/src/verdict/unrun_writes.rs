@@ -42,13 +42,21 @@ impl Search {
             })
         };
         let mut unrun = enabled_accesses(program);
+        // A procedure has a copy of its statements in each operation that uses it.
+        let statement = |access: &Access| {
+            let code = &program.codes[usize::from(access.code)];
+            (code.source, code.spans[usize::from(access.pc)].start)
+        };
         let gaps = Vec::from_iter(self.found.coverage.iter().flat_map(|it| &it.never));
         unrun.retain(|access| {
             let is_called = !gaps
                 .iter()
                 .any(|gap| gap.code == access.code && matches!(gap.what, UncoveredKind::Code));
-            takes_lock(access)
-                && !(is_called && ran.iter().any(|other| stands_for(program, other, access)))
+            let is_covered_by = |other: &Access| {
+                (is_called || statement(other) == statement(access))
+                    && stands_for(program, other, access)
+            };
+            takes_lock(access) && !ran.iter().any(is_covered_by)
         });
         unrun
     }

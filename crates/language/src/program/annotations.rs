@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::requests::Requests;
+use crate::program::requests::Requests;
 use crate::program::site::locks_at;
 use crate::program::work::Work;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};

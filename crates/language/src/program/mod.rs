@@ -17,6 +17,7 @@ pub mod partition;
 pub mod pauses;
 pub mod precision;
 pub mod properties;
+pub mod requests;
 pub mod sharing;
 pub mod site;
 pub mod stamps;

@@ -11,10 +11,11 @@ use std::collections::BTreeSet;
 use fencepost_language::program::{Instruction, ThreadId};
 
 use super::kinds::needs_token;
-use super::procedure::{Delivery, INTERNAL_NAMES, names};
+use super::procedure::{Delivery, INTERNAL_NAMES};
 use super::single_fault::LATE_MESSAGES;
 use super::unlock;
 use crate::Model;
+use crate::code::names;
 
 impl Model {
     /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With

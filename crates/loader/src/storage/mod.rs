@@ -127,7 +127,7 @@ pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
             entry.node.value.clone()
         }
         // An expression over parameters.
-        _ if procedure::names(text.unwrap_or_default()).any(|(_, name)| {
+        _ if crate::code::names(text.unwrap_or_default()).any(|(_, name)| {
             root.entries_of("parameter")
                 .iter()
                 .any(|known| known.key == name)

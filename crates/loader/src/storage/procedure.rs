@@ -8,7 +8,7 @@ use fencepost_language::syntax::ast::{Code, Item};
 
 use super::kinds::Storage;
 use super::single_fault::LATE_MESSAGES;
-use crate::code::Source;
+use crate::code::{Source, names};
 use crate::origin::BUILT_IN;
 
 const NAME: &str = "work-on-storage";
@@ -40,14 +40,6 @@ pub(crate) fn timeout(root: &Node) -> String {
         None if root.get("time").is_some() => "60s".to_owned(),
         None => "8".to_owned(),
     }
-}
-
-/// Each name in the code, outside comments, with its offset.
-pub(crate) fn names(code: &str) -> impl Iterator<Item = (usize, &str)> {
-    let lines = code.lines().filter_map(|line| line.split('#').next());
-    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
-    let names = lines.flat_map(move |line| line.split(is_separator));
-    names.map(move |name| (name.as_ptr().addr() - code.as_ptr().addr(), name))
 }
 
 /// The procedure `work-on-storage` for a row or an object, if the code names it.

@@ -9,9 +9,9 @@ use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::{SpecError, duration};
 use fencepost_language::settings::Override;
 
-use super::procedure::names;
 use super::table;
-use crate::settings::derived;
+use crate::code::names;
+use crate::settings::{VARIANT_LAYER, derived};
 
 /// The messages in flight on one connection, if they can be late.
 pub(crate) const LATE_MESSAGES: u8 = 2;
@@ -193,7 +193,7 @@ pub(crate) fn replace_faults(
     layer: usize,
 ) -> Result<Vec<Entry>, SpecError> {
     let (named, field) = (SingleFault::all_in(entry)?, field(entry));
-    if named.len() > 1 && layer == crate::variant::LAYER {
+    if named.len() > 1 && layer == VARIANT_LAYER {
         return Err(
             field.error("takes one row in a variant, which has one verdict for each property")
         );
