@@ -6,7 +6,8 @@ use super::fixtures::{assert_check, named};
 use crate::process::{check_text, directory_with, run_in, shows};
 
 fn run(model: &str, line: &str) -> std::process::Output {
-    run_in(&directory_with(&[("m.toml", model)]), line)
+    let directory = directory_with(&[("m.toml", model)]);
+    run_in(&directory, line)
 }
 
 fn with_two_clients() -> String {
