@@ -53,7 +53,7 @@ fn each_kind_of_bug_fails_its_check() {
         ("mark-first", "--kinds crash", "A:4:crash", "0", ""),
         (
             "no-expiry",
-            "--kinds crash",
+            "--kinds crash --accept stalled-copy",
             "A:3:crash",
             "0",
             "Let it expire",
@@ -118,8 +118,10 @@ fn orders_vary_after_a_lost_request() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_correct_job_passes_with_any_number_of_threads() {
-    let [one, two] =
-        [1, 2].map(|it| test(&format!("--threads {it}"), "fails-if-taken", AT_LEAST_ONCE));
+    let [one, two] = [1, 2].map(|threads| {
+        let options = format!("--threads {threads} --accept unexpected-exit");
+        test(&options, "fails-if-taken", AT_LEAST_ONCE)
+    });
     assert_eq!(one.status(), Status::Passed, "{}", one.text());
     assert_eq!(json(&one)["schedules"]["diverged"], 0);
     assert_eq!(json(&one)["schedules"], json(&two)["schedules"]);

@@ -143,7 +143,11 @@ fn a_reported_defect_fails_and_its_fix_passes(
 ) {
     let options = narrowed(&format!("{lock} {schedules}"));
     assert_fails(&test(script, "buggy", &options), property, names);
-    let options = with_defaults(lock, &["--workload short"]);
+    let mut options = with_defaults(lock, &["--workload short"]);
+    // These workers never reconnect, so they are written for one round.
+    if ["pg_leader", "pg_pool", "pg_row"].contains(&script) {
+        options += " --rounds 1";
+    }
     assert_passes(&test(script, "fixed", &options));
 }
 
