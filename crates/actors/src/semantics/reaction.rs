@@ -78,7 +78,7 @@ pub(crate) struct Effects {
 pub(crate) struct Reaction {
     pub(crate) state: Value,
     pub(crate) effects: Effects,
-    /// The points between a `send` and a `save`, in either order.
+    /// The points before each `save` that follows a `send`, and before the first `send` after a `save`.
     pub(crate) crash_points: Vec<CrashPoint>,
 }
 
@@ -161,20 +161,25 @@ pub(crate) fn react<A: Checkable>(
         events,
     };
     let mut crash_points = Vec::<CrashPoint>::new();
-    let mut was_save = None;
+    let mut follows_save = false;
     for command in out {
-        if let Command::Send(..) | Command::Save(_) = command {
-            let is_save = matches!(command, Command::Save(_));
-            if was_save.replace(is_save) == Some(!is_save) {
-                let mut point = CrashPoint {
-                    is_before_save: is_save,
-                    effects: effects.clone(),
-                };
-                point.set_events(&effects.events);
-                crash_points.push(point);
-            }
+        let is_save = matches!(command, Command::Save(_));
+        let is_crash_point = match command {
+            Command::Save(_) => !effects.commands.sends.is_empty(),
+            Command::Send(..) => follows_save,
+            _ => false,
+        };
+        if is_crash_point {
+            let mut point = CrashPoint {
+                is_before_save: is_save,
+                effects: effects.clone(),
+            };
+            point.set_events(&effects.events);
+            crash_points.push(point);
         }
+        follows_save |= is_save;
         if let Command::Send(dst, msg) = &command {
+            follows_save = false;
             let sent = Observation::Sent {
                 src: id,
                 dst: *dst,

@@ -198,3 +198,19 @@ fn a_crash_between_a_save_and_its_send_loses_the_message() {
         }
     }
 }
+
+#[test]
+fn a_crash_can_fall_before_the_second_save_after_a_send() {
+    let worker = toy(|input, state, o| match input {
+        Start(None) => o.set_timer(0, after(1)),
+        Start(Some(1)) => *state = BAD,
+        Timeout(_) => {
+            o.send(Id::from(1), 1);
+            o.save(1);
+            o.save(2);
+        }
+        _ => {}
+    });
+    let crashing = system([worker, toy(|_, _, _| {})]).crashes([0], 1);
+    crashing.check().unwrap().assert_violated("good");
+}
