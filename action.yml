@@ -3,7 +3,10 @@ description: Check models of distributed locks, with annotations and a job summa
 
 inputs:
   models:
-    description: Model files and directories, separated by spaces or lines. Required, unless `install-only` is true
+    description: Model files and directories, separated by spaces or lines. Required, unless there are `jobs` or `install-only` is true
+    default: ""
+  jobs:
+    description: Jobs to check together, as for `--job`, one on each line
     default: ""
   args:
     description: Further options of `fencepost check`, such as `--recursive --deny-warnings`
@@ -55,5 +58,6 @@ runs:
       shell: bash
       env:
         FENCEPOST_MODELS: ${{ inputs.models }}
+        FENCEPOST_JOBS: ${{ inputs.jobs }}
         FENCEPOST_ARGS: ${{ inputs.args }}
       run: bash "$GITHUB_ACTION_PATH/.github/action.sh" check

@@ -107,15 +107,19 @@ summary() {
 }
 
 check() {
-    local status=0 work arguments report
+    local status=0 work arguments report job
     # Without a model, the command would check its built-in example and pass.
-    [[ ${FENCEPOST_MODELS:-} = *[![:space:]]* ]] || fail "The input 'models' is empty; name a model file or directory."
+    [[ ${FENCEPOST_MODELS:-}${FENCEPOST_JOBS:-} = *[![:space:]]* ]] ||
+        fail "The input 'models' is empty; name a model file or directory, or state 'jobs'."
     work=$(mktemp -d "$RUNNER_TEMP/fencepost-check.XXXXXX")
     report=$work/report.md
     arguments=(--format human --format github --format markdown --out "$report")
     add_words args "${FENCEPOST_ARGS:-}"
+    while IFS= read -r job; do
+        [[ $job != *[![:space:]]* ]] || arguments+=("--job=$job")
+    done <<<"${FENCEPOST_JOBS:-}"
     arguments+=(--)
-    add_words models "$FENCEPOST_MODELS"
+    add_words models "${FENCEPOST_MODELS:-}"
 
     "$root/bin/fencepost" check "${arguments[@]}" 2>"$work/errors.txt" || status=$?
     cat "$work/errors.txt" >&2

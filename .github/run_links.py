@@ -24,7 +24,7 @@ def link_to_file(playground: str, path: Path) -> str:
     """Empty unless the file is a model. One of the catalogue opens on its first variant."""
     text = path.read_text(encoding="utf-8")
     model = tomllib.loads(text)
-    if "model" in model or not model.keys() & {"client", "node", "service"}:  # A schedule names its model.
+    if "model" in model or not model.keys() & {"client", "node", "service", "jobs"}:  # A schedule names its model.
         return ""
     variants = model.get("variant") if "models" in path.parts else None
     return " " + link(playground, text, variants[0]["name"] if variants else None)

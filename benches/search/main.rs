@@ -14,6 +14,7 @@ mod clients;
 mod command;
 #[path = "../figures/mod.rs"]
 mod figures;
+mod jobs;
 mod memory;
 mod models;
 mod promela;
@@ -32,7 +33,7 @@ use command::{Fallible, Fencepost};
 struct Options {
     /// The tables to print. The default ones are in BENCHMARKS.md
     #[arg(default_values = [
-        "promela", "systems", "storage", "clients", "threads", "bytes", "cluster"
+        "promela", "systems", "storage", "jobs", "clients", "threads", "bytes", "cluster"
     ])]
     tables: Vec<Name>,
     /// Measure only the rows whose model contains one of these texts (repeatable)
@@ -73,6 +74,8 @@ enum Name {
     Systems,
     /// Each lock with an SQL database and with an API, without and with a rule, on two threads
     Storage,
+    /// The whole report on each design of a job, on two threads
+    Jobs,
     /// The catalogue's fixes with two, three and any number of clients, on two threads
     Clients,
     /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
@@ -112,6 +115,7 @@ fn main() -> Fallible<()> {
             Name::Cluster => memory::cluster(&options),
             Name::Systems => catalogue::systems(&options),
             Name::Storage => catalogue::storage(&options),
+            Name::Jobs => jobs::designs(&options),
             Name::Clients => clients::fixes(&options),
             Name::Three => catalogue::three_clients(&options),
         };

@@ -1,4 +1,4 @@
-// Fills the menus of models, variants, storages and rules, and the fields of the settings.
+// Fills the menus of models, variants, storages and rules, and the fields of the jobs and the settings.
 
 /** @import { Catalogue, Input, Model } from "./protocol.mjs" */
 /** @import { Draft } from "./storage.mjs" */
@@ -6,6 +6,7 @@ import { byId, element } from "./dom.mjs";
 
 export const STORAGE = "resource.storage";
 export const RULE = "resource.fencing";
+export const JOBS = "jobs";
 
 /** @type {Record<string, string>} */
 const GROUPS = {
@@ -24,7 +25,7 @@ export const nameOf = (text) => text.match(/^name *= *["'](.*?)["']/m)?.[1];
  * @param {Draft[]} drafts
  * @param {string} current
  */
-export function showModels({ models, starter }, drafts, current) {
+export function showModels({ models, starter, idealLock }, drafts, current) {
   /** @type {Map<string, HTMLOptionElement[]>} */
   const groups = new Map();
   /** @type {(group: string, name: string, text: string) => unknown} */
@@ -33,13 +34,13 @@ export function showModels({ models, starter }, drafts, current) {
     const name = nameOf(input.text) ?? "unnamed";
     add("Your edits", `${name}, ${new Date(time).toLocaleString([], { dateStyle: "short", timeStyle: "short" })}`, input.text);
   }
-  add("Start your own", nameOf(starter) ?? "", starter);
+  for (const text of [starter, idealLock]) add("Start your own", nameOf(text) ?? "", text);
   for (const { name, path, text } of models) {
     const directory = path.replace(/[^/]*$/, "");
     add(GROUPS[directory] ?? directory, name, text);
   }
   const isDraft = drafts.some((it) => it.input.text === current);
-  if (!isDraft && current !== starter && !models.some((it) => it.text === current)) add("Not saved", "this model", current);
+  if (!isDraft && ![starter, idealLock].includes(current) && !models.some((it) => it.text === current)) add("Not saved", "this model", current);
   byId("model").replaceChildren(...[...groups].map(([label, options]) => element("optgroup", { label }, ...options)));
   byId("model").value = current;
   byId("discard").hidden = !isDraft;
@@ -79,6 +80,26 @@ export function showStorages({ storages, rules }, { set }) {
   else fill("rule", "(its own)", []);
 }
 
+/** The value of the setting `jobs` for what is typed. Each job begins with `on`, and can have several lines. */
+export function typedJobs() {
+  const lines = byId("jobs").value.split(/\n(?=\s*on\s)/i).map((line) => line.trim()).filter(Boolean);
+  return lines.length ? JSON.stringify(lines) : "";
+}
+
+/** @param {Input} input */
+export function showJobs({ set }) {
+  const jobs = new Map(set).get(JOBS) ?? "";
+  // Rewriting what is typed would move the cursor.
+  if (jobs !== typedJobs()) {
+    try {
+      byId("jobs").value = JSON.parse(jobs).join("\n");
+    } catch {
+      byId("jobs").value = jobs;
+    }
+  }
+  byId("jobs").setAttribute("rows", String(byId("jobs").value.split("\n").length));
+}
+
 const fields = () => [...byId("fields").querySelectorAll("input")];
 
 /**
@@ -88,7 +109,7 @@ const fields = () => [...byId("fields").querySelectorAll("input")];
  */
 export function showSettings({ settings }, { set, property, accept }) {
   const [own, changed] = [new Map(settings.map((setting) => [setting.key, setting])), new Map(set)];
-  const inMenus = changed.has(STORAGE) ? [STORAGE, RULE] : [];
+  const inMenus = changed.has(STORAGE) ? [JOBS, STORAGE, RULE] : [JOBS];
   const keys = [...new Set([...own.keys(), ...changed.keys()])].filter((key) => !inMenus.includes(key));
   // New fields would lose the focus.
   if (JSON.stringify(keys) !== JSON.stringify(fields().map((it) => it.name))) {
@@ -109,5 +130,5 @@ export function showSettings({ settings }, { set, property, accept }) {
   }
   byId("property").value = property.join(", ");
   byId("accept").value = accept.join(", ");
-  byId("changed").textContent = set.map((it) => it.join("=")).join(", ");
+  byId("changed").textContent = set.filter(([key]) => key !== JOBS).map((setting) => setting.join("=")).join(", ");
 }

@@ -2,7 +2,7 @@
 
 /** @import { Input, Model } from "./protocol.mjs" */
 import { call } from "./checker.mjs";
-import { RULE, STORAGE, nameOf, showModels, showSettings, showStorages, showVariants } from "./controls.mjs";
+import { JOBS, RULE, STORAGE, nameOf, showJobs, showModels, showSettings, showStorages, showVariants, typedJobs } from "./controls.mjs";
 import { byId, element, messageOf } from "./dom.mjs";
 import { createEditor } from "./editor.mjs";
 import { decode, encode } from "./link.mjs";
@@ -19,12 +19,12 @@ const catalogue = await call("catalogue", []).catch((error) => {
   byId("running").hidden = true;
   throw error;
 });
-const { models, starter, keywords } = catalogue;
+const { models, starter, idealLock, keywords } = catalogue;
 
 /** @type {Input} */
 const FIRST = { text: models[0].text, variant: "unfenced", set: [], property: [], accept: [], tryFaults: false };
 /** @type {Model} */
-const NO_MODEL = { variants: [], settings: [], storages: [], rules: [] };
+const NO_MODEL = { variants: [], settings: [], storages: [], takesJobs: false, rules: [] };
 
 let input = FIRST;
 /** Of the last text without errors. */
@@ -39,12 +39,13 @@ const editor = createEditor(keywords, (text, isReplaced) => {
   void describe(TYPING_PAUSE_MS);
 });
 
-const isBuiltIn = (text = input.text) => text === starter || models.some((it) => it.text === text);
+const isBuiltIn = (text = input.text) => text === starter || text === idealLock || models.some((it) => it.text === text);
 
 function showControls() {
   showModels(catalogue, drafts(), input.text);
   showVariants(model, input, isBuiltIn());
   showStorages(model, input);
+  showJobs(input);
   showSettings(model, input);
 }
 
@@ -114,13 +115,14 @@ function check(changes = {}) {
  */
 async function open(opened, next) {
   if (isUnsaved && !confirm("Your edits are not saved. Replace them?")) return showControls();
-  const storage = byId("storage").value;
+  const [storage, jobs] = [byId("storage").value, typedJobs()];
   [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text, isBuiltIn(opened.text)) }, NO_MODEL, false];
   byId("other").value = byId("about").textContent = "";
   if (next === "check") check();
   else change({});
   if (!(await describe()) || next !== "check the first variant") return;
-  chooseStorage(model.storages.includes(storage) ? storage : "");
+  if (jobs && model.takesJobs) check({ set: [[JOBS, jobs]] });
+  else chooseStorage(model.storages.includes(storage) ? storage : "");
 }
 
 /**
@@ -183,7 +185,8 @@ async function submit(tryFaults) {
   result.prepare();
   byId("result").scrollIntoView({ block: "nearest" });
   await describe(); // The last edit may have removed the variant.
-  check({ tryFaults });
+  if (typedJobs() && !model.takesJobs) await open({ ...FIRST, text: idealLock, variant: null, set: [[JOBS, typedJobs()]] }, "check");
+  else check({ tryFaults });
 }
 
 byId("model").onchange = () => {
@@ -197,6 +200,17 @@ byId("storage").onchange = () => chooseStorage(byId("storage").value);
 byId("rule").onchange = () => {
   set(RULE, byId("rule").value);
   check({ tryFaults: false });
+};
+byId("jobs").oninput = () => {
+  // A job takes the place of the storage, and a lock runs it as it ships.
+  if (!new Map(input.set).has(JOBS)) change({ variant: null, set: input.set.filter(([key]) => key !== STORAGE && key !== RULE) });
+  set(JOBS, typedJobs());
+  showControls();
+};
+byId("jobs").onkeydown = (event) => {
+  if (event.key !== "Enter" || event.shiftKey || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  void submit(false);
 };
 byId("settings").addEventListener("focusin", ({ target }) => {
   byId("about").textContent = target instanceof HTMLInputElement ? target.title : "";

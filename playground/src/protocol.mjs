@@ -11,11 +11,11 @@
  * @property {boolean} tryFaults
  */
 
-/** @typedef {{ models: { name: string, path: string, text: string }[], starter: string, keywords: string[] }} Catalogue */
+/** @typedef {{ models: { name: string, path: string, text: string }[], starter: string, idealLock: string, keywords: string[] }} Catalogue */
 /** @typedef {{ from: number, to: number, message: string }} ModelError */
 /** @typedef {{ key: string, value: string, about: string, choices: string[] }} Setting */
 /** @typedef {{ name: string, summary: string | null }} Variant */
-/** @typedef {{ variants: Variant[], settings: Setting[], storages: string[], rules: string[] }} Model */
+/** @typedef {{ variants: Variant[], settings: Setting[], storages: string[], takesJobs: boolean, rules: string[] }} Model */
 /** @typedef {{ fileName: string, model: Model | null, errors: ModelError[] }} Description */
 /** @typedef {{ html: string, text: string, exitCode: number, reachedLimit: boolean, fixed: Input | null } | { error: string }} Reports */
 

@@ -67,6 +67,24 @@ async function replaceLine(page, hasText, text) {
   await page.keyboard.insertText(text);
 }
 
+pageTest("a typed job is checked, fixed and kept for a named lock", async (page) => {
+  await page.goto(url);
+  await report(page);
+  await page.fill("#jobs", "on schedule: lock; skip if done;\ncall mail; mark done; unlock");
+  await page.press("#jobs", "Enter");
+  await shows(page, "#text", "job: FAILED (safe only while nothing fails)");
+  await shows(page, "#command", "fencepost check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'");
+  await page.frameLocator("#report iframe").locator("td", { hasText: "sent again" }).waitFor();
+  await page.click("#fix");
+  await shows(page, "#text", "job: passed (safe under all these faults)");
+  assert.match(await page.inputValue("#jobs"), /call mail with key/);
+  await page.selectOption("#model", { label: "lease" });
+  await shows(page, "#text", "lease is lost if the holder pauses");
+  await page.fill("#jobs", "on request: lock; write row if unchanged");
+  await page.press("#jobs", "Enter");
+  await shows(page, "#text", "`if unchanged` needs a read of `row`");
+});
+
 pageTest("it opens on the counterexample beside its fix", async (page) => {
   await page.goto(url);
   assert.match(await report(page), /^FAILED +The lock works, but the data is not safe/m);

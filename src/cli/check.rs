@@ -19,6 +19,7 @@ use indexmap::IndexSet;
 
 use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
+use super::job_args::JobArgs;
 use super::model_args::ModelArgs;
 use super::output::{emit_report, emit_stderr, painted, stderr_is_terminal};
 use super::outputs::Outputs;
@@ -33,7 +34,7 @@ use crate::resolve::{self, Input, Skipped};
 
 /// Check a model's properties over all schedules
 ///
-/// By default, checks every variant against the verdicts that its file expects. With --storage, --fencing,
+/// By default, checks every variant against the verdicts that its file expects. With --job, --storage, --fencing,
 /// --clients, --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
 ///
 /// --property, the model's `require` or --storage selects the required properties. Otherwise every violation fails,
@@ -43,6 +44,7 @@ use crate::resolve::{self, Input, Skipped};
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
+  fencepost check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'
   fencepost check lease --storage sql    a lock, and the storage that it protects
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
@@ -66,6 +68,9 @@ pub(super) struct Check {
     /// Also check the models in subdirectories, except hidden ones and symbolic links
     #[arg(long, short)]
     recursive: bool,
+
+    #[command(flatten)]
+    jobs: JobArgs,
 
     #[command(flatten)]
     model_args: ModelArgs,
@@ -101,7 +106,7 @@ pub(super) struct Check {
     ///
     /// Comments and layout are kept. A file without variants gets one. An unknown verdict is never recorded.
     #[arg(long, conflicts_with_all = [
-        "storage", "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
+        "job", "storage", "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
         "format", "out", "trace_format", "trace_out", "report",
     ])]
     save_expect: bool,
@@ -140,7 +145,9 @@ impl Check {
 
     fn check(&self, revision: Option<&Revision>) -> CliResult {
         let begin = Instant::now();
-        let set = self.model_args.overrides_with_any_clients()?;
+        let set = self
+            .jobs
+            .before(self.model_args.overrides_with_any_clients()?);
         let (files, skipped) = self.load(Input::load, |it| it)?;
         let files = Vec::from_iter(&files);
         let destinations = self.trace.destinations()?;
@@ -260,7 +267,7 @@ impl Check {
         open: fn(Input) -> Result<T, LoadError>,
         file: fn(&T) -> &ModelFile,
     ) -> Result<(Vec<T>, Skipped), CliError> {
-        let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
+        let default = [self.jobs.default_model().to_owned()];
         let models = if self.models.is_empty() {
             &default[..]
         } else {

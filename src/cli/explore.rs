@@ -19,6 +19,7 @@ use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
 use super::invocation::{default_address, invocation};
+use super::job_args::JobArgs;
 use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit_report, emit_stderr};
 use super::property_arg::PropertyName;
@@ -36,9 +37,12 @@ use super::{CliError, CliResult};
   fencepost explore --fencing on --open
   fencepost explore no-expiry --addr 127.0.0.1:8080")]
 pub(super) struct Explore {
-    /// Model file or built-in model name
-    #[arg(value_name = "MODEL", default_value = fencepost_loader::DEFAULT_MODEL)]
-    model: String,
+    /// Model file or built-in model name [default: study-guide]
+    #[arg(value_name = "MODEL")]
+    model: Option<String>,
+
+    #[command(flatten)]
+    jobs: JobArgs,
 
     #[command(flatten)]
     model_args: ModelArgs,
@@ -78,18 +82,15 @@ pub(super) struct Explore {
 
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
-        let mut watch = Watch::start(
-            slice::from_ref(&self.model),
-            false,
-            self.model_args.overrides()?,
-        );
+        let name = (self.model.clone()).unwrap_or_else(|| self.jobs.default_model().to_owned());
+        let mut watch = Watch::start(slice::from_ref(&name), false, self.model_args.overrides()?);
         let (server, file, check) = loop {
             let Some(revision) = watch.next() else {
                 return Ok(Conclusion::Unknown.exit_code());
             };
             revision.announce();
             let mut server = None;
-            let file = one_model("explore", &self.model)?;
+            let file = one_model("explore", &name)?;
             let check = self.check(&file, &revision, || {
                 Server::listen(&self.addr)
                     .map(|it| server = Some(it))
@@ -105,7 +106,7 @@ impl Explore {
             emit_report(|| text::models(&[check], &options, false).as_str().into())?;
             return Ok(Conclusion::Unknown.exit_code());
         }
-        let path = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));
+        let path = path::absolute(&name).ok().filter(|it| is_on_disk(it));
         let path = path.map(|it| it.to_string_lossy().into_owned());
         let _directory = enter_empty_directory()?;
         let stateright = start_stateright(&check)?;
@@ -175,7 +176,7 @@ impl Explore {
         let options = Options {
             mode: Mode::FixedClients,
             variant: self.model_args.variant.clone(),
-            set: self.model_args.overrides()?,
+            set: self.jobs.before(self.model_args.overrides()?),
             property: self.property.clone(),
             accept: self.accept.clone(),
             compare: self.compare.clone(),

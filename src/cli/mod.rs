@@ -11,6 +11,7 @@ mod export;
 mod fmt;
 mod help;
 mod invocation;
+mod job_args;
 mod lsp;
 mod man;
 mod margin;

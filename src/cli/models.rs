@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::{Args, ValueEnum};
+use clap::{ArgGroup, Args, ValueEnum};
 use fencepost_catalogue as catalogue;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
@@ -11,6 +11,7 @@ use fencepost_report::output::sanitise::Sanitised;
 use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
+use super::job_args::JobArgs;
 use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit, emit_report, for_stdout, stdout_is_terminal};
 use super::overwrite::Inputs;
@@ -21,11 +22,14 @@ use super::{CliError, CliResult, write};
 /// Without NAME, lists the systems; with --all or in a pipe, every model, one on each line. With NAME,
 /// prints that model's source, which you can copy as a starting point.
 #[derive(Args)]
+#[command(group(ArgGroup::new("model").args(["name", "job"]).multiple(true)))]
+#[command(mut_arg("job", |job| job.requires("expanded")))]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
   fencepost models study-guide --verbose      its variants and expected verdicts
   fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
+  fencepost models --expanded --job 'on request: lock; write row; unlock'
   fencepost models --format json
   fencepost models --pages catalogue          write it as Markdown pages")]
 pub(super) struct Models {
@@ -37,8 +41,8 @@ pub(super) struct Models {
     #[arg(long, conflicts_with = "name")]
     all: bool,
 
-    /// Expand a short-form model into a complete long-form file
-    #[arg(long, requires = "name", conflicts_with_all = ["format", "slots"])]
+    /// Expand a short-form model or jobs into a complete long-form file
+    #[arg(long, requires = "model", conflicts_with_all = ["format", "slots"])]
     expanded: bool,
 
     /// Show the compiled state slots and each transition group's read and write sets
@@ -52,6 +56,9 @@ pub(super) struct Models {
     /// Write the catalogue to a directory as Markdown pages: a comparison, and each system's verdicts
     #[arg(long, value_name = "DIR", conflicts_with_all = ["name", "format", "verbose"])]
     pages: Option<PathBuf>,
+
+    #[command(flatten)]
+    jobs: JobArgs,
 
     #[command(flatten)]
     model_args: ModelArgs,
@@ -76,7 +83,8 @@ impl Models {
         if let Some(directory) = &self.pages {
             return write_pages(directory).map(|()| 0);
         }
-        if let Some(name) = self.name.as_deref().filter(|_| self.expanded || self.slots) {
+        if self.expanded || self.slots {
+            let name = self.name.as_deref().unwrap_or(self.jobs.default_model());
             return emit(&self.expanded_or_slots(name)?).map(|()| 0);
         }
         let format = self.format.or(self.verbose.then_some(Format::Human));
@@ -105,13 +113,13 @@ impl Models {
     fn expanded_or_slots(&self, name: &str) -> Result<String, CliError> {
         let file = one_model("models", name)?;
         let variant = self.model_args.variant.as_deref();
-        let overrides = self.model_args.overrides()?;
+        let overrides = self.jobs.before(self.model_args.overrides()?);
         if self.expanded {
             let is_changed = variant.is_some() || !overrides.is_empty();
-            if is_changed && !file.is_short() {
+            if is_changed && !file.is_short() && !file.has_jobs() {
                 return Err(CliError::invalid(format!(
                     "{name} is already in the long form, so it can only be printed unchanged\n\n\
-                     Leave out --variant, --fencing and --set; `check` takes them with the model."
+                     Leave out --variant, --fencing and --set; `check` takes them with the model. --job needs no model."
                 )));
             }
             return file.expanded(variant, &overrides).map_err(spec_errors);

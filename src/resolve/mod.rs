@@ -88,13 +88,8 @@ fn unreadable(path: &Path, error: &std::io::Error) -> SpecError {
 }
 
 fn from_catalogue(name: &str) -> Result<ModelFile, Vec<SpecError>> {
-    let entry = catalogue::entries()
-        .iter()
-        .find(|(known, _)| *known == name);
-    match entry {
-        Some((name, text)) => catalogue::parse(name, text),
-        None => Err(vec![not_found(name)]),
-    }
+    let text = catalogue::text(name).map_err(|_| vec![not_found(name)])?;
+    catalogue::parse(name, text)
 }
 
 fn not_found(name: &str) -> SpecError {

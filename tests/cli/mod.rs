@@ -41,6 +41,7 @@ mod hidden_defects;
 mod hints;
 mod ineffective_options;
 mod informational;
+mod jobs;
 mod laws;
 mod leaked_locks;
 mod limits;

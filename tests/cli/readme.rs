@@ -4,14 +4,15 @@ use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 use fencepost_test_support::manual;
 
-use crate::process::{run, stdout};
+use crate::process::{fencepost, run, stdout};
 
 /// Runs a command of the README that fails, and looks for each paragraph of the next quotation.
 fn assert_is_quoted(line: &str) {
     let (_, rest) = manual::page("README.md").split_once(line).unwrap();
     let (_, quoted) = rest.split_once("```text\n").unwrap();
     let (quoted, _) = quoted.split_once("```").unwrap();
-    let output = run(line);
+    let words = shlex::split(line).unwrap();
+    let output = fencepost(&Vec::from_iter(words.iter().map(String::as_str)));
     let printed = stdout(&output);
     assert_eq!(output.status.code(), Some(1), "{printed}");
     for paragraph in quoted.split("\n\n") {
@@ -25,9 +26,8 @@ fn the_counterexample_is_quoted_exactly() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn the_answer_for_a_storage_is_quoted_exactly() {
-    assert_is_quoted("check redis-single --storage sql --set ttl=30s --set work=45s");
+fn the_answer_for_a_job_is_quoted_exactly() {
+    assert_is_quoted("check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'");
 }
 
 #[test]

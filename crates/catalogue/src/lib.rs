@@ -4,6 +4,7 @@ use fencepost_document::SpecError;
 use fencepost_document::help::Help;
 use fencepost_document::wording::{ask_if_meant, did_you_mean, quoted};
 use fencepost_loader::ModelFile;
+use fencepost_loader::jobs::{IDEAL_LOCK, IDEAL_LOCK_TEXT};
 use fencepost_loader::origin::BUILT_IN;
 
 /// All entries by directory, in reading order: real systems, study-guide questions, real incidents, algorithms.
@@ -140,8 +141,7 @@ pub fn entries() -> &'static [(&'static str, &'static str)] {
 /// Looks up a built-in model by name.
 #[must_use]
 pub fn get(name: &str) -> Option<ModelFile> {
-    let (name, text) = ENTRIES.iter().find(|(known, _)| *known == name)?;
-    parse(name, text).ok()
+    parse(name, text(name).ok()?).ok()
 }
 
 /// Every built-in model, parsed, in reading order.
@@ -156,7 +156,8 @@ pub fn models() -> Vec<ModelFile> {
 /// # Errors
 /// If the name is unknown.
 pub fn text(name: &str) -> Result<&'static str, SpecError> {
-    let entry = ENTRIES.iter().find(|(known, _)| *known == name);
+    let mut all = ENTRIES.iter().chain(&[(IDEAL_LOCK, IDEAL_LOCK_TEXT)]);
+    let entry = all.find(|(known, _)| *known == name);
     entry.map(|(_, text)| *text).ok_or_else(|| no_entry(name))
 }
 
@@ -195,7 +196,7 @@ pub fn suggestion(word: &str) -> Option<Help> {
 /// Loads one of the [`entries`]. Tests ensure that each is valid.
 pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     let origin = format!("{}{BUILT_IN}", path(name));
-    if ENTRIES.contains(&(name, text)) {
+    if ENTRIES.contains(&(name, text)) || text == IDEAL_LOCK_TEXT {
         fencepost_loader::parse_validated(&origin, text)
     } else {
         ModelFile::parse(&origin, text)

@@ -3,7 +3,7 @@
 //! 1. [`plan`]: [`Options::plan`] expands model files into one [`CheckPlan`] per configuration (a variant plus overrides).
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
-//! 4. [`advice`]: [`examine_acceptance`], [`decide_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the
+//! 4. [`advice`]: [`examine_acceptance`], [`decide_storage`], [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the
 //!    result, and change no verdict. The table of a storage helps to decide the check.
 //!
 //! [`expectations`] saves the verdicts in the model file.
@@ -20,8 +20,11 @@ pub mod verdict;
 pub use advice::acceptance::{acceptable, examine_acceptance};
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
+pub use advice::job::advise_on_jobs;
+pub use advice::job::answer::{JobAnswer, JobFix, JobRow};
 pub use advice::results::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use advice::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
+pub use advice::storage::lost_lock::LostLock;
 pub use advice::storage::remedies::advise_on_storage;
 pub use advice::storage::table::{complete_storage_table, decide_storage, prove_rule_first};
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use fencepost_catalogue as catalogue;
 use fencepost_check::{Backend, Mode, Options, Session};
 use fencepost_document::SpecError;
-use fencepost_loader::{CLIENT_COUNT, ModelFile, Override};
+use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, jobs};
 use fencepost_search::{Fast, Limits};
 
 use crate::{Clients, Error, PropertyId, Report};
@@ -27,6 +27,7 @@ const MAX_THREADS: usize = 128;
 pub struct Checker {
     file: ModelFile,
     variant: Option<String>,
+    jobs: Vec<String>,
     overrides: Vec<String>,
     properties: Vec<PropertyId>,
     engine: Fast,
@@ -59,6 +60,16 @@ impl Checker {
         Checker::new(catalogue::parse(name, text))
     }
 
+    /// Checks one job under an ideal lock, like `--job`. [`job`](Checker::job) adds others.
+    ///
+    /// # Errors
+    /// If the line is invalid.
+    pub fn from_job(line: &str) -> Result<Checker, Error> {
+        let checker = Checker::new(ModelFile::ideal_lock())?.job(line);
+        jobs::read_jobs(&jobs::option(&checker.jobs).entry().node).map_err(Error::input)?;
+        Ok(checker)
+    }
+
     /// The names of the built-in models.
     pub fn catalogue() -> impl Iterator<Item = &'static str> {
         catalogue::entries().iter().map(|(name, _)| *name)
@@ -68,6 +79,7 @@ impl Checker {
         Ok(Checker {
             file: file.map_err(Error::input)?,
             variant: None,
+            jobs: Vec::new(),
             overrides: Vec::new(),
             properties: Vec::new(),
             engine: Fast::default(),
@@ -89,6 +101,12 @@ impl Checker {
     /// Overrides a value of the model or variant, like `--set key=value`.
     pub fn set(mut self, key: &str, value: impl Display) -> Checker {
         self.overrides.push(format!("{key}={value}"));
+        self
+    }
+
+    /// Adds a job, like `--job`. The jobs replace those of a model file, and run beside any other model as its named lock.
+    pub fn job(mut self, line: &str) -> Checker {
+        self.jobs.push(line.to_owned());
         self
     }
 
@@ -152,7 +170,7 @@ impl Checker {
     /// # Errors
     /// As [`run`](Checker::run), and if a variant or override is set.
     pub fn run_variants(&self) -> Result<Vec<Report>, Error> {
-        if self.variant.is_some() || !self.overrides.is_empty() {
+        if self.variant.is_some() || !self.overrides.is_empty() || !self.jobs.is_empty() {
             return Err(Error::option(
                 "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
             ));
@@ -161,7 +179,9 @@ impl Checker {
     }
 
     fn check(&self, mode: Mode) -> Result<Vec<Report>, Error> {
-        let overrides = self.overrides.iter().map(|it| Override::parse(it));
+        let jobs = (!self.jobs.is_empty()).then(|| Ok(jobs::option(&self.jobs)));
+        let overrides =
+            (jobs.into_iter()).chain(self.overrides.iter().map(|set| Override::parse(set)));
         let options = Options {
             mode,
             variant: self.variant.clone(),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_check::{CheckResult, ClientScope, Conclusion};
+use fencepost_check::{CheckResult, ClientScope, Conclusion, PropertyResult};
 use fencepost_pipeline::Reports;
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::scope::clients;
@@ -89,7 +89,7 @@ impl Report {
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
         let id = property.into();
-        let Some(row) = self.check().properties.get(&id) else {
+        let Some(row) = self.row(id) else {
             let reason = self.check().plan.model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
@@ -114,10 +114,10 @@ impl Report {
     /// The number of clients that the verdict on a property is about, if it was checked.
     #[must_use]
     pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
-        let row = self.check().properties.get(&property.into())?;
+        let row = self.row(property.into())?;
         Some(match row.clients {
             Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
-            _ => Clients::Exactly(row.model().program.clients.len()),
+            _ => Clients::Exactly(row.model().client_count()),
         })
     }
 
@@ -130,7 +130,7 @@ impl Report {
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let case = Replayed::of(self.check(), self.check().properties.get(&property.into())?)?;
+        let case = Replayed::of(self.check(), self.row(property.into())?)?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -181,6 +181,10 @@ impl Report {
 
     fn check(&self) -> &CheckResult {
         &self.reports.checks[0]
+    }
+
+    fn row(&self, id: PropertyId) -> Option<&PropertyResult> {
+        self.check().rows().find(|row| row.name() == id.name())
     }
 
     #[track_caller]

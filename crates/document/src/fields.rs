@@ -255,6 +255,19 @@ impl<'a> Field<'a> {
         }
     }
 
+    /// The members of a list, the parts of a string between commas, or else the value itself.
+    pub fn items(&self) -> Vec<Node> {
+        let part = |text: &str| Node {
+            value: Value::Text(text.trim().into()),
+            place: self.node.place.clone(),
+        };
+        match (self.node.list(), self.node.text()) {
+            (Some(nodes @ [_, ..]), _) => nodes.to_vec(),
+            (_, Some(text)) => text.split(',').map(part).collect(),
+            _ => vec![self.node.clone()],
+        }
+    }
+
     /// A list.
     pub fn list(&self, of: &str) -> Result<&'a [Node], SpecError> {
         self.node

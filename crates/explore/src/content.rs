@@ -11,6 +11,7 @@ use fencepost_check::advice::compare::Comparison;
 use fencepost_check::verdict::verdict_words::{TOLERATED, label};
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
+use fencepost_job::Translation;
 use fencepost_loader::Source;
 use fencepost_report::counterexample::address::fragment;
 use fencepost_report::counterexample::explanation::explain_row;
@@ -53,6 +54,8 @@ pub(super) struct Content {
     pub origin: String,
     #[serde(skip)]
     pub sources: Arc<[Source]>,
+    #[serde(skip)]
+    pub jobs: Option<Arc<Translation>>,
     #[serde(skip)]
     pub notes: Vec<PropertyId>,
     pub findings: Vec<Entry>,
@@ -124,6 +127,7 @@ impl Content {
             is_small: false,
             origin: String::new(),
             sources: Arc::new([]),
+            jobs: None,
             notes: Vec::new(),
             findings: Vec::new(),
             product: product.clone(),
@@ -243,6 +247,7 @@ impl Content {
                 && check.statistics().states <= SMALL,
             origin: check.plan.origin.clone(),
             sources: Arc::clone(&model.sources),
+            jobs: model.jobs.clone(),
             ..content
         })
     }
@@ -257,7 +262,8 @@ impl Content {
     }
 
     pub(super) fn info(&self, property: &str) -> PropertyInfo<'_> {
-        PropertyInfo::new(&self.product.world.program, property.into())
+        let program = &self.product.world.program;
+        PropertyInfo::new(program, PropertyId::from(property).in_program(program))
     }
 
     pub(super) fn is_note(&self, property: PropertyInfo) -> bool {

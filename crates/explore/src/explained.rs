@@ -9,6 +9,7 @@ use fencepost_document::collections::OrderBy;
 use fencepost_report::html::figure::Steps;
 use fencepost_report::html::panels::Panels;
 use fencepost_report::html::parts::prose;
+use fencepost_report::job::timeline::Timeline;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
@@ -90,6 +91,11 @@ impl Content {
         })
     }
 
+    /// `None` unless the model has jobs.
+    fn timeline(&self, trace: &Trace, property: &str) -> Option<Timeline> {
+        Timeline::of_path(self.jobs.as_ref()?, trace, property)
+    }
+
     /// Explains a path that the user has chosen.
     fn violation(&self, id: PropertyId, path: &[Action]) -> Option<(Arc<Trace>, Violation)> {
         let product = self.monitor_of(id)?;
@@ -101,10 +107,14 @@ impl Content {
             file: &self.origin,
             verbose: false,
         };
+        let cause = match self.timeline(&trace, id.name()) {
+            Some(timeline) => timeline.story.cause(),
+            None => Explanation::of(&trace, check, view).paragraph(),
+        };
         let violation = Violation {
             property: id.name(),
             verdict: "violated",
-            cause: Explanation::of(&trace, check, view).paragraph(),
+            cause,
             check,
         };
         Some((Arc::new(trace), violation))
@@ -113,7 +123,10 @@ impl Content {
 
 impl Explained<'_> {
     pub(super) fn header(&self) -> String {
-        self.answer() + &self.without_comparison()
+        let first = self.violations.first();
+        let timeline = first.and_then(|first| self.content.timeline(&self.trace, first.property));
+        let timeline = timeline.map(|timeline| timeline.html()).unwrap_or_default();
+        self.answer() + &timeline + &self.without_comparison()
     }
 
     /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.

@@ -16,7 +16,7 @@ use super::short;
 use super::storage::branches::{Answers, Chosen};
 use super::storage::procedure::{self, Delivery};
 use super::storage::{self, Storage, StorageFaults};
-use super::{long, origin, overrides};
+use super::{jobs, long, origin, overrides};
 
 #[derive(Debug)]
 pub(super) struct ModelBuilder {
@@ -37,6 +37,7 @@ impl ModelBuilder {
 
     fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
         let mut model = match storage::chosen(root) {
+            _ if jobs::is_form(root) => self.jobs(root)?,
             Some(chosen) => self.with_storage(root, chosen)?,
             None if short::is_long(root) => self.long(root, self.directory.as_ref(), as_written)?,
             None => self.short(root)?,
@@ -76,6 +77,19 @@ impl ModelBuilder {
         model
             .with_storage(chosen, &root)
             .map_err(|error| vec![error])
+    }
+
+    fn jobs(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
+        let translation = jobs::read(root)?;
+        let text = jobs::expanded(root, &translation);
+        let text = SourceText::file(origin::in_full(&self.origin), text);
+        let long = toml::parse(&text).map_err(|error| vec![error])?;
+        let lines = Vec::from_iter(translation.design.jobs.iter().map(ToString::to_string));
+        Ok(Model {
+            line: lines.join(" | "),
+            jobs: Some(Arc::new(translation)),
+            ..self.long(&long, None, false)?
+        })
     }
 
     fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
@@ -232,6 +246,7 @@ impl ModelBuilder {
                 shared_data: std::sync::OnceLock::new(),
                 line: read.line,
                 short: None,
+                jobs: None,
                 set: overrides::numbers(root),
                 omissions,
             }),

@@ -72,13 +72,13 @@ pub(super) fn read(
     let declared = root.entry("property").and_then(|it| it.node.table());
     let read = |entry: &Entry| {
         let id = PropertyId::from_name(&entry.key);
-        let names = declared
-            .iter()
-            .flat_map(|it| &it.entries)
-            .map(|it| &*it.key);
-        errors.take(check_name(id, names, |title| {
-            SpecError::at(&entry.key_place, title, "unknown property")
-        }))?;
+        let id = model.map_or(id, |model| id.in_program(&model.program));
+        let names = declared.iter().flat_map(|table| &table.entries);
+        let unknown = |title| SpecError::at(&entry.key_place, title, "unknown property");
+        errors.take(match model {
+            Some(model) => model.check_name(id, unknown),
+            None => check_name(id, names.map(|table| &*table.key), unknown),
+        })?;
         if model.is_none() && !PropertyId::predefined().any(|known| known == id) {
             return None; // Its kind, and so its possible verdicts, are not known.
         }

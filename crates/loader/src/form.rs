@@ -1,13 +1,16 @@
-//! Dispatches an override to the short or the long form.
+//! Dispatches an override to the form of its model.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::{Entry, Node};
 
 use super::storage::procedure::TIMEOUT;
 use super::storage::single_fault::{SingleFault, replace_faults};
-use super::{client_count, overrides as long_overrides, pause_length, short, storage};
+use super::{client_count, jobs, overrides as long_overrides, pause_length, short, storage};
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    if jobs::is_form(root) {
+        return jobs::apply(root, entry, layer);
+    }
     let has_storage = storage::chosen(root).is_some();
     let is_duration = ["work", "pause", storage::DELAY, TIMEOUT].contains(&&*entry.key);
     let read = (has_storage && is_duration)

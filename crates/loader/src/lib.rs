@@ -5,7 +5,7 @@
 //!
 //! The long form (`long`) declares services and clients with code. The short form (`short`) lists a
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
-//! text is loaded.
+//! text is loaded. So is the translation of a file that lists [`jobs`].
 
 mod broken_limit;
 mod builder;
@@ -27,6 +27,7 @@ mod file_format;
 mod form;
 pub mod formatted;
 mod ignored;
+pub mod jobs;
 mod key;
 mod keys;
 mod library;

@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use fencepost_document::SpecError;
+use fencepost_job::Translation;
 use fencepost_language::analysis::shared_data::SharedData;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::PropertyId;
@@ -48,6 +49,8 @@ pub struct Model {
     /// The limits of the real system that the parameters do not meet.
     pub broken_limits: Vec<BrokenLimit>,
     pub(super) short: Option<Arc<Short>>,
+    /// Present if the model is the translation of jobs.
+    pub jobs: Option<Arc<Translation>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
     /// What the file must still say. A model with any is searched, but cannot pass.
@@ -101,6 +104,11 @@ impl Model {
         &self.warnings
     }
 
+    /// Adds those of another model that the same check relies on.
+    pub fn add_warnings(&mut self, warnings: &[Warning]) {
+        self.warnings.extend_from_slice(warnings);
+    }
+
     /// The fencing rule, if the model names one.
     #[must_use]
     pub fn fencing(&self) -> Option<Fencing> {
@@ -111,6 +119,14 @@ impl Model {
     #[must_use]
     pub fn line(&self) -> String {
         self.line.clone()
+    }
+
+    /// The number of clients, or of the workers that run its jobs.
+    #[must_use]
+    pub fn client_count(&self) -> usize {
+        (self.jobs.as_ref()).map_or(self.program.clients.len(), |translation| {
+            translation.design.workers
+        })
     }
 
     /// A client's name; empty for an unknown id.

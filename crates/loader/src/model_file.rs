@@ -18,11 +18,11 @@ use super::code::ParseCache;
 use super::directory::Directory;
 use super::formatted::Formatted;
 use super::model::Model;
-use super::origin::{in_full, is_built_in};
+use super::origin::{BUILT_IN, in_full, is_built_in};
 use super::settings::{Settings, VARIANT_LAYER};
 use super::storage::{self, STORAGE};
 use super::variant::{self, Validation, Variant};
-use super::{client_count, file_format, form, overrides, short};
+use super::{client_count, file_format, form, jobs, overrides, short};
 
 /// The override layer of a schedule.
 const SCHEDULE: usize = 1;
@@ -280,7 +280,8 @@ impl ModelFile {
         };
         let attributed = errors.iter().cloned().map(|error| {
             let help = error.suggests(NEEDS_STEP).then_some(flag.as_str());
-            match cause {
+            // An error in jobs has its place in the option already.
+            match cause.filter(|_| !self.has_jobs()) {
                 Some(change) => error.because_of(&overrides[change].entry().node.place),
                 None => error,
             }
@@ -320,24 +321,44 @@ impl ModelFile {
             .changed(variant, overrides)
             .map_err(|error| vec![error])?;
         let model = self.builder.model(&document)?;
-        let Some(short) = &model.short else {
-            return Ok(self.document.place.text().content.clone());
+        let text = match (&model.short, &model.jobs) {
+            (Some(short), _) => {
+                short::expanded(&document, short, &model.requirements_when_expanded())
+            }
+            (_, Some(translation)) => jobs::expanded(&document, translation),
+            _ => return Ok(self.document.place.text().content.clone()),
         };
-        let text = short::expanded(&document, short, &model.requirements_when_expanded());
         Ok(Formatted::of_text(&self.origin, text)?.after)
     }
 
     /// Whether the file is in the short form: a shorthand for a longer text.
     #[must_use]
     pub fn is_short(&self) -> bool {
-        !short::is_long(&self.document)
+        !short::is_long(&self.document) && !self.has_jobs()
+    }
+
+    /// Whether the file lists jobs.
+    #[must_use]
+    pub fn has_jobs(&self) -> bool {
+        jobs::is_form(&self.document)
+    }
+
+    /// The built-in model whose jobs `--job` replaces.
+    ///
+    /// # Errors
+    /// Never, as tests ensure.
+    pub fn ideal_lock() -> Result<ModelFile, Vec<SpecError>> {
+        parse_validated(
+            &format!("{}{BUILT_IN}", jobs::IDEAL_LOCK),
+            jobs::IDEAL_LOCK_TEXT,
+        )
     }
 
     /// The keys of this model that can be set, as `--set` takes them, in the order of the file. Those of
     /// the short form are the same in every model.
     #[must_use]
     pub fn parameters(&self) -> Vec<String> {
-        if self.is_short() {
+        if self.is_short() || self.has_jobs() {
             Vec::new()
         } else {
             overrides::settable(&self.document)

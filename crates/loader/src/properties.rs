@@ -2,6 +2,7 @@
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_job::Harm;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::{Fencing, Model};
@@ -23,9 +24,17 @@ impl Model {
     /// [`Model::not_asked`] for any property.
     #[must_use]
     pub fn why_inapplicable(&self, id: PropertyId) -> Option<String> {
-        match id.built_in() {
-            Some(property) => self.not_asked(property),
-            None => id.not_asked(&self.program),
+        let id = id.in_program(&self.program);
+        match (&self.jobs, id.built_in()) {
+            (Some(translation), _) => {
+                let reason = Harm::named(id.name())
+                    .map_or(Some("jobs have no such harm"), |harm| {
+                        harm.why_inapplicable(&translation.design.jobs)
+                    });
+                reason.map(String::from)
+            }
+            (None, Some(property)) => self.not_asked(property),
+            (None, None) => id.not_asked(&self.program),
         }
     }
 
@@ -47,11 +56,14 @@ impl Model {
         id: PropertyId,
         error: impl FnOnce(String) -> SpecError,
     ) -> Result<(), SpecError> {
-        check_name(
-            id,
-            self.program.properties.named.iter().map(|it| &*it.name),
-            error,
-        )
+        let declared = self
+            .program
+            .properties
+            .named
+            .iter()
+            .map(|table| &*table.name);
+        let harms = self.jobs.iter().flat_map(|_| Harm::ALL.map(Harm::name));
+        check_name(id, declared.chain(harms), error)
     }
 }
 
@@ -62,7 +74,7 @@ pub(super) fn check_name<'a>(
     error: impl FnOnce(String) -> SpecError,
 ) -> Result<(), SpecError> {
     let mut names: Vec<&str> = PropertyId::predefined().map(PropertyId::name).collect();
-    names.extend(declared);
+    names.extend(declared.filter(|name| PropertyId::from_name(name).built_in().is_none()));
     if names.contains(&id.name()) {
         return Ok(());
     }

@@ -5,7 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::{keys, short};
+use crate::{jobs, keys, short};
 
 /// The schema as JSON, with a trailing newline.
 ///
@@ -34,7 +34,11 @@ fn schema() -> Value {
             },
         ] },
         "then": keys::schema(),
-        "else": short::keys::schema(),
+        "else": {
+            "if": { "required": [jobs::JOBS] },
+            "then": jobs::schema(),
+            "else": short::keys::schema(),
+        },
     })
 }
 

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use fencepost_check::{
     CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
-    advise, advise_on_storage, check_compared, complete_storage_table, decide_storage,
-    examine_acceptance, prove_rule_first, try_faults,
+    advise, advise_on_jobs, advise_on_storage, check_compared, complete_storage_table,
+    decide_storage, examine_acceptance, prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -145,6 +145,9 @@ impl Stages {
             Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
             Some(_) => advise_on_storage(first, session),
             None if first.plan.checks_expectations() => {}
+            None if first.plan.model.jobs.is_some() => {
+                advise_on_jobs(first, fixes != WantedFixes::None, session);
+            }
             None => advise(checks, fixes, self.is_only_model, session),
         }
         if let Some(variant) = self.compared.take() {

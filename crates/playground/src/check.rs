@@ -2,7 +2,7 @@
 
 use std::convert::Infallible;
 
-use fencepost_check::{Backend, PlanError, Session};
+use fencepost_check::{Backend, CheckResult, PlanError, Session};
 use fencepost_pipeline::{Error, Stage};
 use fencepost_report::ReportOptions;
 use fencepost_report::formats::text;
@@ -37,8 +37,8 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     let html = reports
         .html(&invocation)
         .map_err(|it| Sanitised::plain(&format!("error: {it}")))?;
-    let fix = match &reports.checks[..] {
-        [check] => check.advice.fix.as_ref(),
+    let fixed = match &reports.checks[..] {
+        [check] => fixed(input, check),
         _ => None,
     };
     // The time can also end during the search for a fix, or among further faults.
@@ -47,12 +47,21 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
         .since
         .is_some_and(|it| limits.is_over(it).is_some());
     Ok(json!({
-        "fixed": fix.map(|it| input.with_settings_of(&it.candidate.plan)),
+        "fixed": fixed,
         "html": html.as_str(),
         "text": reports.text(&invocation, false).as_str(),
         "exitCode": reports.conclusion().exit_code(),
         "reachedLimit": is_out_of_time || reports.checks.iter().any(|it| it.stopped_search().is_some()),
     }))
+}
+
+/// The input with the check's fix.
+fn fixed(input: &Input, check: &CheckResult) -> Option<Input> {
+    let Some(answer) = &check.job_answer else {
+        return Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan));
+    };
+    let fix = answer.fix.as_ref().filter(|fix| fix.remaining.is_none())?;
+    Some(input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string))))
 }
 
 fn rendered(error: impl Into<PlanError>) -> Sanitised {

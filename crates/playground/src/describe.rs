@@ -26,6 +26,7 @@ pub(crate) fn describe(input: &Input) -> Value {
                     "variants": Vec::from_iter(variants),
                     "settings": settings,
                     "storages": if file.takes_storage() { &storages[..] } else { &[] },
+                    "takesJobs": file.takes_storage() || file.has_jobs(),
                     "rules": rule.map_or(&[][..], |rule| &rule.choices),
                 }),
                 Vec::new(),
@@ -68,10 +69,10 @@ fn settings(
         (it.key.clone(), value.trim_matches('"').to_owned())
     };
     let mut fields = Vec::from_iter(parameters.chain(short).chain(faults).map(field));
-    if let Ok(program) = file.program(variant, storage) {
+    if let Ok(model) = file.model(variant, storage) {
         let count = match file.asks_for_any_clients(variant, storage) {
             true => "any".to_owned(),
-            false => program.clients.len().to_string(),
+            false => model.client_count().to_string(),
         };
         fields.push((CLIENT_COUNT.to_owned(), count));
     }

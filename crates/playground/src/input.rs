@@ -4,12 +4,12 @@ use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_document::SpecError;
 use fencepost_document::wording::for_a_shell;
 use fencepost_document::{SourceText, toml};
-use fencepost_loader::{ModelFile, Override, STORAGE};
+use fencepost_loader::{ModelFile, Override, STORAGE, jobs};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Input {
     pub(crate) text: String,
@@ -43,6 +43,7 @@ impl Input {
         let mut entries = fencepost_catalogue::entries().iter();
         match entries.find(|(_, text)| *text == self.text) {
             Some((name, text)) => fencepost_catalogue::parse(name, text),
+            None if self.text == jobs::IDEAL_LOCK_TEXT => ModelFile::ideal_lock(),
             None => ModelFile::parse(&self.file_name(), &self.text),
         }
     }
@@ -61,10 +62,14 @@ impl Input {
                 "--accept cannot be used with --property; leave one of the two out",
             ));
         }
-        let set = self
-            .set
-            .iter()
-            .map(|(key, value)| Override::parse(&format!("{key}={value}")));
+        let set =
+            self.set.iter().map(
+                |(key, value)| match serde_json::from_str::<Vec<String>>(value) {
+                    // An error then points into the line, and not into the list.
+                    Ok(lines) if key == jobs::JOBS => Ok(jobs::option(&lines)),
+                    _ => Override::parse(&format!("{key}={value}")),
+                },
+            );
         let ids = |names: &[String]| names.iter().map(|it| PropertyId::from_name(it)).collect();
         Ok(Options {
             variant: self.variant.clone(),
@@ -95,6 +100,17 @@ impl Input {
             command += " --try-faults";
         }
         command
+    }
+
+    /// The same input with other jobs.
+    pub(crate) fn with_jobs(&self, lines: &[String]) -> Input {
+        let mut fixed = self.clone();
+        fixed.set.retain(|(key, _)| key != jobs::JOBS);
+        fixed.set.insert(
+            0,
+            (jobs::JOBS.to_owned(), serde_json::json!(lines).to_string()),
+        );
+        fixed
     }
 
     /// The same model, with the settings of a fix.

@@ -17,7 +17,7 @@ pub fn start() {
     fencepost_search::PROGRESS_OBSERVER.get_or_init(|| |it| host::progress(it.states));
 }
 
-/// The built-in models, the model of `fencepost new`, and the keywords of the language.
+/// The built-in models, the model of `fencepost new`, that of `--job`, and the keywords of the language.
 #[wasm_bindgen]
 #[must_use]
 pub fn catalogue() -> String {
@@ -27,6 +27,7 @@ pub fn catalogue() -> String {
     json!({
         "models": Vec::from_iter(models),
         "starter": fencepost_loader::template::text("my-lock"),
+        "idealLock": fencepost_loader::jobs::IDEAL_LOCK_TEXT,
         "keywords": Vec::from_iter(keywords()),
     })
     .to_string()

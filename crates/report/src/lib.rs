@@ -8,6 +8,7 @@ pub mod counterexample;
 pub mod formats;
 pub mod hints;
 pub mod html;
+pub mod job;
 pub mod output;
 pub mod scope;
 pub mod tables;

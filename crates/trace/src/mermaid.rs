@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::Event;
@@ -9,6 +10,7 @@ use fencepost_semantics::property::CheckId;
 
 use super::narrate::network::Delivery;
 use super::rounding::rounded;
+use super::svg::recorded::Step;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, unmarked};
@@ -39,6 +41,33 @@ pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
         }
     }
     diagram.text
+}
+
+/// The diagram of steps that are worded already.
+#[must_use]
+pub fn of_steps(steps: &[Step]) -> String {
+    let clients = steps.iter().flat_map(|step| &step.client).into_set();
+    let servers = steps.iter().flat_map(|step| &step.server).into_set();
+    let (first_server, names) = (
+        clients.len(),
+        Vec::from_iter(clients.into_iter().chain(servers)),
+    );
+    let id = |name: &Option<String>, from: usize| {
+        (from..names.len()).find(|index| Some(names[*index]) == name.as_ref())
+    };
+    let mut diagram = "sequenceDiagram\n".to_owned();
+    for (index, name) in names.iter().enumerate() {
+        let _ = writeln!(diagram, "    participant p{index} as {}", text(name));
+    }
+    for step in steps {
+        let head = match (id(&step.client, 0), id(&step.server, first_server)) {
+            (Some(client), Some(server)) => format!("p{client}->>p{server}"),
+            (Some(client), None) => format!("Note over p{client}"),
+            (None, _) => format!("Note over p0,p{}", names.len().saturating_sub(1)),
+        };
+        let _ = writeln!(diagram, "    {head}: {}", text(&step.text));
+    }
+    diagram
 }
 
 struct Diagram<'a> {

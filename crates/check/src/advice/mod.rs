@@ -4,6 +4,7 @@ pub(crate) mod acceptance;
 pub mod compare;
 pub(crate) mod derived;
 pub mod fix;
+pub(crate) mod job;
 pub(crate) mod results;
 pub(crate) mod storage;
 pub(crate) mod try_faults;

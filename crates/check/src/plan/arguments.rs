@@ -2,7 +2,7 @@
 
 use fencepost_document::wording::for_a_shell;
 use fencepost_language::settings::Override;
-use fencepost_loader::{CLIENT_COUNT, FENCING, Fencing, STORAGE, Storage};
+use fencepost_loader::{CLIENT_COUNT, FENCING, Fencing, STORAGE, Storage, jobs};
 use indexmap::IndexSet;
 
 /// Every value that `--fencing` takes.
@@ -38,4 +38,16 @@ pub fn override_arguments(set: &Override) -> [String; 2] {
         flag.to_string(),
         value.trim().trim_matches(['"', '\'']).to_string(),
     ]
+}
+
+/// As [`override_arguments`], but with a `--job` for each job.
+pub fn all_arguments(set: &Override) -> Vec<String> {
+    let is_jobs = set.key() == jobs::JOBS;
+    match is_jobs.then(|| jobs::read_jobs(&set.entry().node)) {
+        Some(Ok(all)) => (all
+            .iter()
+            .flat_map(|job| ["--job".to_owned(), job.to_string()]))
+        .collect(),
+        _ => override_arguments(set).into(),
+    }
 }

@@ -8,7 +8,7 @@ use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, IgnoredOption, Model, ModelFile, PartialOption, Settings, SingleFault,
-    VariantKind,
+    VariantKind, jobs,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -68,6 +68,8 @@ pub struct CheckPlan {
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
     /// The file, if its variants may supply candidates for a fix.
     pub file: Option<Arc<ModelFile>>,
+    /// The lock that is named beside jobs, with the storage `sql`.
+    pub named_lock: Option<Arc<CheckPlan>>,
     /// The variant of `--compare`, which suggested commands repeat.
     pub compare: Option<String>,
     /// How the built-in properties are decided.
@@ -158,7 +160,8 @@ impl CheckPlan {
 
     /// Tolerates violations of these properties, unless they were selected by name or expectations are checked.
     pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
-        let mut accepted = accepted.to_vec();
+        let mut accepted =
+            Vec::from_iter(accepted.iter().map(|id| id.in_program(&self.model.program)));
         accepted.retain(|id| self.expectations.is_none() && !self.named_properties().contains(id));
         self.deciding.retain(|id| !accepted.contains(id));
         self.accepted.extend(accepted);
@@ -304,7 +307,8 @@ impl CheckPlan {
     pub fn configuration_name(&self) -> String {
         let variant = self.variant.as_ref();
         let variant = variant.map(|name| format!("variant {name}"));
-        let set = self.overrides.iter().map(Override::argument);
+        let set = self.overrides.iter().filter(|set| set.key() != jobs::JOBS);
+        let set = set.map(Override::argument);
         let parts = std::iter::once(self.name.clone()).chain(variant).chain(set);
         parts.collect::<Vec<_>>().join(", ")
     }

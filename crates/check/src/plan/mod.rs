@@ -5,6 +5,7 @@ pub(crate) mod check_plan;
 pub(crate) mod clients;
 pub(crate) mod error;
 pub mod faults;
+mod named_lock;
 pub(crate) mod named_properties;
 pub(crate) mod options;
 pub(crate) mod request;

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use fencepost_loader::{IgnoredOption, ModelFile, Override};
+use fencepost_loader::{IgnoredOption, ModelFile, Override, jobs};
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::error::RequestError;
-use crate::plan::named_properties;
 use crate::plan::request::Request;
+use crate::plan::{named_lock, named_properties};
 
 /// The options of `fencepost check` that say what to check.
 #[derive(Clone, Debug, Default)]
@@ -71,6 +71,13 @@ impl Options {
     pub fn plan(&self, files: &[&ModelFile]) -> Result<Plans, (String, RequestError)> {
         assert!(!files.is_empty(), "a check needs a model");
         let in_file = |file: &ModelFile, error| (file.origin.clone(), error);
+        if files.len() > 1 && self.set.iter().any(|set| set.key() == jobs::JOBS) {
+            let title = format!(
+                "--job takes one lock or file at a time, and there are {}",
+                files.len()
+            );
+            return Err(in_file(files[0], SpecError::new(title).into()));
+        }
         let (mut all, mut notes) = (Vec::new(), Vec::new());
         let mut named = vec![self.property.clone(); files.len()];
         if files.len() > 1 && !self.property.is_empty() {
@@ -115,7 +122,7 @@ impl Options {
             .iter()
             .filter_map(|plan| Some((plan.file.as_deref()?, &**plan)));
         let ignored = |(file, plan): (_, &CheckPlan)| {
-            IgnoredOption::all(file, plan.variant.as_deref(), &self.set)
+            IgnoredOption::all(file, plan.variant.as_deref(), &plan.overrides)
         };
         let each = Vec::from_iter(own.chain(compared).map(ignored));
         for (plan, options) in plans.iter_mut().zip(&each) {
@@ -144,6 +151,14 @@ impl Options {
         file: &ModelFile,
         named: &[PropertyId],
     ) -> Result<Vec<CheckPlan>, RequestError> {
+        if let Some(split) = named_lock::split(file, &self.set)? {
+            return self.under_lock(file, split, named);
+        }
+        if file.has_jobs() && (self.try_faults || self.compare.is_some()) {
+            let title = "jobs take neither --try-faults nor --compare";
+            let help = "their report has each fault already, with and without the fix";
+            return Err(SpecError::new(title).help([help]).into());
+        }
         let request = Request::new(file, &self.set, named);
         let mut plans = match (self.mode, self.variant.as_deref()) {
             (Mode::Expectations, Some(variant)) => request.expectations_of(variant)?,
@@ -165,6 +180,36 @@ impl Options {
             }
         }
         Ok(plans)
+    }
+
+    /// The plan of the jobs, with that of the lock and its warnings.
+    fn under_lock(
+        &self,
+        file: &ModelFile,
+        split: named_lock::Split,
+        named: &[PropertyId],
+    ) -> Result<Vec<CheckPlan>, RequestError> {
+        let of_jobs = Options {
+            variant: None,
+            set: split.of_jobs,
+            ..self.clone()
+        };
+        let of_lock = Options {
+            mode: Mode::FixedClients,
+            variant: self.variant.clone(),
+            set: split.of_lock,
+            ..Options::default()
+        };
+        let mut plan = of_jobs.plans(&ModelFile::ideal_lock()?, named)?.remove(0);
+        named_lock::check_jobs(file, &plan.model)?;
+        let lock = of_lock
+            .plan(&[file])
+            .map_err(|(_, error)| error)?
+            .all
+            .remove(0);
+        plan.model.add_warnings(lock.model.warnings());
+        plan.named_lock = Some(lock);
+        Ok(vec![plan])
     }
 
     fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {

@@ -6,7 +6,7 @@ use fencepost_document::SpecError;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Expectation, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, Variant,
+    Expectation, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, Variant, jobs,
 };
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -140,11 +140,7 @@ impl<'a> Request<'a> {
         for id in self.by_name {
             self.check_name(model, *id)?;
             if let Some(reason) = model.why_inapplicable(*id) {
-                return Err(RequestError::NotApplicable(
-                    self.file.name.clone(),
-                    *id,
-                    reason,
-                ));
+                return Err(RequestError::NotApplicable(self.name(), *id, reason));
             }
         }
         Ok(())
@@ -160,7 +156,7 @@ impl<'a> Request<'a> {
                     || is_expected(id)
                     || model.listed_requirements().contains(id)
             }
-            named => named.contains(id),
+            named => named.iter().any(|own| own.name() == id.name()),
         };
         let mut all: Vec<_> = match self.by_name {
             [] => Property::ALL.map(PropertyId::from).into(),
@@ -170,6 +166,7 @@ impl<'a> Request<'a> {
                 .filter(|it| it.built_in().is_some())
                 .collect(),
         };
+        all.retain(|id| id.declaration(&model.program).is_none());
         all.extend(Some(PropertyId::LEAKED_LOCK).filter(|it| it.is_leak(&model.program)));
         all.push(PropertyId::Starvation);
         all.extend(PropertyId::stated_in(&model.program));
@@ -177,6 +174,18 @@ impl<'a> Request<'a> {
             .iter()
             .filter(|id| is_wanted(id) && model.why_inapplicable(**id).is_none());
         checked.copied().collect()
+    }
+
+    fn name(&self) -> String {
+        let is_ideal_lock = self.file.argument() == jobs::IDEAL_LOCK;
+        self.text(
+            "name",
+            if is_ideal_lock {
+                "job"
+            } else {
+                &self.file.name
+            },
+        )
     }
 
     /// The text of a top-level key after the overrides.
@@ -205,7 +214,7 @@ impl<'a> Request<'a> {
         };
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
         CheckPlan {
-            name: self.text("name", &self.file.name),
+            name: self.name(),
             summary: self.text("summary", &self.file.summary),
             origin: self.file.origin.clone(),
             argument: self.file.argument().to_string(),
@@ -226,6 +235,7 @@ impl<'a> Request<'a> {
             denies_warnings: false,
             any_clients: None,
             file: None,
+            named_lock: None,
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,

@@ -109,7 +109,9 @@ impl CheckResult {
     /// The error message if no property applies to the model.
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
-        let message = if self.plan.model.program.clients.is_empty() {
+        let message = if self.plan.model.jobs.is_some() {
+            "nothing was checked: no job writes, calls or fills the cache"
+        } else if self.plan.model.program.clients.is_empty() {
             "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`"
         } else {
             "nothing was checked: no property applies to this model; declare the lock as a `grant` \

@@ -10,6 +10,7 @@ use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo}
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
+use crate::advice::job::answer::JobAnswer;
 use crate::advice::results::{Advice, BlindWrite};
 use crate::advice::storage::answer::{StorageAnswer, WithoutLock};
 use crate::advice::try_faults::table::FaultTable;
@@ -45,6 +46,7 @@ pub struct CheckResult {
     /// Present if the harm of a storage is ruled out whatever the lock does.
     pub without_lock: Option<WithoutLock>,
     pub storage_answer: Option<StorageAnswer>,
+    pub job_answer: Option<JobAnswer>,
     /// The result of `--try-faults`.
     pub fault_table: Option<FaultTable>,
 }
@@ -108,6 +110,7 @@ impl CheckResult {
             fault_table: None,
             without_lock: None,
             storage_answer: None,
+            job_answer: None,
         }
     }
 

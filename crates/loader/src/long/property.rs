@@ -24,7 +24,9 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<Prop
     };
     let mut properties = Vec::new();
     for entry in reader.entries(&field) {
-        match read(reader, entry).filter(|_| !reader.broken.lacks_code) {
+        match read(reader, entry, fields.entry("client").is_some())
+            .filter(|_| !reader.broken.lacks_code)
+        {
             Some(property) => properties.push(property),
             None => reader.broken.skip_table(&entry.node),
         }
@@ -32,8 +34,8 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<Prop
     properties
 }
 
-fn read(reader: &mut Reader<'_>, entry: &Entry) -> Option<PropertyDecl> {
-    let name = reader.errors.take(name(entry))?;
+fn read(reader: &mut Reader<'_>, entry: &Entry, has_clients: bool) -> Option<PropertyDecl> {
+    let name = reader.errors.take(name(entry, has_clients))?;
     let fields = reader.fields(&format!("property.{name}"), &entry.node, keys::PROPERTY)?;
     let is_known = |entry: &Entry| keys::PROPERTY.iter().any(|it| it.name == entry.key);
     if !entry.node.table()?.entries.iter().all(is_known) {
@@ -74,9 +76,11 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) -> Option<PropertyDecl> {
     reader.errors.take(declaration)
 }
 
-fn name(entry: &Entry) -> Result<String, SpecError> {
+/// No built-in property applies to a model without clients, so their names are free there.
+fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
     let name = reader::name("a property", entry)?;
-    if matches!(PropertyId::from_name(&name), PropertyId::Named(_)) {
+    let id = PropertyId::from_name(&name);
+    if matches!(id, PropertyId::Named(_)) || id.built_in().is_some() && !has_clients {
         return Ok(name);
     }
     let title = format!("there is already a property {}", quoted(&name));

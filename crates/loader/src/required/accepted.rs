@@ -29,7 +29,7 @@ impl Model {
                 applies = self.storage.is_none() && has_settings(root, &fields.required("when")?)?;
             }
             for name in names {
-                let id = PropertyId::from_name(field(name).text()?);
+                let id = PropertyId::from_name(field(name).text()?).in_program(&self.program);
                 self.check_name(id, |title| {
                     SpecError::at(&name.place, title, "unknown property")
                 })?;

@@ -119,7 +119,7 @@ impl Model {
     }
 
     fn requirement(&self, node: &Node) -> Result<PropertyId, SpecError> {
-        let id = PropertyId::from_name(field(node).text()?);
+        let id = PropertyId::from_name(field(node).text()?).in_program(&self.program);
         self.check_name(id, |title| {
             SpecError::at(&node.place, title, "unknown property")
         })?;

@@ -107,12 +107,7 @@ impl SingleFault {
 
     /// Reads `"pause"`, `"pause,crash"` or a list. The result is not empty, and in the order of the table, but with `none` last.
     fn all_in(entry: &Entry) -> Result<Vec<SingleFault>, SpecError> {
-        let word = |word: &str| derived(entry, "", Value::Text(word.into())).node;
-        let nodes = match (entry.node.list(), entry.node.text()) {
-            (Some(nodes @ [_, ..]), _) => nodes.to_vec(),
-            (_, Some(text)) => text.split(',').map(word).collect(),
-            _ => vec![entry.node.clone()],
-        };
+        let nodes = field(entry).items();
         let parts = Self::PARTS_OF_CUT_OFF.iter().filter(|_| nodes.len() == 1);
         let choices = Vec::from_iter(Self::ROWS.iter().chain(parts).copied());
         let read = |node| {

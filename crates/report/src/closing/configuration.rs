@@ -9,6 +9,7 @@ use indexmap::IndexSet;
 use crate::closing::{conclusion, harm, omissions, outcome, pass, verdict, warning};
 use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
+use crate::job;
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::{assumptions, pace, semantic_rules};
@@ -35,7 +36,8 @@ pub(crate) fn of_configuration(
     };
     let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
     if check.model_error().is_none() {
-        block.next = crate::closing::storage::commands(check, invocation)
+        block.next = job::closing::commands(check, invocation)
+            .or_else(|| crate::closing::storage::commands(check, invocation))
             .unwrap_or_else(|| commands(check, invocation, verbose));
     }
     block
@@ -54,6 +56,9 @@ fn without_commands(
     medium: Medium,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> Block {
+    if let Some(block) = job::closing::block(check) {
+        return block;
+    }
     let is_brief = medium == Medium::Text && !finding::draws_by_default(check);
     let (result, acceptance) =
         accept::proposal(check).unwrap_or_else(|| (result(check, is_brief), Vec::new()));
@@ -201,6 +206,7 @@ pub(crate) fn of_property(
         .next
         .extend(fix::commands(check, Some(row.id), invocation));
     fix::add_to(&mut block, check, Some(row.id));
+    block.fix.extend(job::closing::fix_of(check, row));
     block
 }
 

@@ -5,6 +5,7 @@ use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
 use crate::hints::annotations;
+use crate::job::timeline::violation;
 use crate::scope::clients;
 
 /// Every verdict, in report order, with its symbol in the table of variants.
@@ -31,7 +32,7 @@ pub fn sentence(row: &PropertyResult) -> String {
                 row.info().word(expected.verdict.word())
             )
         }
-        Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
+        Status::Violated => format!("{name} is {scoped}: {}", violation(row)),
         Status::Unknown => match row.verdict {
             Verdict::Unknown(why @ (Undecided::Cutoff(_) | Undecided::AnyClients)) => format!(
                 "{name} is {scoped}: {}",

@@ -3,9 +3,10 @@
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::settings::Override;
 use fencepost_search::Counterexample;
-use fencepost_trace::{Metadata, Trace, timeline};
+use fencepost_trace::{Metadata, Trace, mermaid, timeline};
 
 use crate::counterexample::explanation::explain_row;
+use crate::job::timeline::Timeline;
 use crate::output::command::Invocation;
 
 /// A counterexample, or the example of a note or goal.
@@ -30,7 +31,15 @@ impl<'a> Replayed<'a> {
 
     /// The timeline, with the line numbers of the model file. With `verbose`, it has every step in detail.
     pub fn timeline(&self, style: timeline::Style, verbose: bool) -> String {
-        view(self.row, verbose).draw(&self.trace, self.row.check(), style)
+        drawing(self.row, &self.trace, style, verbose)
+    }
+
+    /// A Mermaid sequence diagram.
+    pub(crate) fn mermaid(&self) -> String {
+        match Timeline::of(self.row) {
+            Some(timeline) => mermaid::of_steps(&timeline.steps()),
+            None => mermaid::draw(&self.trace, self.row.check()),
+        }
     }
 
     /// A prose explanation of the violation.
@@ -39,8 +48,21 @@ impl<'a> Replayed<'a> {
     }
 }
 
+/// The text timeline of a row's counterexample.
+pub(crate) fn drawing(
+    row: &PropertyResult,
+    trace: &Trace,
+    style: timeline::Style,
+    verbose: bool,
+) -> String {
+    match Timeline::of(row) {
+        Some(timeline) => timeline.text(style.width, usize::MAX),
+        None => view(row, verbose).draw(trace, row.check(), style),
+    }
+}
+
 /// The view of a timeline that refers to the lines of the model file.
-pub(crate) fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
+fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
     timeline::View {
         sources: &row.model().sources,
         // With a storage, the user has not seen the lines.

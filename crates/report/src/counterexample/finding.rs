@@ -7,9 +7,10 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::{Trace, timeline};
 
 use crate::counterexample::address;
-use crate::counterexample::case::{Replayed, view};
+use crate::counterexample::case::{Replayed, drawing};
 use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
+use crate::job::timeline::Timeline;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
 use crate::tables::storage_table::deciding_row;
@@ -17,7 +18,7 @@ use crate::tables::storage_table::deciding_row;
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
-    let drawing = view(row, false).draw(&trace, row.check(), timeline::Style::default());
+    let drawing = drawing(row, &trace, timeline::Style::default(), false);
     Some(drawing + &notes(row, &trace))
 }
 
@@ -192,6 +193,9 @@ fn counterexample(
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
 pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
+    if let Some(timeline) = Timeline::of(row) {
+        return timeline.title();
+    }
     let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),

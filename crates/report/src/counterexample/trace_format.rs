@@ -1,9 +1,10 @@
 //! Counterexample formats: names, file extensions and dispatch to the renderers.
 
-use fencepost_trace::{itf, json, mermaid, rounding, svg, timeline};
+use fencepost_trace::{itf, json, rounding, svg, timeline};
 
 use crate::counterexample::case::metadata;
 use crate::counterexample::{explanation, finding};
+use crate::job::timeline::Timeline;
 use crate::{Invocation, Replayed};
 
 /// An output format for counterexamples.
@@ -87,16 +88,19 @@ pub fn draw(
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
-        TraceFormat::Svg => {
-            let notes = crate::html::notes(case.check);
-            let trace = rounding::rounded(trace);
-            let drawing = svg::Drawing::new(&trace, Some(case.row.check()), &notes);
-            drawing.diagram("", svg::WIDTH).svg
-        }
+        TraceFormat::Svg => match Timeline::of(case.row) {
+            Some(timeline) => svg::recorded::diagram(&timeline.steps()).svg,
+            None => {
+                let notes = crate::html::notes(case.check);
+                let trace = rounding::rounded(trace);
+                let drawing = svg::Drawing::new(&trace, Some(case.row.check()), &notes);
+                drawing.diagram("", svg::WIDTH).svg
+            }
+        },
         TraceFormat::Html => {
             crate::html::page::render(std::slice::from_ref(case.check), invocation)?
         }
-        TraceFormat::Mermaid => mermaid::draw(trace, case.row.check()),
+        TraceFormat::Mermaid => case.mermaid(),
         TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation))?,
         TraceFormat::Json => json::draw_with_parameters(
             trace,

@@ -86,6 +86,8 @@ struct RunView<'a> {
     tried_faults: Option<Table<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     single_faults: Option<serde_json::Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    job: Option<serde_json::Value>,
 }
 
 #[derive(Serialize)]
@@ -155,6 +157,9 @@ struct CounterexampleView<'a> {
     loop_from: Option<usize>,
     choices: &'a [Choice],
     steps: Vec<StepWithTime>,
+    /// The steps of jobs, in the user's words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    timeline: Option<serde_json::Value>,
     leases: Vec<LeaseView>,
     command: String,
     explorer: String,
@@ -204,6 +209,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .collect(),
         fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
         single_faults: crate::tables::storage_table::json(check, invocation),
+        job: crate::job::json::of_check(check),
         tried_faults: Table::of(check, invocation),
     }
 }
@@ -324,6 +330,7 @@ fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> Coun
         loop_from: case.found.loop_from,
         choices: &case.found.choices,
         steps: view::steps_with_times(&case.trace),
+        timeline: crate::job::json::timeline(case.row),
         leases: view::leases(&case.trace),
         command: invocation.recheck(&case.row.plan, case.row.id),
         explorer,

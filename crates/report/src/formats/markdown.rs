@@ -4,15 +4,14 @@ use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_trace::escape::printable;
-use fencepost_trace::mermaid;
 
 use super::text;
-use crate::ReportOptions;
 use crate::closing::answer::Answer;
 use crate::closing::outcome::VariantOutcome;
 use crate::closing::{configuration, omissions, pass, verdict, warning};
 use crate::tables::fault_table::{TITLES, Table};
 use crate::tables::variant_table;
+use crate::{Replayed, ReportOptions};
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
@@ -49,7 +48,9 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
         page.extend(tables.map(|it| tried_faults(&it)));
         let single = model
             .iter()
-            .map(crate::tables::storage_table::text)
+            .map(|check| {
+                crate::tables::storage_table::text(check) + &crate::job::table::text(check)
+            })
             .filter(|table| !table.is_empty());
         page.extend(single.map(|table| format!("\n```text\n{}\n```\n", table.trim_end())));
         page.extend(model.iter().map(|it| problems(it, options)));
@@ -128,9 +129,9 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
             text.extend(items.iter().map(|it| format!("\n{label}: {}\n", prose(it))));
         }
         let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));
-        if !has_diagram && let Some(trace) = row.trace() {
+        if !has_diagram && let Some(case) = Replayed::of(check, row) {
             has_diagram = true;
-            let diagram = mermaid::draw(&trace, row.check());
+            let diagram = case.mermaid();
             let _ = write!(text, "\n```mermaid\n{diagram}```\n");
         }
     }

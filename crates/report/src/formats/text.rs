@@ -19,6 +19,7 @@ use crate::closing::outcome::tone_of_result;
 use crate::closing::verdict::{VERDICTS, names_by};
 use crate::closing::{configuration, omissions, verdict, warning};
 use crate::counterexample::finding::{Detail, findings};
+use crate::job;
 use crate::output::colour::{Paint, Tone};
 use crate::output::options::{ReportOptions, wrapped};
 use crate::scope::assumptions::Assumptions;
@@ -79,6 +80,10 @@ pub fn verdicts(
     omissions::text(model, options.color)
         + &match model[0].plan.checks_expectations() {
             true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
+            // The verdict on jobs depends on their table, so all of it comes with the advice.
+            false if model[0].plan.model.jobs.is_some() && model[0].model_error().is_none() => {
+                String::new()
+            }
             false if verbose => body(&model[0], options, Detail::Verbose),
             false => body(&model[0], options, Detail::BeforeBlock),
         }
@@ -86,6 +91,13 @@ pub fn verdicts(
 
 /// The rest: the faults that were tried, the work, and the closing block of a single configuration.
 pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    if let [check] = model
+        && check.job_answer.is_some()
+    {
+        let heading = format!("{}: {}", title(check), result(check));
+        let block = configuration::of_configuration(check, &options.invocation, verbose);
+        return job::text::report(check, &heading, &block, options, verbose);
+    }
     let tables = model
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
@@ -195,6 +207,9 @@ pub(crate) fn result(check: &CheckResult) -> String {
     let conclusion = check.conclusion();
     let has_passed = conclusion == Conclusion::Holds;
     let mut text = result_word(check).to_owned();
+    if let Some(verdict) = job::closing::verdict(check) {
+        return format!("{text} ({verdict})");
+    }
     if check.empty_check().is_some() {
         return text + " (empty check)";
     }

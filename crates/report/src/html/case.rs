@@ -16,6 +16,7 @@ use super::parts::{cell, prose, table};
 use super::severity::{is_failure, notes};
 use crate::counterexample::{explanation, finding};
 use crate::hints::advice;
+use crate::job::timeline::Timeline;
 use crate::tables::property_table;
 use crate::{Invocation, Replayed};
 
@@ -52,6 +53,17 @@ pub(super) fn section(
         "</section>\n".to_string(),
     ]
     .concat()
+}
+
+/// A timeline of jobs is short, and says all that its states would. So it is one table, which is always shown.
+pub(super) fn of_jobs(timeline: &Timeline, id: &str, is_in_block: bool) -> String {
+    let cause = (!is_in_block).then(|| format!("<p>{}</p>", prose(&timeline.story.cause())));
+    format!(
+        "<section class=\"job\" id=\"{id}\"><h2>{}</h2>{}{}</section>\n",
+        markup(&capital(&timeline.title())),
+        cause.unwrap_or_default(),
+        timeline.html()
+    )
 }
 
 /// The script fills it with the selected step and the buttons.

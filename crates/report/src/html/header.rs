@@ -19,11 +19,16 @@ pub fn of_check(
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
     let (plan, block) = (&check.plan, configuration::on_page(check, compare));
+    let jobs = plan
+        .model
+        .jobs
+        .as_ref()
+        .map(|_| format!("{} `{}`", plan.summary, plan.model.line()));
     html(
         &plan.configuration_name(),
-        &plan.summary,
+        jobs.as_deref().unwrap_or(&plan.summary).trim_start(),
         &fields(&block, None),
-    )
+    ) + &crate::job::table::html(check)
 }
 
 /// The header of a report, which may have several configurations.
@@ -89,6 +94,7 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
     for (label, items) in [
         (block.label, std::slice::from_ref(&block.result)),
         ("Cause", &block.cause),
+        ("Lock", &block.lock),
         ("Fix", fixes),
         ("Replay", &block.replay),
         ("Warning", &block.warnings),

@@ -11,6 +11,7 @@ use super::moves::Moves;
 use super::{case, header, overview, panels, tried_faults, verdicts};
 use crate::counterexample::file_names::stems;
 use crate::counterexample::finding;
+use crate::job::timeline::Timeline;
 use crate::{Invocation, Replayed};
 
 const TEMPLATE: &str = include_str!("page.html");
@@ -40,8 +41,10 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
         for row in check.rows_by_weight() {
-            if let Some(case) = Replayed::of(check, row) {
-                let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
+            let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
+            if let Some(timeline) = Timeline::of(row) {
+                cases += &case::of_jobs(&timeline, id, is_in_block);
+            } else if let Some(case) = Replayed::of(check, row) {
                 let comparison = Comparison::of(check, row, &case.trace);
                 cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
                 moves.push(Moves::of(

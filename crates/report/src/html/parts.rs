@@ -13,7 +13,7 @@ pub fn prose(text: &str) -> String {
     html + rest
 }
 
-pub(super) fn cell(text: &str, class: &str) -> String {
+pub(crate) fn cell(text: &str, class: &str) -> String {
     let text = markup(text);
     match class {
         "" => format!("<td>{text}</td>"),
@@ -22,7 +22,7 @@ pub(super) fn cell(text: &str, class: &str) -> String {
 }
 
 /// On a narrow page each row is a list, for whose labels the style sheet needs the titles. They have no quotes.
-pub(super) fn table(titles: &[&str], rows: &[String]) -> String {
+pub(crate) fn table(titles: &[&str], rows: &[String]) -> String {
     let labels = (1..)
         .zip(titles)
         .map(|(column, title)| format!("--title-{column}:'{title}: ';"));

@@ -14,7 +14,7 @@ pub const MEASURED: &str = "MARGIN";
 
 const MAX_ROWS: usize = 18;
 /// The position of `Fix` among the fields.
-const FIX: usize = 2;
+const FIX: usize = 3;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
 
@@ -30,6 +30,8 @@ pub struct Block {
     pub label: &'static str,
     pub result: String,
     pub cause: Vec<String>,
+    /// Which faults lose the lock that is named beside jobs.
+    pub lock: Vec<String>,
     /// A checked remedy, a defect's usual repair, or why there is none.
     pub fix: Vec<String>,
     /// What the counterexample's schedule does with the fix, or in another variant.
@@ -54,6 +56,7 @@ impl Block {
             },
             result: result.into(),
             cause: Vec::new(),
+            lock: Vec::new(),
             fix: Vec::new(),
             replay: Vec::new(),
             warnings: Vec::new(),
@@ -69,6 +72,7 @@ impl Block {
         let mut fields = [
             std::slice::from_ref(&self.result),
             &self.cause,
+            &self.lock,
             &self.fix,
             &self.replay,
             &self.warnings,
@@ -86,7 +90,7 @@ impl Block {
         let fields = fields.map(|it| rows(&it));
         let mut text = String::new();
         let labels = [
-            self.label, "Cause", "Fix", "Replay", "Warning", "Scope", "Next",
+            self.label, "Cause", "Lock", "Fix", "Replay", "Warning", "Scope", "Next",
         ];
         for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
             if rows.is_empty() {
@@ -145,6 +149,7 @@ impl Block {
     fn fields(&self) -> String {
         let fields = [
             ("Cause", &self.cause),
+            ("Lock", &self.lock),
             ("Fix", &self.fix),
             ("Replay", &self.replay),
             ("Scope", &self.scope),

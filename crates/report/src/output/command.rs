@@ -1,9 +1,9 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
-use fencepost_check::plan::arguments::override_arguments;
+use fencepost_check::plan::arguments::all_arguments;
 use fencepost_check::{CheckPlan, Query};
 use fencepost_document::wording::for_a_shell;
-use fencepost_language::settings::Override;
+use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
 use fencepost_semantics::property::PropertyId;
 
 /// The program name and Explorer address to use in suggested commands.
@@ -119,9 +119,16 @@ impl Invocation {
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let options = options(variant, overrides);
     // Omit the default model unless it would be the only argument.
-    match model == fencepost_language::settings::DEFAULT_MODEL && !options.is_empty() {
-        true => options,
-        false => format!("{} {options}", for_a_shell(model)),
+    let has_jobs = overrides.iter().any(|set| set.key() == jobs::JOBS);
+    let default = if has_jobs {
+        jobs::IDEAL_LOCK
+    } else {
+        DEFAULT_MODEL
+    };
+    if model == default && !options.is_empty() {
+        options
+    } else {
+        format!("{} {options}", for_a_shell(model))
     }
 }
 
@@ -131,7 +138,7 @@ fn options(variant: Option<&str>, overrides: &[Override]) -> String {
         .into_iter()
         .flat_map(|name| ["--variant".to_string(), name.to_string()]);
     variant
-        .chain(overrides.iter().flat_map(override_arguments))
+        .chain(overrides.iter().flat_map(all_arguments))
         .map(|argument| format!("{} ", for_a_shell(&argument)))
         .collect()
 }

@@ -12,7 +12,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
-use crate::scope::semantic_rules;
+use crate::scope::{jobs, semantic_rules};
 
 /// What a verdict assumes. `docs/report.schema.json` describes the fields.
 #[derive(Serialize)]
@@ -42,6 +42,11 @@ impl Assumptions {
         if let Some(any) = check.any_clients.as_ref() {
             all.clients_vary = true;
             all.rules.extend(any.views.assumptions.iter().cloned());
+        }
+        if let Some(translation) = &check.plan.model.jobs {
+            let design = &translation.design;
+            (all.clients, all.pace) = (design.workers, "steps at any pace".to_owned());
+            (all.rules, all.faults_off) = (jobs::rules(design), jobs::faults_off(design));
         }
         all
     }
@@ -82,6 +87,9 @@ pub(crate) fn in_brief(check: &CheckResult) -> String {
 /// The parts of [`in_brief`].
 pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
     let (model, program) = (&check.plan.model, &*check.plan.model.program);
+    if let Some(translation) = &model.jobs {
+        return vec![jobs::assumptions(&translation.design)];
+    }
     let mut clients = counted(program.clients.len(), "client");
     if check.any_clients.is_some() {
         clients += " unless a verdict says otherwise";

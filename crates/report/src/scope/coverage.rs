@@ -5,7 +5,12 @@ use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
 pub(crate) fn lines(check: &CheckResult) -> Vec<String> {
-    let Some(first) = check.searches.first() else {
+    // The user has not written the code of jobs.
+    let Some(first) = check
+        .searches
+        .first()
+        .filter(|_| check.plan.model.jobs.is_none())
+    else {
         return Vec::new();
     };
     let model = &first.query.model;

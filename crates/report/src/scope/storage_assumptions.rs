@@ -46,7 +46,7 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
         " A write takes no time (`storage-delay`)."
     };
     Some(format!(
-        "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}{}",
+        "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}{} For another job, use `--job`.",
         key_expiry(work, answer),
         String::from_iter(bounds(check, answer).map(|bound| format!(" {}.", capital(&bound))))
     ))
@@ -88,7 +88,7 @@ fn longest_delay(program: &Program) -> Option<String> {
     })
 }
 
-fn works(longest: &str, is_timed: bool) -> String {
+pub(crate) fn works(longest: &str, is_timed: bool) -> String {
     let time = match (longest, duration::parse(longest), longest.parse::<u32>()) {
         ("any", ..) => return "works for any time".to_owned(),
         ("0", ..) => return "takes no time to work".to_owned(),

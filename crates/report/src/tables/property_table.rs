@@ -11,6 +11,7 @@ use indexmap::IndexMap;
 use crate::closing::verdict;
 use crate::counterexample::explanation;
 use crate::hints::annotations;
+use crate::job::timeline::violation;
 use crate::scope::clients;
 use crate::{Paint, wrapped};
 
@@ -212,7 +213,7 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
             } else {
                 "the model accepts this"
             };
-            format!("{} ({reason})", row.info().violation())
+            format!("{} ({reason})", violation(row))
         }
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
         Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),

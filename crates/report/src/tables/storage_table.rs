@@ -37,7 +37,7 @@ fn label(row: &StorageRow) -> String {
 }
 
 /// "if the holder crashes".
-fn condition(row: &StorageRow) -> String {
+pub(crate) fn condition(row: &StorageRow) -> String {
     match row.fault {
         None => "with the configured faults".to_owned(),
         Some(SingleFault::None) => "without any fault".to_owned(),

@@ -72,6 +72,12 @@ impl PropertyId {
         ])
     }
 
+    /// What its name means in a program, where a table can have the name of a built-in property.
+    pub fn in_program(self, program: &Program) -> PropertyId {
+        self.declaration(program)
+            .map_or(self, |_| PropertyId::Named(self.name()))
+    }
+
     /// Whether it is the built-in `leaked-lock`.
     pub fn is_leak(self, program: &Program) -> bool {
         self == PropertyId::LEAKED_LOCK && self.declaration(program).is_none()

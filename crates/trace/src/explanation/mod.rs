@@ -59,17 +59,22 @@ pub struct Explanation {
 }
 
 impl Explanation {
+    /// One that has only a cause.
+    #[must_use]
+    pub fn new(cause: String) -> Explanation {
+        Explanation {
+            cause,
+            lines: BTreeMap::new(),
+            notes: Vec::new(),
+            symptoms: Vec::new(),
+        }
+    }
+
     /// Quotes the model's code if the view has its sources.
     #[must_use]
     pub fn of(trace: &Trace, property: CheckId, view: View<'_>) -> Explanation {
         let trace = &*rounded(trace);
         let name = trace.property_name(property);
-        let without_cause = |cause| Explanation {
-            cause,
-            lines: BTreeMap::new(),
-            notes: Vec::new(),
-            symptoms: Vec::new(),
-        };
         let evidence = trace.evidence();
         let (criteria, witness) = match &evidence {
             Some(evidence) => (
@@ -79,11 +84,13 @@ impl Explanation {
             None => match witness(trace, property) {
                 Ok(witness) => (Criteria::of_witness(trace, property, &witness), witness),
                 Err(why) if trace.violation(property).is_some() => {
-                    return without_cause(format!(
+                    return Explanation::new(format!(
                         "Concrete replay does not confirm the violation of {name}: {why}."
                     ));
                 }
-                Err(_) => return without_cause(format!("Nothing in this trace violates {name}.")),
+                Err(_) => {
+                    return Explanation::new(format!("Nothing in this trace violates {name}."));
+                }
             },
         };
         let variables = criteria.variables.clone();

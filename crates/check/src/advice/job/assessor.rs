@@ -1,0 +1,181 @@
+//! [`Assessor`]: whether some design has some harm. It loads each design once, and searches for each harm once.
+
+use std::collections::HashMap;
+
+use fencepost_job::{Design, Harm, Job};
+use fencepost_loader::jobs::{self, NO_FAULT};
+use fencepost_loader::{CLIENT_COUNT, SingleFault};
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::PropertyId;
+
+use super::answer::JobRow;
+use crate::advice::derived::DerivedCheck;
+use crate::advice::derived::limits::StateLimit;
+use crate::advice::results::Assessment;
+use crate::plan::check_plan::CheckPlan;
+use crate::run::session::Session;
+use crate::verdict::result::{CheckResult, PropertyResult};
+
+/// The states of all searches for the table, and again of those for the fix. They take a few seconds.
+const MAX_STATES: usize = 6_000_000;
+
+#[derive(Clone)]
+pub(super) enum Finding {
+    Absent,
+    Present(Box<PropertyResult>),
+    Undecided,
+}
+
+impl Finding {
+    fn of(row: &PropertyResult) -> Finding {
+        match Assessment::of(row, false) {
+            Assessment::Holds => Finding::Absent,
+            Assessment::Violated => Finding::Present(Box::new(row.clone())),
+            _ => Finding::Undecided,
+        }
+    }
+}
+
+#[derive(Default)]
+struct Known {
+    plan: Option<CheckPlan>,
+    findings: HashMap<Harm, Finding>,
+}
+
+pub(super) struct Assessor<'a> {
+    base: &'a CheckPlan,
+    session: &'a mut Session,
+    known: HashMap<Design, Known>,
+    limit: StateLimit,
+}
+
+impl<'a> Assessor<'a> {
+    pub(super) fn new(check: &'a CheckResult, session: &'a mut Session) -> Assessor<'a> {
+        let finding = |row: &PropertyResult| Some((Harm::named(row.name())?, Finding::of(row)));
+        let own = check.plan.model.jobs.iter().map(|translation| {
+            let findings = check.rows().filter_map(finding).collect();
+            (
+                translation.design.clone(),
+                Known {
+                    plan: None,
+                    findings,
+                },
+            )
+        });
+        Assessor {
+            base: &check.plan,
+            session,
+            known: own.collect(),
+            limit: StateLimit {
+                states: MAX_STATES,
+                is_total: true,
+                ..StateLimit::default()
+            },
+        }
+    }
+
+    pub(super) fn renew_limit(&mut self) {
+        self.limit.states = MAX_STATES;
+    }
+
+    pub(super) fn assess(&mut self, design: &Design, harm: Harm) -> Finding {
+        if harm.why_inapplicable(&design.jobs).is_some() {
+            return Finding::Absent;
+        }
+        let known = self
+            .known
+            .get(design)
+            .and_then(|known| known.findings.get(&harm));
+        if let Some(finding) = known {
+            return finding.clone();
+        }
+        // A further worker need not start, so a harm with fewer is found far sooner.
+        let fewer = (design.workers > 2).then(|| Design {
+            workers: 2,
+            ..design.clone()
+        });
+        let finding = match fewer.map(|fewer| self.assess(&fewer, harm)) {
+            Some(present @ Finding::Present(_)) => present,
+            _ => self.search(design, harm).unwrap_or(Finding::Undecided),
+        };
+        let known = self.known.entry(design.clone()).or_default();
+        known.findings.insert(harm, finding.clone());
+        finding
+    }
+
+    fn search(&mut self, design: &Design, harm: Harm) -> Option<Finding> {
+        let (base, known) = (self.base, self.known.entry(design.clone()).or_default());
+        let faults = design.faults.iter().map(|fault| fault.word());
+        let faults = Vec::from_iter([NO_FAULT].into_iter().chain(faults)).join(",");
+        let only = format!("{}={faults}", SingleFault::KEY);
+        if known.plan.is_none() {
+            let lines = Vec::from_iter(design.jobs.iter().map(Job::to_string));
+            let settings = [
+                jobs::option(&lines).argument(),
+                format!("{CLIENT_COUNT}={}", design.workers),
+                only.clone(),
+            ];
+            known.plan = base.with_settings(base.file.as_deref()?, &settings).ok();
+        }
+        let is_own = (base.model.jobs.as_ref()).is_some_and(|own| own.design.jobs == design.jobs);
+        let check = self.session.check_derived(DerivedCheck {
+            plan: CheckPlan {
+                properties: vec![PropertyId::Named(harm.name())],
+                ..known.plan.clone()?
+            },
+            decisive: Vec::new(),
+            purpose: if is_own {
+                Purpose::Fault(only)
+            } else {
+                Purpose::Fix
+            },
+            limit: &mut self.limit,
+        });
+        check.ok()?.rows().next().map(Finding::of)
+    }
+
+    /// More faults only add executions. So a harm without any fault is in every row, and one that all faults together
+    /// cannot do is in none.
+    pub(super) fn table(&mut self, design: &Design, harms: &[Harm]) -> Vec<JobRow> {
+        let with = |faults: &[_]| Design {
+            faults: faults.to_vec(),
+            ..design.clone()
+        };
+        let mut row = |faults: &[_]| {
+            let mut row = JobRow {
+                faults: faults.to_vec(),
+                violations: Vec::new(),
+                is_undecided: false,
+            };
+            for &harm in harms {
+                if matches!(self.assess(design, harm), Finding::Absent) {
+                    continue;
+                }
+                let finding = match self.assess(&with(&[]), harm) {
+                    present @ Finding::Present(_) => present,
+                    _ => self.assess(&with(faults), harm),
+                };
+                match finding {
+                    Finding::Absent => {}
+                    Finding::Present(violation) => row.violations.push(*violation),
+                    Finding::Undecided => row.is_undecided = true,
+                }
+            }
+            row
+        };
+        let mut rows = Vec::from_iter(
+            [&[][..]]
+                .into_iter()
+                .chain(design.faults.chunks(1))
+                .map(&mut row),
+        );
+        let together = row(&design.faults);
+        let is_new = |violation: &PropertyResult| rows.iter().all(|row| !row.has(violation.name()));
+        if design.faults.len() > 1
+            && (together.is_undecided || together.violations.iter().any(is_new))
+        {
+            rows.push(together);
+        }
+        rows
+    }
+}

@@ -1,0 +1,168 @@
+//! The search for corrected lines: breadth first over the edits that bear on the first harm that is left.
+//!
+//! Every candidate is judged under all faults, even if the user has asked for fewer. Otherwise an edit could trade a harm for
+//! one that only a crash shows.
+
+use std::collections::{HashSet, VecDeque};
+
+use fencepost_job::{Design, Edit, Fault, Harm, Job};
+use fencepost_semantics::property::PropertyId;
+
+use super::answer::{JobAnswer, JobFix};
+use super::assessor::{Assessor, Finding};
+use crate::plan::check_plan::CheckPlan;
+
+const MAX_EDITS: usize = 4;
+
+/// A job with more steps takes longer to search than to load, if it is retried.
+const LARGE_JOB: usize = 6;
+
+/// Those of one search.
+const MAX_CANDIDATES: usize = 24;
+
+struct Search<'a, 'b> {
+    assessor: &'a mut Assessor<'b>,
+    /// The user's, with all faults.
+    design: Design,
+    /// The harms that a candidate must not have. Those of the user's design come first.
+    forbidden: Vec<Harm>,
+    /// The edits that are of no use to this user.
+    excluded: Vec<Edit>,
+    unchecked: Option<Vec<Job>>,
+}
+
+enum Judgement {
+    Safe,
+    Harmful(Harm),
+    Undecided,
+}
+
+pub(super) fn search(
+    answer: &mut JobAnswer,
+    plan: &CheckPlan,
+    own: &Design,
+    assessor: &mut Assessor<'_>,
+) {
+    let faults = Fault::ALL
+        .into_iter()
+        .filter(|fault| *fault != Fault::Redelivery || fault.applies_to(&own.jobs));
+    let design = Design {
+        faults: faults.collect(),
+        ..own.clone()
+    };
+    let is_present = |harm: &Harm| matches!(assessor.assess(&design, *harm), Finding::Present(_));
+    let (mut present, absent): (Vec<_>, Vec<_>) = Harm::ALL.into_iter().partition(is_present);
+    // A harm that the user tolerates may stay, but no edit may add one.
+    present.retain(|harm| plan.requires(PropertyId::Named(harm.name())));
+    let mut search = Search {
+        assessor,
+        design,
+        forbidden: [&present[..], &absent].concat(),
+        // The tokens of a real lock may not increase.
+        excluded: Vec::from_iter(plan.named_lock.as_ref().map(|_| Edit::AddToken)),
+        unchecked: None,
+    };
+    answer.fix = search.fewest_edits(None, false);
+    if answer.fix.is_none() {
+        answer.unchecked = search.unchecked.take();
+    }
+    if answer.fix.is_none() && answer.unchecked.is_none() {
+        let mut partial =
+            (present.iter().rev()).filter_map(|harm| search.fewest_edits(Some(*harm), false));
+        answer.fix = partial.find(|fix| !fix.edits.is_empty());
+    }
+    if (answer.fix.as_ref())
+        .is_some_and(|fix| fix.remaining.is_none() && fix.edits.contains(&Edit::AddKey))
+    {
+        search.excluded.push(Edit::AddKey);
+        let choices = [Harm::LostWork, Harm::DuplicateEffect];
+        answer.without_key = choices
+            .into_iter()
+            .filter_map(|harm| search.fewest_edits(Some(harm), true))
+            .collect();
+    }
+}
+
+impl Search<'_, '_> {
+    /// The `remaining` harm is allowed after a fault. Unless `may_trade`, only after one that causes it already.
+    fn fewest_edits(&mut self, remaining: Option<Harm>, may_trade: bool) -> Option<JobFix> {
+        let mut seen = HashSet::from([self.design.jobs.clone()]);
+        let mut queue = VecDeque::from([JobFix {
+            jobs: self.design.jobs.clone(),
+            edits: Vec::new(),
+            remaining,
+            rows: Vec::new(),
+        }]);
+        for _ in 0..MAX_CANDIDATES {
+            let candidate = queue.pop_front()?;
+            let design = Design {
+                jobs: candidate.jobs.clone(),
+                ..self.design.clone()
+            };
+            let harm = match self.judge(&design, remaining) {
+                Judgement::Safe if may_trade || !self.is_worse(&design, remaining) => {
+                    return Some(candidate);
+                }
+                Judgement::Harmful(harm) if candidate.edits.len() < MAX_EDITS => harm,
+                Judgement::Undecided => {
+                    self.unchecked = Some(candidate.jobs);
+                    return None;
+                }
+                _ => continue,
+            };
+            for &edit in Edit::against(harm)
+                .iter()
+                .filter(|edit| !self.excluded.contains(edit))
+            {
+                let new = edit
+                    .apply(&candidate.jobs)
+                    .into_iter()
+                    .filter(|jobs| seen.insert(jobs.clone()));
+                queue.extend(new.map(|jobs| JobFix {
+                    jobs,
+                    edits: [&candidate.edits[..], &[edit]].concat(),
+                    ..candidate.clone()
+                }));
+            }
+        }
+        None
+    }
+
+    fn judge(&mut self, design: &Design, remaining: Option<Harm>) -> Judgement {
+        // Most candidates have a harm that one crash shows, in a fraction of the states that the proof for another takes.
+        let is_large = design
+            .jobs
+            .iter()
+            .any(|job| job.trigger.retries() && job.steps.len() > LARGE_JOB);
+        let first = is_large.then_some(&[Fault::LostLock, Fault::Crash][..]);
+        for faults in first.into_iter().chain([&design.faults[..]]) {
+            for &harm in &self.forbidden {
+                let mut design = design.clone();
+                design
+                    .faults
+                    .retain(|fault| faults.contains(fault) && remaining != Some(harm));
+                match self.assessor.assess(&design, harm) {
+                    Finding::Absent => {}
+                    Finding::Present(_) => return Judgement::Harmful(harm),
+                    Finding::Undecided => return Judgement::Undecided,
+                }
+            }
+        }
+        Judgement::Safe
+    }
+
+    /// Whether a harm that may stay could now follow a fault that did not cause it.
+    fn is_worse(&mut self, design: &Design, remaining: Option<Harm>) -> bool {
+        let may_stay = |harm: &Harm| remaining == Some(*harm) || !self.forbidden.contains(harm);
+        let harms = Vec::from_iter(Harm::ALL.into_iter().filter(may_stay));
+        let before = self.assessor.table(&self.design, &harms);
+        let after = self.assessor.table(design, &harms);
+        before.iter().zip(&after).any(|(before, after)| {
+            after.is_undecided
+                || after
+                    .violations
+                    .iter()
+                    .any(|violation| !before.has(violation.name()))
+        })
+    }
+}

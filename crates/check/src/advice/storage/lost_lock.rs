@@ -1,0 +1,75 @@
+//! [`LostLock`]: which faults let a second holder in while the first still works.
+//!
+//! Those are the rows of the lock's table in which an unprotected row loses an update.
+
+use std::sync::Arc;
+
+use fencepost_loader::{Override, SingleFault};
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::Property;
+
+use super::answer::{Cell, StorageRow};
+use super::cells::Cells;
+use crate::advice::derived::{DerivedCheck, Task, limits};
+use crate::plan::check_plan::CheckPlan;
+use crate::run::session::Session;
+use crate::verdict::result::PropertyResult;
+
+/// The other rows concern the storage, or a holder that no longer runs.
+const FAULTS: [SingleFault; 3] = [
+    SingleFault::Pause,
+    SingleFault::CutOff,
+    SingleFault::Restart,
+];
+
+#[derive(Debug)]
+pub struct LostLock {
+    pub plan: Arc<CheckPlan>,
+    /// The first has no fault. If that loses the lock, there is no other.
+    pub rows: Vec<StorageRow>,
+    /// The counterexample without any fault.
+    pub without_fault: Option<PropertyResult>,
+    /// The options that end it.
+    pub repair: Vec<Override>,
+}
+
+/// `plan` has the storage `sql`, without a rule.
+pub(crate) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
+    let row = |fault| -> Task<'_, StorageRow> {
+        Box::new(move |session, base| {
+            let mut cells = Cells {
+                session,
+                base,
+                fault,
+            };
+            cells.row(&[], &[Property::DuplicateEffect.into()], None)
+        })
+    };
+    let mut lost = LostLock {
+        plan: Arc::clone(plan),
+        rows: vec![row(SingleFault::None)(session, plan)],
+        without_fault: None,
+        repair: Vec::new(),
+    };
+    let Cell::Violates(harm) = lost.rows[0].as_it_is else {
+        lost.rows
+            .extend(session.side_by_side(plan, FAULTS.map(row).into()));
+        return lost;
+    };
+    let check = session.check_derived(DerivedCheck {
+        plan: CheckPlan {
+            properties: vec![harm],
+            ..lost.rows[0].plan.clone()
+        },
+        decisive: vec![harm],
+        purpose: Purpose::Fault(format!("{}=none", SingleFault::KEY)),
+        limit: &mut limits::of_cell(plan, 1),
+    });
+    lost.without_fault = check
+        .ok()
+        .and_then(|check| check.properties.get(&harm).cloned());
+    lost.repair = Cells::without_fault(session, plan)
+        .lock_and_repair(std::iter::empty())
+        .1;
+    lost
+}

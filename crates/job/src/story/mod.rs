@@ -1,0 +1,134 @@
+//! [`Story`]: a counterexample in the user's steps.
+
+mod finding;
+mod history;
+mod line;
+
+use crate::design::{Harm, worker_name};
+use crate::job::{Job, with_key_name};
+use crate::model::Translation;
+pub use finding::Finding;
+use history::History;
+pub use line::{Line, LineKind, Thing};
+
+#[derive(Debug)]
+pub struct Story {
+    /// The heading of each worker's column.
+    pub workers: Vec<String>,
+    /// The index of each worker's job.
+    pub jobs: Vec<usize>,
+    pub lines: Vec<Line>,
+    pub finding: Finding,
+}
+
+/// An action or fault of the translation, as a path has it.
+pub struct Transition<'a> {
+    pub name: &'a str,
+    /// The index of each binder's value.
+    pub binders: &'a [u8],
+}
+
+impl Translation {
+    /// The path up to the point where it has this harm. `None` if it does not end there.
+    pub fn story<'a>(
+        &self,
+        path: impl Iterator<Item = Transition<'a>>,
+        harm: Harm,
+    ) -> Option<Story> {
+        let mut history = History::new(&self.design);
+        for transition in path {
+            history.follow(self.events.get(transition.name)?, transition.binders);
+        }
+        let finding = history.finding(harm)?;
+        let all = &self.design.jobs;
+        let index = |job: &Job| all.iter().position(|other| std::ptr::eq(other, job));
+        let jobs = Vec::from_iter(
+            history
+                .workers
+                .iter()
+                .filter_map(|attempt| index(attempt.job)),
+        );
+        let heading = |(worker, job): (usize, &usize)| {
+            let number = (all.len() > 1).then(|| format!(" (job {})", job + 1));
+            worker_name(worker) + &number.unwrap_or_default()
+        };
+        let workers = jobs.iter().enumerate().map(heading).collect();
+        let mut lines = [history.lines, finding.waits.clone()].concat();
+        // If nothing else explains the harm, the reader needs to see what the lock has failed to cover.
+        let shows_locks = !history.has_old_read
+            && lines.iter().all(|line| line.kind != LineKind::Fault)
+            && !matches!(harm, Harm::DuplicateEffect | Harm::LostWork);
+        for line in &mut lines {
+            line.is_relevant = match line.kind {
+                LineKind::Fault | LineKind::Refused => true,
+                LineKind::Lock | LineKind::Unlock if shows_locks => true,
+                LineKind::Unlock => false,
+                _ => {
+                    line.cells.is_empty()
+                        || line
+                            .cells
+                            .iter()
+                            .any(|cell| finding.things.contains(&cell.thing))
+                }
+            };
+        }
+        Some(Story {
+            workers,
+            jobs,
+            lines,
+            finding,
+        })
+    }
+}
+
+impl Story {
+    pub fn heading(&self, thing: &Thing) -> String {
+        let mut cells = self.lines.iter().flat_map(|line| &line.cells);
+        let has_other_record =
+            cells.any(|cell| matches!(cell.thing, Thing::Record(_)) && cell.thing != *thing);
+        match thing {
+            Thing::Lock(key) => with_key_name("lock", key),
+            Thing::Record(piece) if has_other_record => {
+                format!("{}'s record", worker_name(*piece))
+            }
+            Thing::Record(_) => "record".to_owned(),
+            Thing::Row(name) | Thing::Receiver(name) => name.clone(),
+            Thing::Cache => "cache".to_owned(),
+        }
+    }
+
+    /// One sentence for each run of a worker's steps that bear on the harm, and then the harm.
+    pub fn cause(&self) -> String {
+        let told = Vec::from_iter(
+            self.lines
+                .iter()
+                .filter(|line| line.is_relevant && !line.phrase.is_empty()),
+        );
+        let runs = told.chunk_by(|one, next| {
+            one.worker == next.worker && !one.is_late && !next.is_late && !one.ends_attempt
+        });
+        let sentence = |run: &[&Line]| {
+            let subject = if run[0].is_late {
+                "'s late request"
+            } else {
+                ""
+            };
+            let phrases = series(&Vec::from_iter(run.iter().map(|line| line.phrase.as_str())));
+            format!("{}{subject} {phrases}. ", worker_name(run[0].worker))
+        };
+        String::from_iter(runs.map(sentence)) + &self.finding.conclusion
+    }
+}
+
+/// "a and b", or "a, b, and c". The comma keeps phrases apart that have an "and" of their own.
+fn series(phrases: &[&str]) -> String {
+    match phrases {
+        [first, last] if !first.contains(" and ") && !last.contains(" and ") => {
+            format!("{first} and {last}")
+        }
+        [earlier @ .., last] if !earlier.is_empty() => {
+            format!("{}, and {last}", earlier.join(", "))
+        }
+        _ => phrases.concat(),
+    }
+}

@@ -1,0 +1,211 @@
+//! The form of a model that lists `jobs`. Like the short form, it has no semantics of its own: its [`Translation`] is
+//! what gets checked.
+
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::{did_you_mean, quoted};
+use fencepost_document::{Errors, Location, SourceText, SpecError};
+use fencepost_job::{Design, Fault, Job, Translation};
+use fencepost_language::settings::Override;
+use fencepost_language::settings::client::MAX_CLIENTS;
+use serde_json::json;
+
+use crate::code::Source;
+use crate::common_keys::{self as common, CLIENT_COUNT};
+use crate::file_format::{CURRENT_FORMAT, FORMATS};
+use crate::key::{Key, array, key, number, one_of, table, words};
+use crate::keys;
+use crate::settings::derived;
+
+/// The key that `--job` sets.
+pub const JOBS: &str = "jobs";
+
+/// The built-in model that `--job` changes, unless a file of jobs is named.
+pub const IDEAL_LOCK: &str = "ideal-lock";
+
+/// Its text.
+pub const IDEAL_LOCK_TEXT: &str =
+    "# Jobs under an ideal lock, whose holder can lose it at any time. `--job` replaces them.
+name = \"ideal-lock\"
+jobs = [\"on request: lock; read row; write row; unlock\"]
+";
+
+const CLIENTS: &str = "clients";
+const ONLY_FAULT: &str = "only-fault";
+
+/// The value of `only-fault` for no fault.
+pub const NO_FAULT: &str = "none";
+
+/// Those that an override can set.
+const KEYS: &[Key] = &[
+    common::NAME,
+    common::SUMMARY,
+    common::SOURCE,
+    key(JOBS, r#"["on request: lock; read row; write row; unlock"]"#)
+        .about("The jobs, each as a trigger and its steps.")
+        .takes(|| array(words())),
+    key(CLIENTS, "3")
+        .about("The number of workers. Default: 2.")
+        .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
+    key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
+        .about("The faults that can happen. Default: all.")
+        .takes(
+            || json!({ "anyOf": [words(), array(one_of(fault_words().map(|choice| choice.0)))] }),
+        ),
+    common::REQUIRE,
+    common::ACCEPT,
+];
+
+fn all_keys() -> Vec<Key> {
+    let others = [
+        common::FORMAT.takes(|| number(&FORMATS)),
+        common::VARIANTS.takes(|| array(table(keys::VARIANT, &["name"]))),
+    ];
+    [KEYS, &others].concat()
+}
+
+pub(crate) fn schema() -> serde_json::Value {
+    table(&all_keys(), &["name", JOBS])
+}
+
+/// A misspelt `jobs` counts too, so that the error names it.
+pub(crate) fn is_form(root: &Node) -> bool {
+    [JOBS, "job"].iter().any(|key| root.entry(key).is_some())
+}
+
+/// Whether an override concerns the jobs, and not a lock that is named beside them.
+#[must_use]
+pub fn is_key(key: &str) -> bool {
+    key == CLIENT_COUNT || KEYS.iter().any(|known| known.name == key)
+}
+
+/// The override of `--job`, whose errors point into each line.
+#[must_use]
+pub fn option(lines: &[String]) -> Override {
+    let node = |line: &String| Node {
+        value: Value::Text(line.clone()),
+        place: Location::new(&SourceText::argument("--job", line), 0..line.len()),
+    };
+    let nodes = Vec::from_iter(lines.iter().map(node));
+    Override::of_entry(&derived(
+        Override::new(JOBS, "").entry(),
+        JOBS,
+        Value::List(nodes),
+    ))
+}
+
+pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    if !is_key(&entry.key) {
+        let title = format!("jobs have no setting {}", quoted(&entry.key));
+        let error = SpecError::at(&entry.key_place, title, "unknown key");
+        let typo = did_you_mean(&entry.key, KEYS.iter().map(|known| known.name));
+        let lock =
+            "a duration belongs to a lock; name one, as in `fencepost check shedlock --job …`";
+        return Err(error.help([typo.unwrap_or(lock.into())]));
+    }
+    let mut entry = entry.clone().in_layer(layer);
+    if entry.key == CLIENT_COUNT {
+        CLIENTS.clone_into(&mut entry.key);
+    }
+    if let Some(table) = root.table_mut() {
+        table.put(entry);
+    }
+    Ok(())
+}
+
+/// Reads the value of `jobs`: a list of lines, or one.
+///
+/// # Errors
+/// The first mistake, with its place in the line.
+pub fn read_jobs(node: &Node) -> Result<Vec<Job>, SpecError> {
+    let field = |node| Field {
+        path: JOBS.into(),
+        node,
+    };
+    let nodes = node.list().unwrap_or(std::slice::from_ref(node));
+    if nodes.is_empty() {
+        return Err(field(node).must_be("a list of at least one job"));
+    }
+    let lines = nodes.iter().map(|line| field(line).text());
+    fencepost_job::parse(&lines.collect::<Result<Vec<_>, _>>()?).map_err(|error| {
+        let place = Source::of_string(&nodes[error.line].place).place(&error.span);
+        SpecError::at(&place, error.title, "").help([error.help])
+    })
+}
+
+pub(crate) fn read(root: &Node) -> Result<Translation, Vec<SpecError>> {
+    let mut errors = Errors::default();
+    let fields = errors.fields("", "model", root, &all_keys());
+    let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
+    design(&fields)
+        .map(Translation::of)
+        .map_err(|error| vec![error])
+}
+
+fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
+    fields.required("name")?.kebab_case()?;
+    let jobs = read_jobs(fields.required(JOBS)?.node)?;
+    let most = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
+    let workers = fields.optional(CLIENTS).map(|field| field.whole(2..=most));
+    let is_possible = |fault: &Fault| *fault != Fault::Redelivery || fault.applies_to(&jobs);
+    let mut faults = Vec::from_iter(Fault::ALL.into_iter().filter(is_possible));
+    if let Some(field) = fields.optional(ONLY_FAULT) {
+        faults = named_faults(&field)?;
+        if !faults.iter().all(is_possible) {
+            return Err(field.error("has `redelivery`, which needs a job that runs `on message`"));
+        }
+    }
+    Ok(Design {
+        workers: workers.transpose()?.map_or(2, usize::from),
+        jobs,
+        faults,
+    })
+}
+
+/// The choices of `only-fault`.
+fn fault_words() -> impl Iterator<Item = (&'static str, Option<Fault>)> {
+    let faults = Fault::ALL.map(|fault| (fault.word(), Some(fault)));
+    [(NO_FAULT, None)].into_iter().chain(faults)
+}
+
+/// Reads `"crash"`, `"crash,lost-lock"` or a list.
+fn named_faults(field: &Field<'_>) -> Result<Vec<Fault>, SpecError> {
+    let (choices, mut named) = (Vec::from_iter(fault_words()), Vec::new());
+    for node in &field.items() {
+        named.extend(
+            Field {
+                path: field.path.clone(),
+                node,
+            }
+            .choice(&choices)?,
+        );
+    }
+    Ok(Fault::ALL
+        .into_iter()
+        .filter(|fault| named.contains(fault))
+        .collect())
+}
+
+/// The translation as a file, with the name and the lists of the document.
+pub(crate) fn expanded(root: &Node, translation: &Translation) -> String {
+    let applies = |node: &&Node| {
+        translation
+            .design
+            .harms()
+            .any(|harm| node.text() == Some(harm.name()))
+    };
+    let mut keys = format!("format = {CURRENT_FORMAT}\n");
+    for entry in ["name", "summary", "source", "require", "accept"]
+        .iter()
+        .filter_map(|key| root.entry(key))
+    {
+        let value = match entry.node.list() {
+            Some(names) => Value::List(names.iter().filter(applies).cloned().collect()),
+            None => entry.node.value.clone(),
+        };
+        if !matches!(&value, Value::List(names) if names.is_empty()) {
+            keys += &format!("{} = {}\n", entry.key, value.written());
+        }
+    }
+    translation.text(&keys)
+}

@@ -1,0 +1,161 @@
+//! The closing block of a check of jobs.
+
+use fencepost_check::{CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
+use fencepost_document::wording::joined;
+use fencepost_job::{Design, Harm, Job, Operation};
+use fencepost_trace::capital;
+
+use super::timeline::Timeline;
+use super::{fix, lock};
+use crate::closing::{outcome, warning};
+use crate::counterexample::finding::first_drawn;
+use crate::output::block::Block;
+use crate::output::command::Invocation;
+use crate::scope::jobs;
+
+/// `None` unless the check is of one configuration with jobs.
+fn parts(check: &CheckResult) -> Option<(&Design, &JobAnswer)> {
+    Some((
+        &check.plan.model.jobs.as_ref()?.design,
+        check.job_answer.as_ref()?,
+    ))
+}
+
+/// One of the three verdicts, or what stands in their place: "safe only while nothing fails".
+pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
+    let (design, answer) = parts(check)?;
+    let without_fault = &answer.rows[0];
+    let fails_without_fault = check
+        .rows()
+        .any(|row| row.status.is_failure() && without_fault.has(row.name()));
+    let is_tolerant = check.rows().any(PropertyResult::is_tolerated);
+    let verdict = match check.conclusion() {
+        _ if check.fails_by_warnings() || !check.plan.model.omissions.is_empty() => return None,
+        Conclusion::Fails if fails_without_fault && design.jobs.iter().any(Job::takes_lock) => {
+            "broken even while the lock holds"
+        }
+        Conclusion::Fails if fails_without_fault => "broken even while nothing fails",
+        Conclusion::Fails if without_fault.is_undecided => "not safe",
+        Conclusion::Fails => "safe only while nothing fails",
+        Conclusion::Holds if design.faults.is_empty() => "safe while nothing fails",
+        Conclusion::Holds => "safe under all these faults",
+        Conclusion::Unknown | Conclusion::Mistaken if check.empty_check().is_some() => {
+            "nothing to check"
+        }
+        Conclusion::Unknown | Conclusion::Mistaken => "not decided",
+    };
+    let exception = if check.plan.asked_by_name {
+        ", for the named properties"
+    } else if is_tolerant {
+        ", apart from what you accept"
+    } else {
+        ""
+    };
+    let is_claim = verdict.starts_with("safe");
+    Some(verdict.to_owned() + if is_claim { exception } else { "" })
+}
+
+/// Without commands.
+pub(crate) fn block(check: &CheckResult) -> Option<Block> {
+    let (design, answer) = parts(check)?;
+    let mut block = Block::new(check.conclusion(), result(check, answer));
+    block.tone = outcome::tone_of_result(check);
+    let shown = first_drawn(check).filter(|row| row.status.is_failure());
+    block.cause.extend(
+        shown
+            .and_then(Timeline::of)
+            .map(|timeline| timeline.story.cause()),
+    );
+    block.lock.extend(
+        answer
+            .lock
+            .as_ref()
+            .map(|lost| lock::sentence(lost, design)),
+    );
+    block.fix = fix::sentences(check);
+    block.warnings = warning::in_brief(std::slice::from_ref(check));
+    block.scope.push(scope(check, design));
+    Some(block)
+}
+
+fn result(check: &CheckResult, answer: &JobAnswer) -> String {
+    let series = |phrases: Vec<String>| (!phrases.is_empty()).then(|| phrases.join("; "));
+    let harms = |test: &dyn Fn(&PropertyResult) -> bool| {
+        let timelines = check
+            .rows()
+            .filter(|row| test(row))
+            .filter_map(Timeline::of);
+        series(
+            timelines
+                .map(|timeline| timeline.story.finding.possibility)
+                .collect(),
+        )
+    };
+    let needs_fault = |row: &PropertyResult| !answer.rows[0].has(row.name());
+    let without_fault = harms(&|row| row.status.is_failure() && !needs_fault(row));
+    let mut with_fault = harms(&|row| row.status.is_failure() && needs_fault(row));
+    let proved = check.rows().filter(|row| row.verdict.is_proof());
+    let promises = proved.filter_map(|row| Some(Harm::named(row.name())?.promise().to_owned()));
+    let detail = match check.conclusion() {
+        _ if check.empty_check().is_some() => {
+            Some("no job writes, calls or fills the cache".to_owned())
+        }
+        Conclusion::Fails => without_fault.or_else(|| with_fault.take()),
+        Conclusion::Holds => series(promises.collect()),
+        Conclusion::Unknown | Conclusion::Mistaken => None,
+    };
+    let detail = detail.map(|text| format!(": {text}")).unwrap_or_default();
+    let open = check.rows().filter(|row| row.status == Status::Unknown);
+    let open = joined(open.map(|row| row.name().to_owned()).collect(), "and");
+    let gap = match check.cut_off() {
+        Some(limit) => format!("The search for {open} was CUT OFF by {limit}."),
+        None => format!("--verbose also decides {open}."),
+    };
+    let sentences = [
+        verdict(check).map(|verdict| format!("{}{detail}.", capital(&verdict))),
+        with_fault.map(|text| format!("After a fault, {text}.")),
+        (check.fails_by_warnings()).then(|| warning::denied(std::slice::from_ref(check))),
+        crate::closing::omissions::sentence(std::slice::from_ref(check)),
+        harms(&PropertyResult::is_tolerated).map(|text| format!("Accepted: {text}.")),
+        (!open.is_empty()).then_some(gap),
+    ];
+    Vec::from_iter(sentences.into_iter().flatten()).join(" ")
+}
+
+fn scope(check: &CheckResult, design: &Design) -> String {
+    let mut parts = [vec![jobs::assumptions(design)], check.bounds()].concat();
+    if check.conclusion() == Conclusion::Holds {
+        parts.extend(fix::needs(design));
+        let deletes = design
+            .operations()
+            .any(|operation| *operation == Operation::DeleteCache);
+        let unfilled = Harm::StaleCache
+            .why_inapplicable(&design.jobs)
+            .filter(|_| deletes);
+        parts.extend(unfilled.map(|reason| format!("the cache is NOT CHECKED, since {reason}")));
+    }
+    parts.join("; ")
+}
+
+/// The Explorer for a failure, and the recipes of its fix.
+pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
+    let (_, answer) = parts(check)?;
+    let browse = first_drawn(check)
+        .map(|_| invocation.with_accepted("explore", &check.plan, check.plan.named_properties()));
+    let topics = answer.fix.iter().flat_map(fix::topics);
+    Some(
+        topics
+            .map(|topic| format!("{} explain {topic}", invocation.program))
+            .chain(browse)
+            .collect(),
+    )
+}
+
+/// For the block of one property.
+pub(crate) fn fix_of(check: &CheckResult, row: &PropertyResult) -> Vec<String> {
+    if row.status.is_failure() {
+        fix::sentences(check)
+    } else {
+        Vec::new()
+    }
+}

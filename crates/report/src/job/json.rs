@@ -1,0 +1,51 @@
+//! The fields that the JSON report has for jobs.
+
+use fencepost_check::{CheckResult, JobFix, PropertyResult};
+use fencepost_job::{Harm, Job, worker_name};
+use fencepost_loader::jobs::NO_FAULT;
+use serde_json::{Value, json};
+
+use super::timeline::Timeline;
+use super::{closing, lock, table};
+
+fn lines(jobs: &[Job]) -> Vec<String> {
+    jobs.iter().map(Job::to_string).collect()
+}
+
+/// The field `job` of a run.
+pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
+    let (answer, design) = (
+        check.job_answer.as_ref()?,
+        &check.plan.model.jobs.as_ref()?.design,
+    );
+    let rows = answer.rows.iter().enumerate().map(|(index, row)| {
+        let words = Vec::from_iter(row.faults.iter().map(|fault| fault.word())).join(",");
+        json!({
+            "fault": table::label(design, row),
+            "only_fault": if words.is_empty() { NO_FAULT } else { &words },
+            "harms": Vec::from_iter(row.violations.iter().map(PropertyResult::name)),
+            "undecided": row.is_undecided,
+            "as_it_is": table::words(row),
+            "with_fix": table::with_fix(check, index),
+        })
+    });
+    let fix = |fix: &JobFix| json!({ "jobs": lines(&fix.jobs), "remaining": fix.remaining.map(Harm::name) });
+    Some(json!({
+        "jobs": lines(&design.jobs),
+        "verdict": closing::verdict(check),
+        "rows": Value::from_iter(rows),
+        "fix": answer.fix.as_ref().map(fix),
+        "unchecked": answer.unchecked.as_deref().map(lines),
+        "without_key": Value::from_iter(answer.without_key.iter().map(fix)),
+        "lock": answer.lock.as_ref().map(|lost| lock::sentence(lost, design)),
+    }))
+}
+
+/// The field `timeline` of a counterexample.
+pub(crate) fn timeline(row: &PropertyResult) -> Option<Value> {
+    let timeline = Timeline::of(row)?;
+    let lines = timeline.story.lines.iter().map(|line| {
+        json!({ "worker": worker_name(line.worker), "job": timeline.story.jobs[line.worker] + 1, "step": line.text, "effects": timeline.effects(line) })
+    });
+    Some(lines.collect())
+}

@@ -1,0 +1,59 @@
+//! The field `Lock`: which faults lose a named lock, at the user's durations.
+
+use fencepost_check::{Cell, LostLock};
+use fencepost_document::wording::joined;
+use fencepost_job::{Design, Job};
+use fencepost_loader::Override;
+
+use crate::counterexample::explanation;
+use crate::scope::storage_assumptions::works;
+use crate::tables::storage_table::condition;
+
+pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
+    let (name, model) = (&lost.plan.name, &lost.plan.model);
+    let conditions = |test: fn(Cell) -> bool| {
+        let rows = lost.rows.iter().filter(|row| test(row.as_it_is));
+        Some(joined(rows.map(condition).collect(), "or")).filter(|text| !text.is_empty())
+    };
+    let longest = model.work.as_ref().and_then(|work| work.longest.as_deref());
+    let job = longest.map(|time| {
+        format!(
+            "For a job that {} (`work`), ",
+            works(time, model.program.timing.is_some())
+        )
+    });
+    let mut text = job.unwrap_or_default();
+    text += &match conditions(|cell| matches!(cell, Cell::Violates(_))) {
+        Some(conditions) => format!("{name} is lost {conditions}."),
+        None => format!("no fault that was decided loses {name}."),
+    };
+    // The later sentences of the cause are about the row of `--storage`, which the job may not have.
+    let cause = lost
+        .without_fault
+        .as_ref()
+        .and_then(explanation::cause)
+        .unwrap_or_default();
+    let is_about_lock =
+        |sentence: &&str| !sentence.contains("write") && !sentence.contains(" reads ");
+    text.extend(
+        cause
+            .split_inclusive(". ")
+            .take_while(is_about_lock)
+            .map(|sentence| format!(" {}", sentence.trim_end())),
+    );
+    if !lost.repair.is_empty() {
+        let options = Vec::from_iter(lost.repair.iter().map(Override::argument));
+        text += &format!(
+            " `--set {}` prevents that (checked).",
+            options.join(" --set ")
+        );
+    }
+    text.extend(
+        conditions(|cell| matches!(cell, Cell::Undecided | Cell::Error))
+            .map(|open| format!(" Not decided: whether it is lost {open}.")),
+    );
+    if design.jobs.iter().any(Job::nests_locks) {
+        text += " The wait for a second key counts as work.";
+    }
+    text
+}

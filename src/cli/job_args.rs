@@ -1,0 +1,35 @@
+//! The option `--job`.
+
+use clap::Args;
+use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
+
+#[derive(Args)]
+pub(super) struct JobArgs {
+    /// A job as its trigger and steps, such as 'on request: lock; read row; write row; unlock' (repeatable)
+    ///
+    /// The triggers are `on request`, `on message` and `on schedule`. The steps are lock [KEY],
+    /// unlock [KEY], read ROWS [from replica | with token], write ROWS [if unchanged | with token],
+    /// skip if done, mark done, claim, call NAME [with key], fill cache and delete cache.
+    /// `and` joins steps into one transaction.
+    ///
+    /// The jobs run under an ideal lock. If MODEL names a real one, the report adds which faults lose it.
+    #[arg(long, value_name = "LINE", conflicts_with_all = ["storage", "fencing"])]
+    job: Vec<String>,
+}
+
+impl JobArgs {
+    /// The model of a command that names none.
+    pub(super) fn default_model(&self) -> &'static str {
+        if self.job.is_empty() {
+            DEFAULT_MODEL
+        } else {
+            jobs::IDEAL_LOCK
+        }
+    }
+
+    /// The jobs, and then the other overrides.
+    pub(super) fn before(&self, others: Vec<Override>) -> Vec<Override> {
+        let own = (!self.job.is_empty()).then(|| jobs::option(&self.job));
+        own.into_iter().chain(others).collect()
+    }
+}

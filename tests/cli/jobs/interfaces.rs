@@ -1,0 +1,200 @@
+//! Jobs work wherever a model does.
+
+use fencepost::{Checker, Clients, Property};
+
+use super::{OUTBOX, check, json};
+use crate::process::{check_text, command, directory_with, fencepost, fencepost_in, shows, stdout};
+use crate::schema::assert_valid;
+use crate::server::{Server, request};
+
+fn file(more: &str) -> String {
+    format!("name = \"mailer\"\njobs = [\"{OUTBOX}\"]\n{more}")
+}
+
+#[test]
+fn a_harm_can_be_accepted_or_selected() {
+    shows(
+        &check(OUTBOX, "--accept duplicate-effect"),
+        0,
+        &["Accepted: `call mail` can happen twice"],
+    );
+    shows(&check(OUTBOX, "--accept lost-work,stale-cache"), 1, &[]);
+    shows(
+        &check(OUTBOX, "--property lost-work"),
+        0,
+        &["for the named properties"],
+    );
+    shows(&check(OUTBOX, "--property duplicate-effect"), 1, &[]);
+    shows(
+        &check(OUTBOX, "--property stale-cache"),
+        2,
+        &["no job fills the cache"],
+    );
+    shows(
+        &check(OUTBOX, "--set only-fault=none"),
+        0,
+        &["NOT CHECKED: lost-lock, crash"],
+    );
+    shows(
+        &check(OUTBOX, "--max-states 10"),
+        3,
+        &["Not decided", "CUT OFF"],
+    );
+}
+
+#[test]
+fn a_file_has_jobs_and_what_it_accepts() {
+    shows(
+        &check_text(&file(""), &[]),
+        1,
+        &[
+            "mailer: FAILED",
+            "\"on schedule: lock; skip if done; call mail with key;",
+        ],
+    );
+    let accepting = file("accept = [\"duplicate-effect\", \"stuck-lock\"]\n");
+    shows(&check_text(&accepting, &[]), 0, &[]);
+    let directory = directory_with(&[("locks/mailer.toml", &accepting)]);
+    shows(
+        &fencepost_in(directory.path(), &["check", "locks"]),
+        0,
+        &["mailer: passed"],
+    );
+    let expanded = fencepost_in(
+        directory.path(),
+        &["models", "locks/mailer.toml", "--expanded"],
+    );
+    shows(
+        &check_text(&stdout(&expanded), &[]),
+        0,
+        &["tolerated violations: duplicate-effect"],
+    );
+    let expecting = file(
+        "[[variant]]\nname = \"calm\"\nset = { only-fault = \"none\" }\nexpect = { duplicate-effect = \"violated\" }\n",
+    );
+    shows(&check_text(&expecting, &[]), 1, &["NOT AS EXPECTED"]);
+}
+
+#[test]
+fn three_workers_are_searched() {
+    let run = json(OUTBOX, "--clients 3 --set only-fault=lost-lock");
+    assert_eq!(run["assumptions"]["clients"], 3);
+    assert!(run["states"].as_u64() > json(OUTBOX, "--set only-fault=lost-lock")["states"].as_u64());
+}
+
+#[test]
+fn every_format_has_the_users_steps() {
+    for option in [
+        "--format junit",
+        "--format markdown",
+        "--format html",
+        "--format json",
+        "--trace-format timeline",
+        "--trace-format svg",
+        "--trace-format mermaid",
+    ] {
+        shows(
+            &check(OUTBOX, &format!("{option} --property duplicate-effect")),
+            1,
+            &["skip if done", "sent again"],
+        );
+    }
+    assert_valid(
+        "report.schema.json",
+        &stdout(&check(OUTBOX, "--format json")),
+    );
+}
+
+#[test]
+fn a_saved_schedule_runs() {
+    let directory = directory_with(&[]);
+    let save = [
+        "check",
+        "--job",
+        OUTBOX,
+        "--property",
+        "duplicate-effect",
+        "--trace-out",
+        "twice.toml",
+    ];
+    shows(&fencepost_in(directory.path(), &save), 1, &[]);
+    shows(
+        &fencepost_in(directory.path(), &["run", "twice.toml"]),
+        1,
+        &["A passes `skip if done`"],
+    );
+}
+
+#[test]
+fn a_named_lock_says_which_faults_lose_it() {
+    let slow = check(OUTBOX, "shedlock --set at-most=5m --set work=8m");
+    shows(
+        &slow,
+        1,
+        &[
+            "shedlock is lost without any fault",
+            "lease expires at 300 s",
+        ],
+    );
+    let text = shows(
+        &check(OUTBOX, "shedlock --set at-most=5m --set work=1m"),
+        1,
+        &["shedlock is lost if the holder pauses"],
+    );
+    assert!(text.lines().count() <= 40, "{text}");
+    shows(
+        &check("on request: lock; write row with token", "lease"),
+        2,
+        &["--storage sql --fencing reads"],
+    );
+    shows(&check(OUTBOX, "lamport-mutex"), 2, &["is no lock"]);
+    shows(&check(OUTBOX, "lease --set tll=3"), 2, &["ttl"]);
+    shows(
+        &check(OUTBOX, "lease redis-single"),
+        2,
+        &["one lock or file at a time"],
+    );
+    shows(
+        &fencepost(&["check", "--job", OUTBOX, "--set", "ttl=3"]),
+        2,
+        &["belongs to a lock"],
+    );
+}
+
+#[test]
+fn the_explorer_shows_the_counterexample_in_the_users_steps() {
+    let server = Server::launch(command(&[
+        "explore",
+        "--job",
+        OUTBOX,
+        "--addr",
+        "127.0.0.1:0",
+    ]));
+    let page = request(server.addr, "GET", "/");
+    assert!(
+        page.contains("sends twice") && page.contains("loses the lock"),
+        "{page}"
+    );
+    let link = request(server.addr, "GET", "/stateright/path/duplicate-effect");
+    assert!(link.contains("/stateright/#/steps/0/"), "{link}");
+}
+
+#[test]
+fn the_library_checks_jobs() {
+    let report = Checker::from_job(OUTBOX).unwrap().run().unwrap();
+    assert!(
+        report
+            .assert_violated(Property::DuplicateEffect)
+            .explanation()
+            .contains("calls mail")
+    );
+    report.assert_holds("lost-work");
+    assert_eq!(report.clients("lost-work"), Some(Clients::Exactly(2)));
+    let cache = Checker::from_job("on request: read row; fill cache").unwrap();
+    cache
+        .job("on request: write row; delete cache")
+        .run()
+        .unwrap()
+        .assert_violated("stale-cache");
+    assert!(Checker::from_job("on request: fill cache").is_err());
+}

@@ -1,0 +1,119 @@
+//! Lines as users type them, and their mistakes.
+
+use super::{OUTBOX, check, json, texts, violated};
+use crate::process::{check_text, shows};
+
+#[test]
+fn case_spaces_and_line_breaks_make_no_difference() {
+    for line in [
+        "  ON  Schedule :Lock ;SKIP if\tdone;call Mail;mark done;unlock; ",
+        "on schedule:\r\n  lock\r\n  skip if done\r\n  call mail\r\n  mark done\r\n  unlock\r\n",
+        "on schedule: lock;\nskip if\ndone; call\nmail;\u{a0}mark done;; unlock",
+    ] {
+        assert_eq!(texts(&json(line, "")["job"]["jobs"]), [OUTBOX], "{line}");
+    }
+}
+
+#[test]
+fn any_name_can_be_translated() {
+    let long = "a-very-long-name-of-a-row-in-a-database";
+    let job = format!(
+        "on request: lock next; read größe, 口座, 残高, 2fa, a.b, a-b, {long}1, {long}2, loop; write 口座, {long}2; call 0; unlock next"
+    );
+    let run = json(&job, "");
+    assert_eq!(violated(&run), ["lost-update", "lost-work"]);
+    shows(&check(&job, ""), 1, &["`口座`"]);
+}
+
+#[test]
+fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
+    for (line, column, help) in [
+        ("lock; unlock", 1, "`on request:`"),
+        ("on cron: lock", 4, "`on schedule:`"),
+        ("on request lock", 12, "write `on request:`"),
+        ("on request:", 11, "the steps are"),
+        (
+            "on request: lock; write row if unchanged",
+            19,
+            "`read row` before it",
+        ),
+        (
+            "on request: read a; write a, b if unchanged",
+            21,
+            "`read b` before it",
+        ),
+        ("on request: lock; wirte row", 19, "`write ROWS`"),
+        ("on request: send mail", 13, "`call NAME`"),
+        ("on request: lock read row", 18, "with `;`"),
+        ("on request: read a and b", 24, "commas"),
+        ("on request: lock a; unlock", 21, "`unlock a`"),
+        ("on request: lock; lock", 19, "`unlock` before it"),
+        ("on request: claim; call mail", 13, "`on message:`"),
+        ("on request: fill cache", 13, "`read row`"),
+        ("on request: read cache", 18, "`fill cache`"),
+        ("on request: write row and call mail", 27, "write `;`"),
+        ("on request: write row with key", 28, "`with token`"),
+        (
+            "on request: write row with token",
+            13,
+            "between `lock` and `unlock`",
+        ),
+        (
+            "on request: lock a; lock b; write a with token",
+            29,
+            "one key",
+        ),
+        ("on request: call 'mail'", 18, "letters, digits"),
+        ("on request: lock; on message: lock", 19, "its own `--job`"),
+    ] {
+        let text = shows(&check(line, ""), 2, &[&format!("--job:1:{column} "), help]);
+        assert_eq!(text.matches("error").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn a_mistake_in_a_file_has_its_line_and_column() {
+    let file =
+        "name = \"a\"\njobs = [\n  \"on request: call x\",\n  \"on request:\\tfill cache\",\n]\n";
+    shows(&check_text(file, &[]), 2, &["model.toml:4:17"]);
+    shows(
+        &check_text("name = \"a\"\njob = [\"on request: call x\"]\n", &[]),
+        2,
+        &["did you mean `jobs`?"],
+    );
+    shows(
+        &check_text("name = \"a\"\njobs = []\n", &[]),
+        2,
+        &["at least one job"],
+    );
+}
+
+#[test]
+fn input_beyond_a_limit_gets_an_error() {
+    let calls = "call x; ".repeat(65);
+    shows(
+        &check(&format!("on request: {calls}"), ""),
+        2,
+        &["at most 64 steps"],
+    );
+    shows(
+        &check(&["on request: call x"; 9].join(" | "), ""),
+        2,
+        &["at most 8 jobs"],
+    );
+    shows(&check(OUTBOX, "--clients 1"), 2, &["from 2 to 8"]);
+    shows(
+        &check(OUTBOX, "--set only-fault=redelivery"),
+        2,
+        &["on message"],
+    );
+}
+
+#[test]
+fn a_job_that_can_do_no_harm_does_not_pass() {
+    shows(
+        &check("on request: lock; read row; unlock", ""),
+        3,
+        &["Nothing to check"],
+    );
+}

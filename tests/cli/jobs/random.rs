@@ -1,0 +1,131 @@
+//! Random jobs have the same harms in each row as in the [`reference`] checker.
+
+use std::collections::BTreeSet;
+
+use fencepost_job::{Fault, Job, Operation};
+use fencepost_test_support::rng::{Rng, seeds};
+
+use super::{json, reference, texts, violated};
+
+const STEPS: [&str; 24] = [
+    "lock",
+    "unlock",
+    "lock k",
+    "unlock k",
+    "read a",
+    "read a",
+    "read b",
+    "read a, b",
+    "read a, b from replica",
+    "read a with token",
+    "write a",
+    "write b",
+    "write a, b",
+    "write a if unchanged",
+    "write a if unchanged",
+    "write b if unchanged",
+    "write a with token",
+    "skip if done",
+    "mark done",
+    "claim",
+    "call x",
+    "call y with key",
+    "fill cache",
+    "delete cache",
+];
+
+/// A retried job that writes and is then refused can write for ever, which the reference cannot count.
+fn is_finite(job: &Job) -> bool {
+    let steps = Vec::from_iter(job.steps.iter().map(|step| &step.operations));
+    let is_write = |operation: &Operation| matches!(operation, Operation::Write { .. });
+    let can_be_refused = |operation: &Operation| {
+        operation.has_token()
+            || matches!(
+                operation,
+                Operation::Write {
+                    if_unchanged: true,
+                    ..
+                }
+            )
+    };
+    let after_write = steps
+        .iter()
+        .skip_while(|step| !step.iter().any(is_write))
+        .skip(1);
+    let refusals = job
+        .operations()
+        .filter(|operation| can_be_refused(operation))
+        .count();
+    let has_token = job.operations().any(Operation::has_token);
+    let rewrites = steps
+        .iter()
+        .any(|step| step.iter().filter(|operation| is_write(operation)).count() > 1);
+    !job.trigger.retries()
+        || !after_write.flat_map(|step| step.iter()).any(can_be_refused)
+            && !(has_token && (refusals > 1 || rewrites))
+}
+
+fn lines(seed: u64) -> Vec<String> {
+    let (mut rng, mut lines) = (Rng::new(seed), Vec::<String>::new());
+    for _ in 0..=usize::from(rng.once_in(3)) {
+        let trigger = rng.one(&["request", "message", "schedule"]);
+        let mut line = format!(
+            "on {trigger}: {}",
+            rng.one(&["lock", "lock", "lock k", "read a"])
+        );
+        for _ in 0..3 + rng.below(6) {
+            let longer = format!(
+                "{line}{} {}",
+                rng.one(&[";", ";", ";", " and"]),
+                rng.one(&STEPS)
+            );
+            let all = Vec::from_iter(lines.iter().chain([&longer]).map(String::as_str));
+            if fencepost_job::parse(&all).is_ok_and(|jobs| {
+                jobs.iter()
+                    .all(|job| is_finite(job) && job.steps.len() <= 5)
+            }) {
+                line = longer;
+            }
+        }
+        lines.push(line);
+    }
+    lines
+}
+
+#[test]
+#[ignore = "slow"]
+fn random_jobs_have_the_harms_of_the_reference() {
+    let mut seen = BTreeSet::new();
+    for seed in seeds(40, 1000) {
+        let lines = lines(seed);
+        let jobs = fencepost_job::parse(&Vec::from_iter(lines.iter().map(String::as_str))).unwrap();
+        let run = json(&lines.join(" | "), "");
+        let compare = |faults: &[Fault], found: Vec<&str>| {
+            let found = BTreeSet::from_iter(found);
+            // A harm that needs more faults shows with a larger budget.
+            let expected = (2..=4)
+                .map(|budget| reference::harms(&jobs, faults, budget))
+                .find(|expected| !expected.is_subset(&found) || *expected == found);
+            assert_eq!(expected.as_ref(), Some(&found), "{lines:?} with {faults:?}");
+        };
+        for row in run["job"]["rows"].as_array().unwrap() {
+            let words = Vec::from_iter(row["only_fault"].as_str().unwrap().split(','));
+            let faults = Vec::from_iter(
+                Fault::ALL
+                    .into_iter()
+                    .filter(|fault| words.contains(&fault.word())),
+            );
+            compare(&faults, texts(&row["harms"]));
+        }
+        compare(&Fault::ALL, violated(&run));
+        for property in run["properties"].as_array().unwrap() {
+            let counterexample = &property["counterexample"];
+            assert!(
+                counterexample.is_null() || counterexample["timeline"].is_array(),
+                "{lines:?}"
+            );
+        }
+        seen.extend(violated(&run).into_iter().map(String::from));
+    }
+    assert!(seen.len() >= 4, "{seen:?}");
+}
