@@ -1,6 +1,6 @@
 """Carries out the counterexamples of `check --job` on PostgreSQL, with the lines as they are and with their fix.
 
-The schedule is the timeline of the JSON report. Each worker has a connection for its advisory locks, and one for its rows.
+The schedule is the timeline of the JSON report. Each worker has one connection for its locks, and one for its rows.
 """
 
 import json

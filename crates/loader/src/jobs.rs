@@ -86,12 +86,9 @@ pub fn option(lines: &[String]) -> Override {
         value: Value::Text(line.clone()),
         place: Location::new(&SourceText::argument("--job", line), 0..line.len()),
     };
-    let nodes = Vec::from_iter(lines.iter().map(node));
-    Override::of_entry(&derived(
-        Override::new(JOBS, "").entry(),
-        JOBS,
-        Value::List(nodes),
-    ))
+    let list = Value::List(lines.iter().map(node).collect());
+    let written = Override::new(JOBS, &list.written());
+    Override::of_entry(&derived(written.entry(), JOBS, list))
 }
 
 pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
@@ -99,8 +96,7 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         let title = format!("jobs have no setting {}", quoted(&entry.key));
         let error = SpecError::at(&entry.key_place, title, "unknown key");
         let typo = did_you_mean(&entry.key, KEYS.iter().map(|known| known.name));
-        let lock =
-            "a duration belongs to a lock; name one, as in `fencepost check shedlock --job …`";
+        let lock = "a duration belongs to a lock; name one, as in `fencepost check LOCK --job …`";
         return Err(error.help([typo.unwrap_or(lock.into())]));
     }
     let mut entry = entry.clone().in_layer(layer);

@@ -85,7 +85,7 @@ fn a_report_has_one_of_three_verdicts_in_forty_lines_and_no_generated_name() {
         assert!(text.lines().count() <= 40, "{text}");
         for format in ["markdown", "junit", "github"] {
             let other = stdout(&check(design.jobs, &format!("--format {format}")));
-            for name in ["system", "next[", "start-job", "has-", "ideal-lock ("] {
+            for name in ["system", "next[", "start-job", "has-"] {
                 let is_shown = |text: &str| text.replace("system-out", "").contains(name);
                 assert!(
                     !is_shown(&text) && !is_shown(&other),

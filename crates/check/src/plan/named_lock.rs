@@ -20,7 +20,7 @@ pub(super) fn split(file: &ModelFile, set: &[Override]) -> Result<Option<Split>,
     if !file.takes_storage() {
         let title = format!("{} is no lock that a job can run under", quoted(&file.name));
         return Err(SpecError::new(title).in_file(&file.origin).help([
-            "leave it out, or name a lock that takes `--storage`, such as `redis-single` or `lease`",
+            "leave it out, or name a lock that takes `--storage`; `fencepost models` lists them",
         ]));
     }
     let (of_jobs, mut of_lock): (Vec<_>, Vec<_>) = set

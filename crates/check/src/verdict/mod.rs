@@ -1,6 +1,7 @@
 //! Step 3: gives each verdict its status, and the check its conclusion. Nothing changes them afterwards.
 
 pub(crate) mod passing;
+pub(crate) mod property_result;
 pub(crate) mod result;
 pub(crate) mod runtime_error;
 pub(crate) mod status;

@@ -35,12 +35,12 @@ impl Variables<'_> {
         };
         let reads = self.basis_rows.iter().map(move |row| Memory {
             table: self.current(row),
-            empty: "no",
+            empty: "no".to_owned(),
             users: users(&|job, position| job.basis(position).contains(row)),
         });
         reads.chain(self.token_keys.iter().map(move |key| Memory {
             table: self.token(key),
-            empty: "no-token",
+            empty: self.no_token(key),
             users: users(&|job, position| {
                 job.at(position).is_write() || job.at(position).has_token()
             }),
@@ -206,7 +206,7 @@ impl Variables<'_> {
 struct Memory<'a> {
     table: String,
     /// Its value outside an attempt.
-    empty: &'static str,
+    empty: String,
     /// The steps that may read it.
     users: Vec<Place<'a>>,
 }

@@ -153,6 +153,11 @@ impl<'a> Variables<'a> {
         self.names.of(&with_key_name("token", key))
     }
 
+    /// Each key has its own, because the checker ranks together the counters that meet.
+    pub(super) fn no_token(&self, key: &str) -> String {
+        self.names.of(&with_key_name("no token", key))
+    }
+
     pub(super) fn last_token(&self, key: &str) -> String {
         self.names.of(&with_key_name("last token", key))
     }
@@ -238,9 +243,8 @@ impl<'a> Variables<'a> {
                 format!("{}: 0..workers", self.holder(key))
             }),
         );
-        let has_tokens = !self.token_keys.is_empty();
         declare(
-            "The newest grant, and that of each attempt. `no-token` is below all of them.",
+            "The newest grant, that of each attempt, and a value below all of them.",
             [
                 each_key(&self.token_keys, &|key| {
                     format!("{}: counter", self.last_token(key))
@@ -248,7 +252,9 @@ impl<'a> Variables<'a> {
                 each_key(&self.token_keys, &|key| {
                     format!("{}: counter per 1..2 * workers", self.token(key))
                 }),
-                only_if(has_tokens, "no-token: counter"),
+                each_key(&self.token_keys, &|key| {
+                    format!("{}: counter", self.no_token(key))
+                }),
             ]
             .concat(),
         );

@@ -1,7 +1,7 @@
 //! [`Finding`]: names the step, the row or the keys that a harm is about.
 
 use super::history::{Execution, History, the_lock, value};
-use super::line::{Line, LineKind, Thing};
+use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::{Harm, worker_name};
 use crate::job::{Operation, Step};
 
@@ -15,8 +15,8 @@ pub struct Finding {
     pub(super) conclusion: String,
     /// The steps that touch one of these bear on the harm.
     pub(super) things: Vec<Thing>,
-    /// What the workers wait for at the end.
-    pub(super) waits: Vec<Line>,
+    /// They show what does not happen.
+    pub(super) last_lines: Vec<Line>,
 }
 
 impl History<'_> {
@@ -49,7 +49,7 @@ impl History<'_> {
             format!("{}'s", worker_name(other))
         };
         Some(Finding {
-            waits: Vec::new(),
+            last_lines: Vec::new(),
             words: "loses an update",
             possibility: format!("an update of `{row}` can be lost"),
             conclusion: format!(
@@ -75,7 +75,7 @@ impl History<'_> {
         let row = blind.find(|row| newer(row).is_some())?;
         let keys = last.attempt.job.granted_keys(last.attempt.step);
         Some(Finding {
-            waits: Vec::new(),
+            last_lines: Vec::new(),
             words: "overwrites newer data",
             possibility: format!("an earlier holder can overwrite `{row}`"),
             conclusion: format!(
@@ -95,7 +95,7 @@ impl History<'_> {
         let mut attempts = earlier.iter().map(|execution| &execution.attempt);
         attempts.find(|other| other.piece == attempt.piece && other.step == attempt.step)?;
         Some(Finding {
-            waits: Vec::new(),
+            last_lines: Vec::new(),
             words: if step.has(Operation::is_call) {
                 "sends twice"
             } else {
@@ -132,8 +132,15 @@ impl History<'_> {
             } else {
                 "The request is not repeated"
             };
+            let mut line = Line::event(attempt.worker, LineKind::Plain, &format!("never: {step}"));
+            line.phrase.clear();
+            line.cells.extend(
+                targets(step)
+                    .into_iter()
+                    .map(|thing| Cell::new(thing, "nothing")),
+            );
             Some(Finding {
-                waits: Vec::new(),
+                last_lines: vec![line],
                 words: match step {
                     _ if step.has(Operation::is_call) => "is never sent",
                     _ if done.is_empty() => "is never written",
@@ -153,7 +160,7 @@ impl History<'_> {
             .filter(|entry| entry.version < self.version(entry.row))?;
         let (row, newest) = (entry.row, value(self.version(entry.row)));
         Some(Finding {
-            waits: Vec::new(),
+            last_lines: Vec::new(),
             words: "leaves a stale entry",
             possibility: format!("the cache can keep an old value of `{row}`"),
             conclusion: format!(
@@ -184,7 +191,7 @@ impl History<'_> {
             things.push(Thing::Lock(key.into()));
         }
         Some(Finding {
-            waits,
+            last_lines: waits,
             words: "deadlocks",
             possibility: "the workers can deadlock".to_owned(),
             conclusion: format!("{}: a deadlock.", phrases.join(", and ")),

@@ -53,7 +53,7 @@ impl Translation {
             worker_name(worker) + &number.unwrap_or_default()
         };
         let workers = jobs.iter().enumerate().map(heading).collect();
-        let mut lines = [history.lines, finding.waits.clone()].concat();
+        let mut lines = [history.lines, finding.last_lines.clone()].concat();
         // If nothing else explains the harm, the reader needs to see what the lock has failed to cover.
         let shows_locks = !history.has_old_read
             && lines.iter().all(|line| line.kind != LineKind::Fault)

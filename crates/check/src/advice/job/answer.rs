@@ -1,9 +1,13 @@
 //! [`JobAnswer`]: the table, the fix and the named lock of a check of jobs.
 
-use fencepost_job::{Edit, Fault, Harm, Job};
+use std::sync::Arc;
 
-use crate::advice::storage::lost_lock::LostLock;
-use crate::verdict::result::PropertyResult;
+use fencepost_job::{Edit, Fault, Harm, Job};
+use fencepost_loader::Override;
+
+use crate::advice::storage::answer::StorageRow;
+use crate::plan::check_plan::CheckPlan;
+use crate::verdict::property_result::PropertyResult;
 
 #[derive(Debug, Default)]
 pub struct JobAnswer {
@@ -41,4 +45,16 @@ pub struct JobFix {
     pub remaining: Option<Harm>,
     /// Its column of the table.
     pub rows: Vec<JobRow>,
+}
+
+/// Which faults lose a named lock.
+#[derive(Debug)]
+pub struct LostLock {
+    pub plan: Arc<CheckPlan>,
+    /// The first has no fault. If that loses the lock, there is no other.
+    pub rows: Vec<StorageRow>,
+    /// The counterexample without any fault.
+    pub without_fault: Option<PropertyResult>,
+    /// The options that end it.
+    pub repair: Vec<Override>,
 }

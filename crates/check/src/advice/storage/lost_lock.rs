@@ -4,16 +4,16 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{Override, SingleFault};
+use fencepost_loader::SingleFault;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
 
 use super::answer::{Cell, StorageRow};
 use super::cells::Cells;
 use crate::advice::derived::{DerivedCheck, Task, limits};
+use crate::advice::job::answer::LostLock;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::verdict::result::PropertyResult;
 
 /// The other rows concern the storage, or a holder that no longer runs.
 const FAULTS: [SingleFault; 3] = [
@@ -21,17 +21,6 @@ const FAULTS: [SingleFault; 3] = [
     SingleFault::CutOff,
     SingleFault::Restart,
 ];
-
-#[derive(Debug)]
-pub struct LostLock {
-    pub plan: Arc<CheckPlan>,
-    /// The first has no fault. If that loses the lock, there is no other.
-    pub rows: Vec<StorageRow>,
-    /// The counterexample without any fault.
-    pub without_fault: Option<PropertyResult>,
-    /// The options that end it.
-    pub repair: Vec<Override>,
-}
 
 /// `plan` has the storage `sql`, without a rule.
 pub(crate) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
