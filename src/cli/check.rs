@@ -216,6 +216,7 @@ impl Check {
             .iter()
             .find_map(|it| Some((&it.plan, it.stopped_search()?)));
         if let Some((plan, search)) = stopped
+            && plan.model.jobs.is_none()
             && let Some(file) = files.iter().find(|file| file.origin == plan.origin)
             && let Some(note) = super::shrink::note(file, plan, search)
         {

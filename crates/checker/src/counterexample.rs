@@ -4,7 +4,7 @@ use std::fmt;
 
 use fencepost_report::counterexample::trace_format;
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed};
+use fencepost_report::{Invocation, Replayed, job};
 use fencepost_trace::timeline;
 
 use crate::{Error, TraceFormat};
@@ -20,8 +20,11 @@ pub struct Counterexample<'a> {
 impl Counterexample<'_> {
     /// A one-line description of each step. In a timed model it starts with the time: `at 30.001 s, `.
     pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
-        let trace = &self.case.trace;
-        (0..trace.steps.len()).map(|step| trace.describe_with_time(step..step + 1))
+        let (trace, jobs) = (&self.case.trace, self.case.row.model().jobs.as_deref());
+        (0..trace.steps.len()).map(move |step| {
+            job::timeline::describe(jobs, trace, step)
+                .unwrap_or_else(|| trace.describe_with_time(step..step + 1))
+        })
     }
 
     /// For a liveness violation, the index of the first step of the cycle that repeats forever.

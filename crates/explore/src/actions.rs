@@ -99,8 +99,10 @@ impl Content {
             .max_by_key(|it| it.0)?;
         let rest: Vec<_> = events().skip(length).cloned().collect();
         let trace = known.branch(length, &rest).ok()?;
-        let text =
-            with_precision(&trace, &self.precision).describe_episode(rest.len() - last..rest.len());
+        let text = self.describe(
+            &with_precision(&trace, &self.precision),
+            rest.len() - last..rest.len(),
+        );
         Some((trace, text))
     }
 }

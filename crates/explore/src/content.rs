@@ -16,6 +16,7 @@ use fencepost_loader::Source;
 use fencepost_report::counterexample::address::fragment;
 use fencepost_report::counterexample::explanation::explain_row;
 use fencepost_report::html::{header, notes, verdicts};
+use fencepost_report::job::timeline;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
@@ -289,6 +290,12 @@ impl Content {
             .iter()
             .filter(|it| it.verdict == "violated" && !it.is_note);
         failures.min_by_key(|it| it.rank)
+    }
+
+    /// What happens in these steps of a trace.
+    pub(super) fn describe(&self, trace: &Trace, steps: Range<usize>) -> String {
+        timeline::describe(self.jobs.as_deref(), trace, steps.start)
+            .unwrap_or_else(|| trace.describe_episode(steps))
     }
 
     /// The code and data of an action's last step; empty if it has no steps.

@@ -141,7 +141,10 @@ impl Explained<'_> {
             _ => ("fails", "Violated"),
         };
         let title = |it: &Violation| {
-            let meaning = self.content.info(it.property).meaning(true);
+            let meaning = match self.content.timeline(&self.trace, it.property) {
+                Some(timeline) => timeline.story.finding.possibility,
+                None => self.content.info(it.property).meaning(true),
+            };
             format!("<b>{}</b>: {}", it.property, prose(&meaning))
         };
         let others = String::from_iter(others.iter().map(|it| {

@@ -81,7 +81,7 @@ impl PathView {
         let mut steps = 0..0;
         for (action, target) in path.iter().zip(&positions[1..]) {
             steps = steps.end..steps.end + action.events.len();
-            let what = shown.describe_episode(steps.clone());
+            let what = content.describe(&shown, steps.clone());
             view.steps.push(Step::new(
                 content,
                 what,

@@ -1,5 +1,10 @@
 //! [`Design`]: jobs with their workers and faults, and the harms that apply to them.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_document::wording::listed;
+use indexmap::IndexSet;
+
 use crate::job::{Job, Operation, Position, Trigger};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -151,6 +156,88 @@ impl Harm {
 }
 
 impl Design {
+    /// Two, unless the keys are taken in a cycle that only more workers can close.
+    pub fn usual_workers(jobs: &[Job]) -> usize {
+        let mut taken_under = BTreeMap::<&str, BTreeSet<&str>>::new();
+        for job in jobs {
+            for (index, step) in job.steps.iter().enumerate() {
+                for held in job.held_keys(index) {
+                    taken_under
+                        .entry(held)
+                        .or_default()
+                        .extend(step.locked_key());
+                }
+            }
+        }
+        let shortest_cycle = |key: &&str| {
+            let mut reached = BTreeSet::from([*key]);
+            (1..=taken_under.len()).find(|_| {
+                reached = (reached
+                    .iter()
+                    .filter_map(|held| taken_under.get(held))
+                    .flatten()
+                    .copied())
+                .collect();
+                reached.contains(key)
+            })
+        };
+        taken_under
+            .keys()
+            .filter_map(shortest_cycle)
+            .min()
+            .unwrap_or(2)
+    }
+
+    /// The number of steps that must not happen twice.
+    pub(crate) fn unrepeatable_steps(&self) -> usize {
+        let of_job = |job: &Job| {
+            let positions = job
+                .positions()
+                .filter(|position| job.must_not_repeat(*position));
+            BTreeSet::from_iter(positions.map(|position| position.step)).len()
+        };
+        self.jobs.iter().map(of_job).sum()
+    }
+
+    /// What a proof assumes of the real system, and what the steps may hide from their author.
+    pub fn assumptions(&self) -> Vec<String> {
+        let (mut all, mut blind) = (IndexSet::new(), IndexSet::new());
+        for job in &self.jobs {
+            for position in job.positions() {
+                let (operation, step) = (job.at(position), &job.steps[position.step]);
+                let is_read =
+                    !operation.read_rows().is_empty() || *operation == Operation::SkipIfDone;
+                let read =
+                    IndexSet::<_>::from_iter(job.operations().flat_map(Operation::read_rows));
+                all.extend(match operation {
+                    Operation::Call { with_key: true, .. } => {
+                        Some("a receiver never forgets a key".to_owned())
+                    }
+                    Operation::FillCache if read.len() > 1 => (job.last_read_row(position))
+                        .map(|row| format!("the entry is a copy of `{row}` alone")),
+                    Operation::DeleteCache => (Harm::StaleCache.why_inapplicable(&self.jobs))
+                        .map(|reason| format!("the cache is NOT CHECKED, since {reason}")),
+                    _ if is_read && step.has(Operation::is_write) => Some(
+                        "a transaction is serializable, or locks what it reads with `FOR UPDATE`"
+                            .to_owned(),
+                    ),
+                    _ => None,
+                });
+                all.extend(
+                    operation
+                        .has_token()
+                        .then(|| "the lock's tokens always increase".to_owned()),
+                );
+                blind.extend(job.blind_rows(position));
+            }
+        }
+        all.extend(
+            (!blind.is_empty())
+                .then(|| format!("the writes of {} build on no read", listed(blind, "and"))),
+        );
+        all.into_iter().collect()
+    }
+
     pub fn harms(&self) -> impl Iterator<Item = Harm> {
         let applies = |harm: &Harm| harm.why_inapplicable(&self.jobs).is_none();
         Harm::ALL.into_iter().filter(applies)

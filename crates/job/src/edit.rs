@@ -11,10 +11,12 @@ pub enum Edit {
     AddKey,
     AddVersion,
     AddToken,
+    AddReadToken,
     JoinWrites,
     ClaimWithWrite,
     RecordLast,
     ClaimFirst,
+    CallBeforeRecord,
     SortKeys,
     MoveUnderLock,
     ReadPrimary,
@@ -26,10 +28,10 @@ impl Edit {
     pub fn against(harm: Harm) -> &'static [Edit] {
         use Edit::*;
         match harm {
-            Harm::LostUpdate => &[AddVersion, MoveUnderLock, ReadPrimary],
+            Harm::LostUpdate => &[AddReadToken, AddVersion, MoveUnderLock, ReadPrimary],
             Harm::StaleOverwrite => &[AddToken, MoveUnderLock],
             Harm::DuplicateEffect => &[AddKey, ClaimWithWrite, JoinWrites, RecordLast, ClaimFirst],
-            Harm::LostWork => &[JoinWrites, ClaimWithWrite, RecordLast],
+            Harm::LostWork => &[JoinWrites, ClaimWithWrite, RecordLast, CallBeforeRecord],
             Harm::StaleCache => &[MoveUnderLock, DeleteAfterWrite, ReadPrimary],
             Harm::StuckLock => &[SortKeys],
         }
@@ -55,9 +57,13 @@ impl Edit {
         match self {
             Edit::AddKey | Edit::ClaimWithWrite | Edit::RecordLast | Edit::ClaimFirst
                 if !job.trigger.retries() => {}
-            Edit::AddKey | Edit::AddVersion | Edit::AddToken | Edit::ReadPrimary => {
+            Edit::AddKey
+            | Edit::AddVersion
+            | Edit::AddToken
+            | Edit::AddReadToken
+            | Edit::ReadPrimary => {
                 for position in Vec::from_iter(job.positions()).into_iter().rev() {
-                    let changed = self.of_operation(job, position);
+                    let changed = self.of_operation(job, position, all);
                     let operations = &mut job.steps[position.step].operations;
                     operations.splice(position.operation..=position.operation, changed);
                 }
@@ -66,6 +72,7 @@ impl Edit {
             Edit::ClaimWithWrite => claim_with_write(job),
             Edit::RecordLast => record_last(job),
             Edit::ClaimFirst => claim_first(job),
+            Edit::CallBeforeRecord => call_before_record(job),
             Edit::SortKeys => sort_keys(job),
             Edit::DeleteAfterWrite => delete_after_write(job, all),
             Edit::MoveUnderLock => {}
@@ -73,14 +80,32 @@ impl Edit {
     }
 
     /// What replaces the operation.
-    fn of_operation(self, job: &Job, position: Position) -> Vec<Operation> {
+    fn of_operation(self, job: &Job, position: Position, all: &[Job]) -> Vec<Operation> {
         let blind = Vec::from_iter(job.blind_rows(position).cloned());
         let mut changed = job.at(position).clone();
         match &mut changed {
             Operation::Call { with_key, .. } => *with_key |= self == Edit::AddKey,
+            Operation::Read {
+                rows, with_token, ..
+            } if self == Edit::AddReadToken => {
+                let fenced = job.operations().filter(|other| other.has_token());
+                *with_token |= fenced
+                    .flat_map(Operation::written_rows)
+                    .any(|row| rows.contains(row));
+            }
             Operation::Read { from_replica, .. } => *from_replica &= self != Edit::ReadPrimary,
-            Operation::Write { with_token, .. } if self == Edit::AddToken => {
-                *with_token |= !blind.is_empty() && !job.held_keys(position.step).is_empty();
+            // Every writer of the row must leave its token there.
+            Operation::Write {
+                rows, with_token, ..
+            } if self == Edit::AddToken => {
+                let writes_blind = |other: &Job| {
+                    let mut blind = other
+                        .positions()
+                        .flat_map(|position| other.blind_rows(position));
+                    blind.any(|row| rows.contains(row))
+                };
+                *with_token |=
+                    all.iter().any(writes_blind) && !job.held_keys(position.step).is_empty();
             }
             Operation::Write {
                 rows,
@@ -186,6 +211,16 @@ fn claim_first(job: &mut Job) {
     {
         remove(job, Operation::uses_record);
         job.steps.insert(first, Step::of(Operation::Claim));
+    }
+}
+
+fn call_before_record(job: &mut Job) {
+    if let Some(record) = job
+        .steps
+        .iter()
+        .position(|step| step.has(Operation::sets_record))
+    {
+        job.steps[record..].sort_by_key(|step| !step.has(Operation::is_call));
     }
 }
 

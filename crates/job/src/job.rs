@@ -236,6 +236,18 @@ impl Job {
         self.at(position).is_write() && !self.basis(position).is_empty()
     }
 
+    /// Whether the operation does harm if it happens twice for one piece of work.
+    pub(crate) fn must_not_repeat(&self, position: Position) -> bool {
+        self.is_update(position)
+            || matches!(
+                self.at(position),
+                Operation::Call {
+                    with_key: false,
+                    ..
+                }
+            )
+    }
+
     /// The rows that the operation writes blind.
     pub(crate) fn blind_rows(&self, position: Position) -> impl Iterator<Item = &String> {
         let written = self.at(position).written_rows().iter();

@@ -93,6 +93,10 @@ struct Token {
     starts_line: bool,
 }
 
+fn is_verb(word: &str) -> bool {
+    FORMS.iter().any(|form| form.verb == word)
+}
+
 fn is_in_name(character: char) -> bool {
     character.is_alphanumeric() || "_-.".contains(character)
 }
@@ -103,7 +107,8 @@ fn tokens(text: &str) -> Vec<Token> {
     loop {
         let rest = text[end..].trim_start();
         let (start, first) = (text.len() - rest.len(), rest.chars().next());
-        let word = rest.len() - rest.trim_start_matches(is_in_name).len();
+        let word = &rest[..rest.len() - rest.trim_start_matches(is_in_name).len()];
+        let word = word.trim_end_matches('.').len();
         let length = word.max(first.map_or(0, char::len_utf8));
         let starts_line = text[end..start].contains('\n');
         // An error at the end points to the last character.
@@ -146,7 +151,7 @@ impl Parser {
     }
 
     fn is_at_step(&self) -> bool {
-        FORMS.iter().any(|form| form.verb == self.peek().text)
+        is_verb(&self.peek().text)
     }
 
     fn error(&self, title: impl Into<String>, help: impl Into<String>) -> LineError {
@@ -173,8 +178,13 @@ impl Parser {
         let has_on = self.take("on");
         let found = (Trigger::ALL.into_iter()).find(|trigger| has_on && self.take(trigger.word()));
         let Some(trigger) = found else {
+            let title = if has_on {
+                format!("there is no trigger {}", quoted(&self.peek().text))
+            } else {
+                "a job must say what starts it, because that changes the verdict".to_owned()
+            };
             return Err(self.error(
-                "a job must say what starts it, because that changes the verdict",
+                title,
                 "begin with `on request:` (one attempt), `on message:` (retried) or `on schedule:` (all workers try the same work)",
             ));
         };
@@ -198,7 +208,13 @@ impl Parser {
         }
         let last = &step.operations[step.operations.len() - 1];
         let help = match last {
-            _ if self.is_at_step() => "separate the steps with `;`",
+            _ if self.is_at_step()
+                || self.peek().text == ","
+                || last.rows().any(|row| is_verb(row)) =>
+            {
+                "separate the steps with `;`"
+            }
+            _ if self.peek().text == "." => "leave it out",
             Operation::Read { .. } => {
                 "the step is `read a, b`, and then `from replica` or `with token`"
             }
@@ -306,7 +322,7 @@ impl Parser {
 
     fn is_at_name(&self) -> bool {
         let word = self.peek().text.as_str();
-        word.starts_with(is_in_name) && !RESERVED.contains(&word)
+        word.starts_with(is_in_name) && word != "." && !RESERVED.contains(&word)
     }
 
     /// A step that follows without `;` is no key, unless it stands there alone.

@@ -37,6 +37,7 @@ pub(crate) fn first_violation(jobs: &[Job]) -> Option<Violation> {
                 .add(index, job.at(position))
                 .or_else(|| in_transaction(job, position))
                 .or_else(|| in_order(job, position))
+                .or_else(|| misspelt_row(jobs, job, position))
                 .or_else(|| of_token(&jobs[..index], job, position));
             if let Some(problem) = found {
                 return Some(Violation {
@@ -133,6 +134,40 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
         ),
         _ => None,
     }
+}
+
+/// A misspelt row would make its write blind, and hide a lost update.
+fn misspelt_row(jobs: &[Job], job: &Job, position: Position) -> Option<Problem> {
+    /// Shorter names are often alike on purpose.
+    const MIN_LETTERS: usize = 5;
+    let all = || jobs.iter().flat_map(Job::operations);
+    let is_read = |row: &String| all().any(|other| other.read_rows().contains(row));
+    let is_written = |row: &String| all().any(|other| other.written_rows().contains(row));
+    job.blind_rows(position)
+        .filter(|row| !is_read(row))
+        .find_map(|row| {
+            let read = job.operations().flat_map(Operation::read_rows);
+            let mut read = read.filter(|other| !is_written(other) && stem(other) != stem(row));
+            let meant = read.find(|other| {
+                other.chars().count() >= MIN_LETTERS && strsim::damerau_levenshtein(row, other) == 1
+            })?;
+            problem(
+                format!("`{row}` is never read, and `{meant}` is never written"),
+                format!(
+                    "did you mean `{meant}`? If they are two rows, give them names that differ more"
+                ),
+            )
+        })
+}
+
+/// "account" for `account2` and for `account-b`.
+fn stem(name: &str) -> &str {
+    let numbered = name
+        .rsplit_once(['-', '_', '.'])
+        .filter(|(_, last)| last.chars().count() == 1);
+    numbered
+        .map_or(name, |(stem, _)| stem)
+        .trim_end_matches(char::is_numeric)
 }
 
 /// Only the tokens of one key have an order.

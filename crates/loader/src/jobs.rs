@@ -102,6 +102,7 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     let mut entry = entry.clone().in_layer(layer);
     if entry.key == CLIENT_COUNT {
         CLIENTS.clone_into(&mut entry.key);
+        entry.node.value = entry.node.whole().map_or(entry.node.value, Value::Whole);
     }
     if let Some(table) = root.table_mut() {
         table.put(entry);
@@ -152,7 +153,9 @@ fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
         }
     }
     Ok(Design {
-        workers: workers.transpose()?.map_or(2, usize::from),
+        workers: workers
+            .transpose()?
+            .map_or_else(|| Design::usual_workers(&jobs), usize::from),
         jobs,
         faults,
     })

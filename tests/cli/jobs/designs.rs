@@ -155,3 +155,32 @@ fn a_harm_that_needs_two_faults_gets_a_last_row() {
     let cells = Vec::from_iter(rows.map(|row| row["as_it_is"].as_str().unwrap()));
     assert_eq!(cells, ["safe", "safe", "safe", "writes twice"]);
 }
+
+#[test]
+fn a_cycle_of_three_keys_gets_three_workers() {
+    let jobs =
+        "on request: lock a; lock b | on request: lock b; lock c | on request: lock c; lock a";
+    shows(
+        &check(jobs, ""),
+        1,
+        &["C waits for A to release lock `a`", "3 workers"],
+    );
+    shows(&check(jobs, "--clients 2"), 0, &[]);
+}
+
+#[test]
+fn a_pass_says_what_the_steps_assume() {
+    shows(
+        &check("on request: read row and write row", ""),
+        0,
+        &["serializable"],
+    );
+    shows(
+        &check(
+            "on request: read a, b; fill cache | on request: write a",
+            "",
+        ),
+        0,
+        &["a copy of `b` alone", "the writes of `a` build on no read"],
+    );
+}

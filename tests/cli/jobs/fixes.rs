@@ -74,7 +74,7 @@ fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
             "With the edit",
             "is no fix",
             "write row if unchanged",
-            "No small edit ends lost-work",
+            "No edit that was tried ends lost-work",
             "outbox",
         ],
     );
@@ -87,7 +87,50 @@ fn a_token_is_not_advised_for_a_named_lock() {
     let text = shows(
         &check(job, "lease"),
         1,
-        &["No small edit ends stale-overwrite"],
+        &["No edit that was tried ends stale-overwrite"],
     );
     assert!(!text.contains("with token"), "{text}");
+}
+
+#[test]
+fn the_fix_completes_what_the_jobs_have() {
+    for (jobs, fixed) in [
+        (
+            "on request: lock; read row; write row with token; unlock",
+            "on request: lock; read row with token; write row with token; unlock",
+        ),
+        (
+            "on request: lock; write x with token | on request: lock; read x; write x if unchanged",
+            "on request: lock; write x with token | on request: lock; read x; write x if unchanged with token",
+        ),
+        (
+            "on message: read row; claim and write row if unchanged; call pay with key",
+            "on message: read row; call pay with key; claim and write row if unchanged",
+        ),
+    ] {
+        assert_eq!(
+            texts(&json(jobs, "")["job"]["fix"]["jobs"]).join(" | "),
+            fixed
+        );
+    }
+}
+
+#[test]
+fn a_choice_lists_every_job() {
+    let output = check(&format!("{OUTBOX} | on request: read row; write row"), "");
+    let both = format!(
+        "duplicate-effect`: --job '{OUTBOX}' --job 'on request: read row; write row if unchanged'"
+    );
+    shows(&output, 1, &[&both]);
+}
+
+#[test]
+fn an_edit_that_suffices_for_the_chosen_faults_says_so() {
+    let jobs =
+        "on request: lock; read row; fill cache; unlock | on request: write row; delete cache";
+    shows(
+        &check(jobs, "--set only-fault=none"),
+        1,
+        &["passes with your faults"],
+    );
 }

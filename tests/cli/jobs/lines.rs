@@ -26,6 +26,18 @@ fn any_name_can_be_translated() {
 }
 
 #[test]
+fn numbered_rows_are_no_typos() {
+    shows(
+        &check(
+            "on request: read account1, total-a, account_from; write account2, total-b, account_to",
+            "",
+        ),
+        0,
+        &[],
+    );
+}
+
+#[test]
 fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
     for (line, column, help) in [
         ("lock; unlock", 1, "`on request:`"),
@@ -49,6 +61,10 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
         ("on request: lock a; unlock", 21, "`unlock a`"),
         ("on request: lock; lock", 19, "`unlock` before it"),
         ("on request: claim; call mail", 13, "`on message:`"),
+        ("on request: read balance; write balanse", 27, "`balance`?"),
+        ("on request: read user_id; write user-id", 27, "`user_id`?"),
+        ("on request: read row; write row.", 32, "leave it out"),
+        ("on request: read row, write row", 29, "with `;`"),
         ("on request: fill cache", 13, "`read row`"),
         ("on request: read cache", 18, "`fill cache`"),
         ("on request: write row and call mail", 27, "write `;`"),

@@ -6,6 +6,9 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use fencepost_job::{Fault, Job, Operation, Trigger};
 
+/// The highest token or version. A job that is refused again and again would otherwise count for ever.
+const MAX_NUMBER: u8 = 5;
+
 type Numbers<'a> = BTreeMap<&'a str, u8>;
 
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -104,7 +107,8 @@ pub(super) fn harms(jobs: &[Job], faults: &[Fault], budget: u8) -> BTreeSet<&'st
     }
     let mut seen = HashSet::new();
     while let Some(state) = open.pop() {
-        if seen.insert(state.clone()) {
+        let numbers = state.grants.values().chain(state.versions.values());
+        if numbers.max() <= Some(&MAX_NUMBER) && seen.insert(state.clone()) {
             search.judge(&state);
             open.extend(search.successors(&state));
         }
@@ -377,7 +381,7 @@ impl<'a> Search<'a> {
                     }
                     Operation::FillCache => {
                         next.cache =
-                            [(attempt.last_read, number(&attempt.reads, attempt.last_read))].into()
+                            [(attempt.last_read, number(&attempt.reads, attempt.last_read))].into();
                     }
                     Operation::DeleteCache => next.cache.clear(),
                 }

@@ -4,6 +4,7 @@
 //! bug had been proved.
 
 use fencepost_document::wording::joined;
+use fencepost_job::Harm;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -20,11 +21,14 @@ pub const TOLERATED: &str = "tolerated";
 
 const IMPOSSIBLE: &str = " cannot happen";
 
-/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name.
+/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name, unless it is that of a harm of jobs.
 pub fn names_failure(id: PropertyId, program: &Program) -> bool {
     match id.built_in() {
         Some(property) => !matches!(property, Property::TokenOrder | Property::WorkDone),
-        None => id == PropertyId::Starvation || id.is_leak(program),
+        None => {
+            let is_harm = program.clients.is_empty() && Harm::named(id.name()).is_some();
+            is_harm || id == PropertyId::Starvation || id.is_leak(program)
+        }
     }
 }
 

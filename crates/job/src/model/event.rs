@@ -11,6 +11,7 @@ pub(crate) enum Event {
     Redelivery,
     Retry,
     Step {
+        job: usize,
         step: usize,
         outcome: Outcome,
         /// For each further binder, the row of which a replica shows an earlier value if it is 1.

@@ -28,6 +28,7 @@ impl Variables<'_> {
                 (can_be_late && outcome != Outcome::Refused).then(|| "end-if-late(a)".into()),
             );
             let event = Event::Step {
+                job: place.index,
                 step: place.step,
                 outcome,
                 replicated: replicated.iter().copied().cloned().collect(),
@@ -116,17 +117,10 @@ impl Variables<'_> {
                 .flat_map(|position| self.effects(place, position)),
         );
         let did = format!("{}[piece[a]]", self.did(place));
-        let must_not_repeat = |position: Position| {
-            job.is_update(position)
-                || matches!(
-                    job.at(position),
-                    Operation::Call {
-                        with_key: false,
-                        ..
-                    }
-                )
-        };
-        if place.positions().any(must_not_repeat) {
+        if place
+            .positions()
+            .any(|position| job.must_not_repeat(position))
+        {
             lines.push(record(Harm::DuplicateEffect, &did));
         }
         if place.has(Operation::is_effect) {

@@ -101,7 +101,12 @@ impl History<'_> {
             } else {
                 "writes twice"
             },
-            possibility: format!("`{step}` can happen twice"),
+            // The search ends at the first step that repeats.
+            possibility: if self.design.unrepeatable_steps() > 1 {
+                format!("`{step}` can happen twice, and perhaps other calls and updates too")
+            } else {
+                format!("`{step}` can happen twice")
+            },
             conclusion: format!(
                 "That is the second time for one {}.",
                 attempt.job.trigger.piece()

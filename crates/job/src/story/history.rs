@@ -54,7 +54,7 @@ pub(super) struct Entry<'a> {
 }
 
 pub(super) struct History<'a> {
-    design: &'a Design,
+    pub design: &'a Design,
     pub workers: Vec<Attempt<'a>>,
     /// By worker.
     late: BTreeMap<usize, Attempt<'a>>,
@@ -101,6 +101,7 @@ impl<'a> History<'a> {
                 step,
                 outcome,
                 replicated,
+                ..
             } => {
                 let old = replicated
                     .iter()

@@ -7,6 +7,7 @@ mod line;
 use crate::design::{Harm, worker_name};
 use crate::job::{Job, with_key_name};
 use crate::model::Translation;
+use crate::model::event::{Event, Outcome};
 pub use finding::Finding;
 use history::History;
 pub use line::{Line, LineKind, Thing};
@@ -29,6 +30,41 @@ pub struct Transition<'a> {
 }
 
 impl Translation {
+    /// One transition, without its history: "A: call mail".
+    pub fn describe(&self, transition: &Transition<'_>) -> Option<String> {
+        let attempt = transition.binders.first().copied().map_or(0, usize::from);
+        let worker = worker_name(attempt % self.design.workers);
+        Some(match self.events.get(transition.name)? {
+            Event::Start { job } => format!("the next worker starts job {}", job + 1),
+            Event::Redelivery => "the next worker gets the same message as the last".to_owned(),
+            Event::Retry => format!("{worker} starts again"),
+            Event::Finish => format!("{worker} succeeds"),
+            Event::LostLock { key } => format!("the holder loses {}", history::the_lock(key)),
+            Event::Crash => format!("{worker} crashes"),
+            Event::LostAnswer => format!("{worker} gets no answer"),
+            Event::LateRequest => format!("{worker}'s next request times out, and is late"),
+            Event::Step {
+                job, step, outcome, ..
+            } => {
+                let late = if attempt < self.design.workers {
+                    ""
+                } else {
+                    "'s late request"
+                };
+                let result = match outcome {
+                    Outcome::Executed if transition.binders[1..].contains(&1) => ": an old value",
+                    Outcome::Executed => "",
+                    Outcome::Skipped => ": skips",
+                    Outcome::Refused => ": refused",
+                };
+                format!(
+                    "{worker}{late}: {}{result}",
+                    self.design.jobs[*job].steps[*step]
+                )
+            }
+        })
+    }
+
     /// The path up to the point where it has this harm. `None` if it does not end there.
     pub fn story<'a>(
         &self,

@@ -198,7 +198,12 @@ fn violating_step<'a>(row: &'a PropertyResult, trace: &Trace) -> Option<Place<'a
 }
 
 fn variant_place(plan: &CheckPlan) -> Place<'_> {
-    (&plan.origin, plan.line, plan.column)
+    let is_option = plan.argument == fencepost_loader::jobs::IDEAL_LOCK;
+    (
+        if is_option { "--job" } else { &plan.origin },
+        plan.line,
+        plan.column,
+    )
 }
 
 /// "study-guide, fenced: lost-update is violated"

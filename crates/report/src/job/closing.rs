@@ -1,8 +1,8 @@
 //! The closing block of a check of jobs.
 
-use fencepost_check::{CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
+use fencepost_check::{Cell, CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Harm, Job, Operation};
+use fencepost_job::{Design, Fault, Harm, Job};
 use fencepost_trace::capital;
 
 use super::timeline::Timeline;
@@ -51,6 +51,16 @@ pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
     } else {
         ""
     };
+    // That is no fault of the job, but its user would not expect it.
+    let is_lock_short = (answer.lock.as_ref())
+        .is_some_and(|lost| matches!(lost.rows[0].as_it_is, Cell::Violates(_)));
+    let needs_lock = answer
+        .rows
+        .iter()
+        .any(|row| row.faults == [Fault::LostLock] && !row.violations.is_empty());
+    if verdict == "safe only while nothing fails" && is_lock_short && needs_lock {
+        return Some(format!("{verdict}, and your lock fails at these durations"));
+    }
     let is_claim = verdict.starts_with("safe");
     Some(verdict.to_owned() + if is_claim { exception } else { "" })
 }
@@ -125,14 +135,7 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
 fn scope(check: &CheckResult, design: &Design) -> String {
     let mut parts = [vec![jobs::assumptions(design)], check.bounds()].concat();
     if check.conclusion() == Conclusion::Holds {
-        parts.extend(fix::needs(design));
-        let deletes = design
-            .operations()
-            .any(|operation| *operation == Operation::DeleteCache);
-        let unfilled = Harm::StaleCache
-            .why_inapplicable(&design.jobs)
-            .filter(|_| deletes);
-        parts.extend(unfilled.map(|reason| format!("the cache is NOT CHECKED, since {reason}")));
+        parts.extend(design.assumptions());
     }
     parts.join("; ")
 }

@@ -16,6 +16,10 @@ fn instruction(edit: Edit) -> &'static str {
         Edit::AddToken => {
             "Store the lock's token in the row, and refuse a lower one. The tokens must increase."
         }
+        Edit::AddReadToken => "Let each read store the lock's token too, and refuse a lower one.",
+        Edit::CallBeforeRecord => {
+            "Make the calls before the commit that records the work, if they do not rely on it."
+        }
         Edit::JoinWrites => "Commit the writes in one transaction of one database.",
         Edit::ClaimWithWrite => {
             "Insert the id of the work under a unique key, in the transaction of the write."
@@ -34,22 +38,10 @@ pub(super) fn topics(fix: &JobFix) -> IndexSet<&'static str> {
     let topic = |edit: &Edit| match edit {
         Edit::AddKey => Some("idempotency-key"),
         Edit::AddVersion | Edit::ClaimWithWrite | Edit::ClaimFirst => Some("cas"),
-        Edit::AddToken => Some("on"),
+        Edit::AddToken | Edit::AddReadToken => Some("reads"),
         _ => None,
     };
     fix.edits.iter().filter_map(topic).collect()
-}
-
-/// What a proof assumes of the real system, beyond what the steps say.
-pub(super) fn needs(design: &Design) -> impl Iterator<Item = String> {
-    let has_key = (design.operations())
-        .any(|operation| matches!(operation, Operation::Call { with_key: true, .. }));
-    let has_token = design.operations().any(Operation::has_token);
-    let needs = [
-        has_key.then_some("a receiver never forgets a key"),
-        has_token.then_some("the lock's tokens always increase"),
-    ];
-    needs.into_iter().flatten().map(String::from)
 }
 
 /// The usual cure for a harm that no edit ends.
@@ -90,7 +82,7 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
         if is_option {
             format!("--job '{job}'")
         } else {
-            format!("\"{job}\"")
+            format!("\"{job}\",")
         }
     };
     if let Some(jobs) = &answer.unchecked {
@@ -99,10 +91,14 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
         return sentences;
     }
     if let Some(fix) = &answer.fix {
-        sentences.extend(
-            fix.remaining
-                .map(|_| "This edit helps, but is no fix:".to_owned()),
-        );
+        sentences.extend(fix.remaining.map(|harm| {
+            if fix.rows.iter().any(|row| row.has(harm.name())) {
+                "This edit helps, but is no fix:".to_owned()
+            } else {
+                "This edit passes with your faults, but not with those that are turned off:"
+                    .to_owned()
+            }
+        }));
         sentences.extend(fix.jobs.iter().map(&written));
         let edits = IndexSet::<_>::from_iter(fix.edits.iter().copied());
         let instructions = Vec::from_iter(edits.into_iter().map(instruction));
@@ -112,7 +108,7 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
     let remaining = answer.fix.as_ref().map_or(Some(worst), |fix| fix.remaining);
     sentences.extend(remaining.map(|harm| {
         format!(
-            "No small edit ends {} without another harm. {}",
+            "No edit that was tried ends {} without another harm. {}",
             harm.name(),
             pattern(harm, design)
         )
@@ -155,20 +151,15 @@ fn without_key(
         } else {
             "at least"
         };
-        let changed = choice
-            .jobs
-            .iter()
-            .zip(&design.jobs)
-            .filter(|(new, old)| new != old);
-        let lines = Some(joined(
-            changed.map(|(new, _)| written(new)).collect(),
-            "and",
-        ))
-        .filter(|text| !text.is_empty());
+        let lines = if choice.edits.is_empty() {
+            "as it is".to_owned()
+        } else {
+            Vec::from_iter(choice.jobs.iter().map(written)).join(" ")
+        };
         Some(format!(
             "- {often} once, with `--accept {}`: {}",
             harm.name(),
-            lines.unwrap_or("as it is".to_owned())
+            lines
         ))
     };
     [opening]

@@ -97,7 +97,7 @@ pub(crate) fn html(check: &CheckResult) -> String {
             if text == "safe" {
                 "verdict proved"
             } else {
-                "verdict violated"
+                "verdict harm"
             }
         };
         let results = String::from_iter(row[1..].iter().map(|text| cell(text, class(text))));

@@ -16,7 +16,7 @@ use crate::tables::property_table;
 const MAX_LINES: usize = 40;
 
 /// The closing block is cut if it leaves the timeline fewer lines.
-const MIN_TIMELINE: usize = 9;
+const MIN_TIMELINE: usize = 8;
 
 /// `heading` is the first line, and `block` the closing block.
 pub(crate) fn report(
@@ -30,10 +30,13 @@ pub(crate) fn report(
         let heading = wrapped(&printable(heading), "", "  ");
         options.paint().by_result(tone_of_result(check), &heading) + "\n\n"
     };
-    let whole = || opening() + &table::text(check) + &block.text(false, true);
-    let is_whole =
-        verbose || with_width(WIDTH, || whole().lines().count()) + MIN_TIMELINE <= MAX_LINES;
-    let closing = || table::text(check) + &block.text(options.color, is_whole);
+    let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
+    let room = MAX_LINES.saturating_sub(height(&|| opening() + &table::text(check)) + MIN_TIMELINE);
+    let mut block = block.clone();
+    // The commands go before any word of the cause or the fix does.
+    while !verbose && height(&|| block.text(false, true)) > room && block.next.pop().is_some() {}
+    let is_cut = !verbose && height(&|| block.text(false, true)) > room;
+    let closing = || table::text(check) + &block.text_within(options.color, is_cut.then_some(room));
     let timeline = |timeline: Timeline, height| {
         format!(
             "{}\n{}\n",
@@ -48,13 +51,13 @@ pub(crate) fn report(
         });
         property_table::render(check, options.paint(), false) + "\n" + &String::from_iter(all)
     } else {
-        let taken = with_width(WIDTH, || (opening() + &closing()).lines().count());
+        let taken = height(&|| opening() + &closing());
         // A narrow terminal gets the same steps in more rows.
-        let height = MAX_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
+        let rows = MAX_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
         let first = first_drawn(check)
             .filter(|_| draws_by_default(check))
             .and_then(Timeline::of);
-        first.map(|own| timeline(own, height)).unwrap_or_default()
+        first.map(|own| timeline(own, rows)).unwrap_or_default()
     };
     opening() + &middle + &closing()
 }

@@ -29,28 +29,11 @@ impl Timeline {
 
     /// The steps up to the violation of this property, which the trace must monitor.
     pub fn of_path(translation: &Translation, trace: &Trace, property: &str) -> Option<Timeline> {
-        let service = trace.program().services.first()?;
         let end = trace
             .steps
             .iter()
             .position(|step| !step.violated.is_empty())?;
-        let path = trace.steps[..=end].iter().filter_map(|step| {
-            let (name, instance) = match &step.event {
-                Event::Serve { instance, .. } => (
-                    service.acts[usize::from(instance.number)].given_name()?,
-                    instance,
-                ),
-                Event::Fault { instance, .. } => (
-                    &*service.faults[usize::from(instance.number)].name,
-                    instance,
-                ),
-                _ => return None,
-            };
-            Some(Transition {
-                name,
-                binders: &instance.bound,
-            })
-        });
+        let path = (0..=end).filter_map(|position| transition(trace, position));
         let harm = Harm::named(property)?;
         let story = translation.story(path, harm)?;
         Some(Timeline { story, harm })
@@ -207,6 +190,31 @@ impl Timeline {
         let harm = Step::new(Kind::Violation, self.story.finding.words.to_owned());
         self.story.lines.iter().map(of_line).chain([harm]).collect()
     }
+}
+
+/// `None` for a tick.
+fn transition(trace: &Trace, position: usize) -> Option<Transition<'_>> {
+    let service = trace.program().services.first()?;
+    let (name, instance) = match &trace.steps.get(position)?.event {
+        Event::Serve { instance, .. } => (
+            service.acts[usize::from(instance.number)].given_name()?,
+            instance,
+        ),
+        Event::Fault { instance, .. } => (
+            &*service.faults[usize::from(instance.number)].name,
+            instance,
+        ),
+        _ => return None,
+    };
+    Some(Transition {
+        name,
+        binders: &instance.bound,
+    })
+}
+
+/// One step of a trace in the user's words, if the model has jobs.
+pub fn describe(jobs: Option<&Translation>, trace: &Trace, position: usize) -> Option<String> {
+    jobs?.describe(&transition(trace, position)?)
 }
 
 /// The sentence for a violated property. That of jobs names the step or the row.

@@ -68,6 +68,11 @@ impl Block {
     /// Unless `verbose`, the longest fields are cut until the block has 18 rows in a pipe. A narrow terminal
     /// gets the same words in more rows.
     pub fn text(&self, color: bool, verbose: bool) -> String {
+        self.text_within(color, (!verbose).then_some(MAX_ROWS))
+    }
+
+    /// Likewise, for another number of rows.
+    pub(crate) fn text_within(&self, color: bool, max_rows: Option<usize>) -> String {
         let paint = Paint { color };
         let mut fields = [
             std::slice::from_ref(&self.result),
@@ -80,11 +85,11 @@ impl Block {
         ]
         .map(<[String]>::to_vec);
         let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
-        if !verbose {
+        if let Some(max_rows) = max_rows {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
             let taken = next.iter().map(height).sum();
             with_width(WIDTH, || {
-                shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
+                shorten(&mut fields, max_rows.saturating_sub(taken));
             });
         }
         let fields = fields.map(|it| rows(&it));

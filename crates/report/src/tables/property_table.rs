@@ -215,6 +215,7 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
             };
             format!("{} ({reason})", violation(row))
         }
+        Verdict::Violated(_) if row.model().jobs.is_some() => violation(row),
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
         Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),
         Verdict::Unknown(_) => annotations::obstacle(row)

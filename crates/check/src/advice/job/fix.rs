@@ -10,7 +10,7 @@ use fencepost_semantics::property::PropertyId;
 
 use super::answer::{JobAnswer, JobFix};
 use super::assessor::{Assessor, Finding};
-use crate::plan::check_plan::CheckPlan;
+use crate::verdict::result::CheckResult;
 
 const MAX_EDITS: usize = 4;
 
@@ -18,7 +18,7 @@ const MAX_EDITS: usize = 4;
 const LARGE_JOB: usize = 6;
 
 /// Those of one search.
-const MAX_CANDIDATES: usize = 24;
+const MAX_CANDIDATES: usize = 32;
 
 struct Search<'a, 'b> {
     assessor: &'a mut Assessor<'b>,
@@ -39,7 +39,7 @@ enum Judgement {
 
 pub(super) fn search(
     answer: &mut JobAnswer,
-    plan: &CheckPlan,
+    check: &CheckResult,
     own: &Design,
     assessor: &mut Assessor<'_>,
 ) {
@@ -52,14 +52,17 @@ pub(super) fn search(
     };
     let is_present = |harm: &Harm| matches!(assessor.assess(&design, *harm), Finding::Present(_));
     let (mut present, absent): (Vec<_>, Vec<_>) = Harm::ALL.into_iter().partition(is_present);
-    // A harm that the user tolerates may stay, but no edit may add one.
-    present.retain(|harm| plan.requires(PropertyId::Named(harm.name())));
+    // A harm that the user tolerates, or whose faults are turned off, may stay. But no edit may add one.
+    present.retain(|harm| {
+        check.plan.requires(PropertyId::Named(harm.name()))
+            && !matches!(assessor.assess(own, *harm), Finding::Absent)
+    });
     let mut search = Search {
         assessor,
         design,
         forbidden: [&present[..], &absent].concat(),
         // The tokens of a real lock may not increase.
-        excluded: Vec::from_iter(plan.named_lock.as_ref().map(|_| Edit::AddToken)),
+        excluded: Vec::from_iter(check.plan.named_lock.as_ref().map(|_| Edit::AddToken)),
         unchecked: None,
     };
     answer.fix = search.fewest_edits(None, false);

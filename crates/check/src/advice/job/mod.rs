@@ -31,7 +31,7 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
     let mut answer = JobAnswer::default();
     if wants_fix && check.conclusion_without_warnings() == Conclusion::Fails {
         assessor.renew_limit();
-        fix::search(&mut answer, &check.plan, design, &mut assessor);
+        fix::search(&mut answer, check, design, &mut assessor);
     }
     if let Some(fix) = &mut answer.fix {
         let fixed = Design {
