@@ -27,7 +27,7 @@ pub use lower::lower;
 pub use split::Part;
 pub use symmetry::interchangeable;
 
-/// The state-space reductions that the compiler applies. All are on by default.
+/// The state-space reductions that the compiler applies. By default, all but `omits_unread`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
     /// Reset dead variables.
@@ -36,6 +36,8 @@ pub struct Options {
     pub merges_servers: bool,
     /// Compute promises from grant fields instead of storing them. See [`Compiled::is_underived`].
     pub derives_promises: bool,
+    /// Store nothing in the variables of a service that nothing reads. A lasso can then close earlier than in the interpreter.
+    pub omits_unread: bool,
 }
 
 impl Default for Options {
@@ -44,6 +46,7 @@ impl Default for Options {
             forgets: true,
             merges_servers: true,
             derives_promises: true,
+            omits_unread: false,
         }
     }
 }

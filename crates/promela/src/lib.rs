@@ -59,6 +59,7 @@ pub fn promela(program: &Program, asked: CheckSet, head: &Head) -> Result<String
         forgets: true,
         merges_servers: false,
         derives_promises: false,
+        omits_unread: false,
     };
     let system = lower(&Arc::new(program.clone()), asked, options).map_err(Unsupported)?;
     let model = model::Model::new(&system);

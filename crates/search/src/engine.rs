@@ -12,6 +12,7 @@ use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::meter::{self, End, Unit};
 use crate::parallel::cluster::ClusterSession;
+use crate::turn::{Continuation, Turn};
 
 /// A program and the properties to check.
 #[derive(Clone, Debug)]
@@ -34,6 +35,10 @@ pub struct Pass {
     /// The search may also end with the first cost at which it has more states, and is then
     /// [answered](crate::Stop::Answered).
     pub enough_states: Option<usize>,
+    /// The search may be [suspended](Findings::suspended) after this.
+    pub turn: Option<Turn>,
+    /// The search of an earlier pass over the same program, if the engine has kept it.
+    pub continuation: Continuation,
     /// If one of these properties is violated, and the states have doubled since, this many are enough.
     pub urgent: (CheckSet, usize),
     /// Whether a violated liveness property gets its lasso. Otherwise it may stay [open](Findings::open).
@@ -62,6 +67,8 @@ impl Pass {
             asked: task.asked,
             until: Until::Complete,
             enough_states: None,
+            turn: None,
+            continuation: Continuation::default(),
             urgent: Default::default(),
             builds_lassos: true,
             builds_paths: true,
@@ -209,7 +216,7 @@ pub trait Engine {
         1
     }
 
-    /// Whether the driver may split a large search by property.
+    /// Whether the driver may split a large search by property, and search reductions of the program.
     fn allows_splitting(&self) -> bool {
         false
     }

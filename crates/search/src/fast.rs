@@ -6,10 +6,11 @@
 use std::sync::Arc;
 
 use fencepost_compiler::{Compiled, Options, without_dead_slots};
-use fencepost_language::program::ClassId;
+use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::CheckSet;
 use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
@@ -18,7 +19,7 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 use crate::parallel::cluster::{ClusterSession, on_process_0};
-use crate::parallel::{Goal, Model, ParallelSearch};
+use crate::parallel::{Goal, Model, ParallelSearch, Resumable};
 pub use crate::reductions::Reductions;
 
 /// The default engine, which searches the compiled model.
@@ -41,11 +42,9 @@ impl Default for Fast {
 
 impl Engine for Fast {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let (parallel, goal) = (self.parallel(pass), Goal::of(pass));
-        let search = |model: &_| parallel.search_model(model, limits, goal).map(Some);
         // This covers the work on the calling thread: compiling, and replaying an error.
         let deadline = Deadline::new(limits, Instant::now()).with_grace(GRACE);
-        let findings = deadline.run(|| self.compile_and(pass, search));
+        let findings = deadline.run(|| self.search_or_continue(pass, limits));
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
@@ -77,8 +76,11 @@ impl Engine for Distributed<'_> {
             return alone(pass);
         }
         let (parallel, goal) = (self.engine.parallel(pass), Goal::without_cycles(pass));
-        let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
-        let own = self.engine.compile_and(pass, search);
+        let own = self.engine.compile(pass).and_then(|compiled| {
+            let model = Model::from(&compiled);
+            let found = parallel.search_together(&model, limits, self.session, goal);
+            conclude(pass, &compiled, found.map(Option::unwrap_or_default))
+        });
         if let Err(Abort::Failure(failure)) = &own
             && ![Cause::Model, Cause::Internal].contains(&failure.cause)
         {
@@ -89,6 +91,7 @@ impl Engine for Distributed<'_> {
             all.mark_finished();
             let progress = Pass {
                 enough_states: None,
+                turn: None,
                 ..progress
             };
             all.merge(alone(&progress)?.uncounted());
@@ -120,39 +123,100 @@ impl Fast {
         }
     }
 
-    /// `search` returns `None` when another process has the findings.
-    fn compile_and(
-        &self,
-        pass: &Pass,
-        search: impl FnOnce(&Model) -> Result<Option<Findings>, Failure>,
-    ) -> Result<Findings, Abort> {
-        let options = Options {
+    fn options(&self, pass: &Pass) -> Options {
+        Options {
             merges_servers: self.reductions.servers,
             derives_promises: pass.derives_promises,
+            omits_unread: self.reductions == Reductions::ALL
+                && (!pass.builds_lassos || pass.liveness().is_empty()),
             ..Options::default()
-        };
+        }
+    }
+
+    fn compile(&self, pass: &Pass) -> Result<Arc<Compiled>, Abort> {
         let compile = if self.reductions == Reductions::ALL {
             without_dead_slots
         } else {
             Compiled::new
         };
-        let compiled = compile(&pass.program, pass.asked, options)
-            .map_err(|message| Failure::new(Cause::Model, message))?;
-        let compiled = Arc::new(compiled);
-        let findings = search(&Model::from(&compiled));
-        if let Some(reason) = restart_reason(pass, &compiled) {
-            return Err(reason.into());
-        }
-        let findings = findings.map_err(|failure| locate_error(pass, failure))?;
-        let findings = findings.unwrap_or_default();
-        let mut doubts = findings.undecided.values();
-        let is_asymmetric = doubts.any(|why| *why == Undecided::Unconfirmed)
-            || findings.stop == Stop::Complete && !findings.open().is_empty();
-        if pass.builds_lassos && is_asymmetric {
-            return Err(Restart::AsymmetricCycle.into());
-        }
-        Ok(with_observations(findings, pass, &compiled))
+        let compiled = compile(&pass.program, pass.asked, self.options(pass));
+        Ok(Arc::new(
+            compiled.map_err(|message| Failure::new(Cause::Model, message))?,
+        ))
     }
+
+    fn search_or_continue(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let (parallel, goal) = (self.parallel(pass), Goal::of(pass));
+        let subject = Subject {
+            program: Arc::clone(&pass.program),
+            asked: pass.asked,
+            options: self.options(pass),
+            reductions: parallel.reductions,
+        };
+        let unfinished = pass.continuation.take::<Unfinished>();
+        let unfinished = unfinished.filter(|earlier| earlier.subject == subject);
+        // A search keeps its own limits, which must not stop it sooner than these.
+        let max_states = limits.states.unwrap_or(usize::MAX);
+        let unfinished = unfinished.filter(|earlier| earlier.max_states >= max_states);
+        let continued = unfinished
+            .and_then(|earlier| Some((earlier.compiled, earlier.search.with_goal(goal)?)));
+        let (compiled, search) = match continued {
+            Some((compiled, search)) => (compiled, Ok(search)),
+            None => {
+                let compiled = self.compile(pass)?;
+                let search = parallel.begin(&Model::from(&compiled), limits, goal);
+                (compiled, search)
+            }
+        };
+        let found = search.and_then(Resumable::run).map(|outcome| {
+            if let Some(search) = outcome.rest {
+                let compiled = Arc::clone(&compiled);
+                pass.continuation.keep(Unfinished {
+                    subject,
+                    max_states,
+                    compiled,
+                    search,
+                });
+            }
+            outcome.findings
+        });
+        conclude(pass, &compiled, found)
+    }
+}
+
+/// All that determines the states of a search.
+#[derive(PartialEq)]
+struct Subject {
+    program: Arc<Program>,
+    asked: CheckSet,
+    options: Options,
+    reductions: Reductions,
+}
+
+struct Unfinished {
+    subject: Subject,
+    max_states: usize,
+    compiled: Arc<Compiled>,
+    search: Resumable,
+}
+
+/// Completes the result of a search by what its compiled model has recorded.
+fn conclude(
+    pass: &Pass,
+    compiled: &Compiled,
+    found: Result<Findings, Failure>,
+) -> Result<Findings, Abort> {
+    if let Some(reason) = restart_reason(pass, compiled) {
+        return Err(reason.into());
+    }
+    let findings = found.map_err(|failure| locate_error(pass, failure))?;
+    let mut doubts = findings.undecided.values();
+    let is_asymmetric = doubts.any(|why| *why == Undecided::Unconfirmed)
+        || findings.stop == Stop::Complete && !findings.open().is_empty();
+    if pass.builds_lassos && is_asymmetric {
+        return Err(Restart::AsymmetricCycle.into());
+    }
+    Ok(with_observations(findings, pass, compiled))
 }
 
 /// The assumption of the compiler that has failed, if any.

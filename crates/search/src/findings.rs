@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::counterexample::Counterexample;
 use crate::hints::{LongestPause, Sketch};
 use crate::limits::Limit;
+use crate::turn::Size;
 
 /// A timed counterexample before and after it has got the order and times that are shown.
 #[derive(Clone, Debug)]
@@ -62,6 +63,8 @@ pub struct Findings {
     pub bounds: Vec<Bound>,
     /// Why the search ended.
     pub stop: Stop,
+    /// Its size, if it has ended only because its [turn](crate::Pass::turn) was over. It then reports no violation.
+    pub suspended: Option<Size>,
     /// Code coverage. An engine may also report what an incomplete search has covered.
     pub coverage: Option<Coverage>,
     /// The properties whose [subject](Subjects) never occurred there.
@@ -261,6 +264,7 @@ impl Findings {
             cutoffs,
             bounds,
             stop,
+            suspended: _,
             coverage,
             without_subject,
             statistics,

@@ -12,6 +12,7 @@ use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use crate::counterexample::Counterexample;
 use crate::meter::Meter;
+use crate::turn::Continuation;
 
 /// What the checks of similar programs pass on to a search, or want from it.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +21,8 @@ pub struct Hints {
     pub sketch: Option<Arc<Sketch>>,
     /// The pauses to which a proof of safety is extended, as [`longest_pause`](crate::Findings::longest_pause).
     pub pauses: Option<PauseRange>,
+    /// Keeps the automata of searches that run one after another, and whose programs differ only in the length of a pause.
+    pub automata: Option<Continuation>,
     /// How complete the answer must be.
     pub demand: Demand,
     /// See [`Findings::separates_wakeups`](crate::Findings::separates_wakeups).
@@ -51,8 +54,10 @@ pub struct Demand {
     pub states_left: Option<usize>,
     /// These get only a limited search for a violation, if a bound has made them unprovable.
     pub optional: CheckSet,
-    /// Replaces the limit on states for the properties that hold in lockstep.
-    pub limit_after_lockstep: Option<usize>,
+    /// These are proved elsewhere. A search without properties goes on until it has exercised them.
+    pub to_exercise: CheckSet,
+    /// In ticks, a limit on all searches together. It replaces the limit on each for the properties that hold in lockstep.
+    pub total_states: Option<usize>,
 }
 
 /// Gets counterexamples that are not confirmed yet, with the program in which they replay.

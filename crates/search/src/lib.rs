@@ -12,6 +12,7 @@ mod confirmation;
 mod counterexample;
 pub mod driver;
 mod engine;
+mod exercise;
 mod failure;
 mod family;
 pub mod fast;
@@ -26,10 +27,12 @@ pub mod plain;
 pub mod plain_search;
 mod reductions;
 pub mod size;
+mod slice;
 pub mod stateright_bfs;
 #[cfg(test)]
 mod tests;
 mod threads;
+mod turn;
 mod verdict;
 pub mod views;
 mod zones;
@@ -46,5 +49,6 @@ pub use hints::{Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZO
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use plain::Plain;
 pub use stateright_bfs::StaterightBfs;
+pub use turn::{Continuation, Size, Turn};
 pub use verdict::Verdict;
 pub use zones::{Constraint, pause_length};

@@ -123,6 +123,13 @@ pub enum Limit {
     Interrupted,
 }
 
+impl Limit {
+    /// Whether a smaller search may still fit within it.
+    pub(crate) fn is_size(self) -> bool {
+        matches!(self, Limit::States(_) | Limit::Memory(_) | Limit::NoMemory)
+    }
+}
+
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

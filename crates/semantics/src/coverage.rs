@@ -269,6 +269,19 @@ impl Coverage {
         pruned
     }
 
+    /// The program without the code that never ran.
+    #[must_use]
+    pub fn executed(&self, program: &Program) -> Program {
+        let mut executed = self.pruned(program);
+        for gap in &self.never {
+            if matches!(gap.what, UncoveredKind::Code | UncoveredKind::Line) {
+                executed.codes[usize::from(gap.code)].lines[usize::from(gap.pc)] =
+                    Instruction::Stop;
+            }
+        }
+        executed
+    }
+
     /// The coverage that an interpreter recorded.
     #[must_use]
     pub fn of(program: &Program, taken: &CoverageRecorder) -> Coverage {

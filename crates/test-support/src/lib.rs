@@ -16,6 +16,7 @@ pub mod random_property;
 pub mod random_sharing;
 pub mod random_stamps;
 pub mod random_threads;
+pub mod random_timers;
 pub mod random_work;
 pub mod rng;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_check::{CheckPlan, CheckResult};
-use fencepost_search::{Hints, PauseRange, Sketch};
+use fencepost_search::{Continuation, Hints, PauseRange, Sketch};
 
 use super::bisect::{Checker, Range};
 use super::extension::{Extension, extensible, is_pause_length};
@@ -23,6 +23,8 @@ pub(super) struct Checks<'a, E> {
     /// That of the latest timed counterexample.
     sketch: Option<Arc<Sketch>>,
     extension: Option<Extension>,
+    /// The automata so far, if the key is the length of a pause.
+    automata: Option<Continuation>,
     /// Whether merged wake-ups have led to a spurious violation.
     separates_wakeups: bool,
     pub results: BTreeMap<i64, CheckResult>,
@@ -43,6 +45,7 @@ impl<'a, E> Checks<'a, E> {
             extends_proofs,
             sketch: None,
             extension: None,
+            automata: extends_proofs.then(Continuation::default),
             separates_wakeups: false,
             results: BTreeMap::new(),
             extended: BTreeSet::new(),
@@ -59,6 +62,7 @@ impl<'a, E> Checks<'a, E> {
             separates_wakeups: self.separates_wakeups,
             sketch: self.sketch.clone(),
             pauses,
+            automata: self.automata.clone(),
             ..Hints::default()
         };
         let Some(check) = (self.searcher)(plan.refuting(hints))? else {

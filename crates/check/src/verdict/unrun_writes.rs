@@ -65,14 +65,7 @@ impl Search {
     fn executed_program(&self) -> Option<Program> {
         let coverage = self.found.coverage.as_ref();
         let coverage = coverage.filter(|coverage| !coverage.never.is_empty())?;
-        let mut executed = coverage.pruned(&self.query.model.program);
-        for gap in &coverage.never {
-            if matches!(gap.what, UncoveredKind::Code | UncoveredKind::Line) {
-                executed.codes[usize::from(gap.code)].lines[usize::from(gap.pc)] =
-                    Instruction::Stop;
-            }
-        }
-        Some(executed)
+        Some(coverage.executed(&self.query.model.program))
     }
 }
 

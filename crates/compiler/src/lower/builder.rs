@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::OnceLock;
 
-use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, Pc, Program, ThreadId};
+use fencepost_language::program::{Base, ClassId, ClientId, CodeId, DataId, Pc, Program, ThreadId};
 use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
@@ -86,6 +86,8 @@ pub(super) struct Builder<'a> {
     pub(super) options: Options,
     /// For each service, how many servers each of its servers represents.
     pub(super) weights: &'a [u8],
+    /// For each service, the variables in which nothing is stored.
+    pub(super) unread: Vec<Vec<Base>>,
     pub(super) frame: Frame,
     pub(super) out: Output,
 }

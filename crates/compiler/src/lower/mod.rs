@@ -65,6 +65,11 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
         monitors: &monitors,
         options,
         weights: &weights,
+        unread: (0..)
+            .take(program.services.len())
+            .filter(|_| options.omits_unread)
+            .map(|service| program.unread_variables(service))
+            .collect(),
         frame: Frame::default(),
         out: Output::default(),
     };

@@ -158,7 +158,14 @@ impl<'a> Builder<'a> {
             Instruction::Set(place, value) | Instruction::StartTimer(place, value) => {
                 let value = self.value(scope, value, Some(&place.ty));
                 let address = self.address(scope, place);
-                self.store(&address, &value);
+                let service = scope.actor.server.map(|(service, _)| usize::from(service));
+                let unread = service.and_then(|service| self.unread.get(service));
+                if unread.is_some_and(|unread| unread.contains(&place.base)) {
+                    // The choices and errors of the assignment stay.
+                    self.encode(&address.name, &address.shape, &value);
+                } else {
+                    self.store(&address, &value);
+                }
             }
             Instruction::Raise(place) => self.raise(scope, place),
             Instruction::Push(place, member) | Instruction::Remove(place, member) => {

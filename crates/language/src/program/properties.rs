@@ -183,7 +183,7 @@ impl Program {
         program
     }
 
-    fn selected_probes(&self) -> impl Iterator<Item = &Probe> {
+    pub(crate) fn selected_probes(&self) -> impl Iterator<Item = &Probe> {
         self.selected_property()
             .into_iter()
             .flat_map(NamedProperty::probes)

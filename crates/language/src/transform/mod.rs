@@ -2,11 +2,12 @@
 
 mod concrete;
 pub mod counter_keys;
+mod idle_clients;
 pub mod instants;
 mod links;
 pub mod notifications;
 mod pace;
 pub(crate) mod rewrite;
-mod untimed;
+pub mod untimed;
 mod versions;
 mod written_flag;

@@ -24,6 +24,7 @@
 //! `crates/oracle/src/tests/stamps.rs`, which also checks that half an offset or jump violates nothing that was
 //! proved.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -33,6 +34,7 @@ use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::pauses;
 use crate::findings::Undecided;
+use crate::slice::Slice;
 
 /// Which executions of a program in ticks a verdict is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,6 +69,8 @@ pub(super) enum Width {
     WithoutTimeouts,
     /// Reduced for safety.
     WithoutPauses,
+    /// The [slice](crate::slice), which only an alternative search has.
+    WithoutTiming,
 }
 
 impl Width {
@@ -82,6 +86,9 @@ pub(super) struct Approximations {
     /// The narrowest one that has every execution of the model.
     pub(super) covering: Width,
     pub(super) narrowest: Width,
+    reduced: CheckSet,
+    /// It is made on demand, because most checks are too small for it.
+    slice: OnceCell<Option<Slice>>,
 }
 
 impl Approximations {
@@ -119,11 +126,29 @@ impl Approximations {
             programs,
             covering,
             narrowest,
+            reduced,
+            slice: OnceCell::new(),
         }
     }
 
     pub(super) fn program(&self, width: Width) -> &Arc<Program> {
-        &self.programs[&width]
+        match (width == Width::WithoutTiming).then(|| self.slice()) {
+            Some(Some(slice)) => &slice.program,
+            _ => &self.programs[&width],
+        }
+    }
+
+    pub(super) fn slice(&self) -> Option<&Slice> {
+        let make = || Slice::of(&self.programs[&self.covering], self.reduced);
+        self.slice.get_or_init(make).as_ref()
+    }
+
+    /// Whether the slice can prove a property, as far as that is known without making it.
+    pub(super) fn may_slice(&self, id: CheckId) -> bool {
+        match self.slice.get() {
+            Some(made) => made.iter().any(|slice| slice.can_prove.contains(id)),
+            None => !id.is_liveness() && !id.is_user(),
+        }
     }
 
     pub(super) fn is_timed(&self) -> bool {
@@ -151,13 +176,22 @@ impl Approximations {
         }
     }
 
-    /// Renumbers the gaps for the model, whose handlers lack the lines that repeat them.
-    pub(super) fn translate(&self, coverage: &mut Coverage) {
+    /// The coverage of a wider program in terms of the model, whose handlers lack the lines that repeat them.
+    pub(super) fn translate(&self, width: Width, mut coverage: Coverage) -> Coverage {
+        if width.can_refute() {
+            return coverage;
+        }
+        if width == Width::WithoutTiming
+            && let Some(slice) = self.slice()
+        {
+            slice.translate(&mut coverage);
+        }
         for gap in &mut coverage.never {
             let length = |width| self.program(width).codes[usize::from(gap.code)].lines.len();
             let added = Pc::try_from(length(self.covering) - length(Width::Model));
             gap.pc = gap.pc.saturating_sub(added.unwrap_or(Pc::MAX));
         }
+        coverage
     }
 }
 

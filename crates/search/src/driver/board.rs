@@ -6,7 +6,9 @@ use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
 use crate::engine::Restart;
+use crate::exercise::exercises;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
+use crate::turn::Turn;
 
 /// What a search is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +33,7 @@ pub(super) struct Attempt {
     pub(super) asked: CheckSet,
     /// It may end soon after this many states.
     pub(super) states: Option<usize>,
+    pub(super) turn: Option<Turn>,
     pub(super) builds_lassos: bool,
 }
 
@@ -61,6 +64,8 @@ pub(super) struct Row {
     pub(super) since: usize,
     /// The widest program so far that has no violation, but is too narrow for a proof.
     pub(super) holds_at: Option<Width>,
+    /// Whether the slice without timing has failed to prove it.
+    pub(super) needs_timing: bool,
 }
 
 pub(super) struct Board<'a> {
@@ -79,6 +84,7 @@ impl<'a> Board<'a> {
             status: Status::Open,
             since: 0,
             holds_at: None,
+            needs_timing: false,
         };
         Board {
             programs,
@@ -98,7 +104,8 @@ impl<'a> Board<'a> {
         self.searches.push((attempt, found));
         for (id, mut row) in self.rows.clone() {
             let before = row.status;
-            if attempt.asked.contains(id) {
+            let is_decided = matches!(before, Status::Refuted(_) | Status::Unviolated(_));
+            if attempt.asked.contains(id) && !is_decided {
                 self.update(id, &mut row)?;
             }
             if let Status::Unexercised(proof) = row.status {
@@ -112,12 +119,33 @@ impl<'a> Board<'a> {
         Ok(())
     }
 
+    /// The states of all searches. A suspended one counts when it has ended.
+    pub(super) fn finished_states(&self) -> usize {
+        let finished = self
+            .searches
+            .iter()
+            .filter(|(_, found)| found.suspended.is_none());
+        finished.map(|(_, found)| found.statistics.states).sum()
+    }
+
     /// Applies the last search.
     fn update(&self, id: CheckId, row: &mut Row) -> Result<(), Restart> {
         let last = self.searches.len() - 1;
         let (attempt, found) = &self.searches[last];
         let (width, is_violated) = (attempt.width, found.violations.contains_key(&id));
         let doubt = found.undecided.get(&id).copied();
+        if width == Width::WithoutTiming {
+            // A cutoff that only the slice meets would weaken the verdict.
+            let is_valid = found.cutoffs.is_subset(&self.common.cutoffs);
+            if is_valid && holds(found, id) {
+                row.status = Status::Unexercised(last);
+            }
+            // A search that has ended at the violation of another property says nothing about this one.
+            let is_open =
+                found.suspended.is_some() || doubt.is_none() && !found.undecided.is_empty();
+            row.needs_timing = !is_valid || !is_open;
+            return Ok(());
+        }
         row.status = if holds(found, id) {
             // No wider program can remove a cutoff.
             let is_obstructed = width >= Width::Model && self.common.obstacle(id).is_some();
@@ -148,13 +176,23 @@ impl<'a> Board<'a> {
     /// Compares the proof on a wider program with the real executions so far.
     fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
         let (attempt, wider) = &self.searches[proof];
-        let exercises = |(real, found): &(Attempt, Findings)| {
+        let of_slice = wider
+            .coverage
+            .clone()
+            .filter(|_| attempt.width == Width::WithoutTiming);
+        let of_slice = of_slice.map(|coverage| self.programs.translate(attempt.width, coverage));
+        let (model, proved) = (
+            self.programs.program(Width::Model),
+            CheckSet::from_iter([id]),
+        );
+        let is_witness = |(real, found): &(Attempt, Findings)| {
             real.width.can_refute()
                 && real.asked.contains(id)
                 && found.coverage.is_some()
                 && found.vacuity(id).is_none()
+                && (of_slice.iter()).all(|coverage| exercises(model, found, proved, coverage))
         };
-        let is_exercised = wider.vacuity(id).is_some() || self.searches.iter().any(exercises);
+        let is_exercised = wider.vacuity(id).is_some() || self.searches.iter().any(is_witness);
         // Repeated handlers can reach bounds that the model does not.
         let has_real_cutoffs = self.programs.covering != Width::RepeatedHandlers
             || wider.cutoffs.is_subset(&self.common.cutoffs);
@@ -205,13 +243,12 @@ impl<'a> Board<'a> {
         };
         // The last, because a timed search for safety may have covered a relaxation.
         let of_model = complete().rfind(|(attempt, _)| attempt.width == Width::Model);
-        if let Some((attempt, found)) = of_model.or(proofs.first().map(|at| &self.searches[*at])) {
-            all.coverage.clone_from(&found.coverage);
-            if !attempt.width.can_refute()
-                && let Some(coverage) = &mut all.coverage
-            {
-                self.programs.translate(coverage);
-            }
+        // The slice executes more code than the model can.
+        let of_proof = (proofs.iter().map(|at| &self.searches[*at]))
+            .min_by_key(|(attempt, _)| attempt.width == Width::WithoutTiming);
+        if let Some((attempt, found)) = of_model.or(of_proof) {
+            let translate = |coverage| self.programs.translate(attempt.width, coverage);
+            all.coverage = found.coverage.clone().map(translate);
         }
         let is_decided =
             |row: &Row| matches!(row.status, Status::Refuted(_) | Status::Unviolated(_));

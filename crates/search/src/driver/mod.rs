@@ -9,18 +9,21 @@
 //! what it shows. All of that starts again after a [`Restart`], or with larger links (`in_flight`).
 //! In a cluster, all processes get the findings of each search, so they choose the same next one.
 
+mod alternatives;
 mod approximations;
 mod board;
 mod groups;
 pub(crate) mod in_flight;
-mod lost_calls;
+pub(crate) mod lost_calls;
 pub(crate) mod pauses;
+mod sizes;
 mod strategy;
 #[cfg(test)]
 mod tests;
 
 use std::cell::Cell;
 use std::cmp::max_by_key;
+use std::collections::BTreeMap;
 use std::mem;
 use std::sync::Arc;
 
@@ -34,16 +37,18 @@ use web_time::Instant;
 pub use self::approximations::Steps;
 use self::approximations::{Approximations, Width};
 use self::board::{Aim, Attempt, Board, Status};
-pub use self::strategy::AFTER_FAILURE;
-use self::strategy::{CHEAP_PROOF, Strategy};
+pub use self::sizes::AFTER_FAILURE;
+use self::sizes::CHEAP_PROOF;
+use self::strategy::Strategy;
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Statistics, Stop, Undecided};
 use crate::hints::Hints;
-use crate::limits::Limits;
+use crate::limits::{Limit, Limits};
 use crate::meter::Purpose;
 use crate::parallel::cluster::on_process_0;
 use crate::plain::Plain;
+use crate::turn::Continuation;
 use crate::zones::{FIRST_PROBE, Zones};
 
 /// The message for a defect of an engine.
@@ -164,12 +169,15 @@ struct Driver<'a> {
     faster: Vec<Checked>,
     /// The size of the largest search so far, for the case that a limit stops a later one at its start.
     largest: Statistics,
+    /// The last search at each width, if it can go on.
+    continuations: BTreeMap<Width, Continuation>,
 }
 
 impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, steps: Steps, limits: &Limits) -> Driver<'a> {
         let zones = Zones {
             threads: engine.threads(),
+            slices: engine.allows_splitting(),
         };
         Driver {
             engine,
@@ -184,6 +192,7 @@ impl<'a> Driver<'a> {
             counterexamples: Findings::default(),
             earlier: Vec::new(),
             largest: Statistics::default(),
+            continuations: BTreeMap::new(),
         }
     }
 
@@ -275,6 +284,7 @@ impl<'a> Driver<'a> {
         Strategy {
             takes_shortcuts: engine.allows_splitting() || repeats_first,
             splits: engine.allows_splitting() && self.limits.states.is_none(),
+            suspends: engine.allows_splitting(),
             demand: self.task.hints.demand,
         }
     }
@@ -309,6 +319,7 @@ impl<'a> Driver<'a> {
                 break;
             }
         }
+        self.continuations.clear();
         let rest = (strategy.demand.states_left == Some(0)).then_some(Undecided::Skipped);
         let [given, faster] = [programs.narrowest, Width::Model]
             .map(|width| self.qualify(model, board.findings(width, rest)));
@@ -331,12 +342,24 @@ impl<'a> Driver<'a> {
         strategy: &Strategy,
     ) -> Result<Option<Findings>, Abort> {
         let mut limits = self.limits.clone();
-        let follows_lockstep = |id| board.rows[&id].holds_at.is_some();
-        if board.programs.narrowest == Width::Lockstep && attempt.asked.iter().any(follows_lockstep)
+        if let Some(total) = strategy
+            .demand
+            .total_states
+            .filter(|_| !board.programs.is_timed())
         {
-            limits.states = strategy.demand.limit_after_lockstep.or(limits.states);
+            let follows_lockstep = board.programs.narrowest == Width::Lockstep
+                && (attempt.asked.iter()).any(|id| board.rows[&id].holds_at.is_some());
+            let left = total.saturating_sub(board.finished_states());
+            let own = limits.states.filter(|_| !follows_lockstep);
+            limits.states = Some(own.map_or(left, |own| own.min(left)));
         }
-        let pass = self.pass(attempt, board, strategy);
+        let mut pass = self.pass(attempt, board, strategy);
+        if !alternatives::is_loop_search(board, attempt) {
+            pass.continuation = self.continuations.entry(attempt.width).or_default().clone();
+        }
+        if attempt.width == Width::WithoutTiming {
+            return self.search_slice(&pass, &limits).map(Some);
+        }
         let found = match self.search(&pass, &limits) {
             Ok(found) => found,
             Err(Abort::Failure(failure)) if failure.cause != Cause::Model => {
@@ -368,6 +391,18 @@ impl<'a> Driver<'a> {
         Ok(Some(found))
     }
 
+    /// An error, a restart or a lack of room in the slice says nothing about the model.
+    fn search_slice(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let derives_promises = self.task.derives_promises;
+        let found = self.search(pass, limits);
+        self.task.derives_promises = derives_promises;
+        match found {
+            Err(Abort::Failure(failure)) if failure.cause != Cause::Model => Err(failure.into()),
+            Ok(found) if !found.limit().is_some_and(Limit::is_size) => Ok(found),
+            _ => Ok(Findings::default()),
+        }
+    }
+
     /// What the engine gets for an attempt.
     fn pass(&self, attempt: Attempt, board: &Board, strategy: &Strategy) -> Pass {
         let (
@@ -378,6 +413,7 @@ impl<'a> Driver<'a> {
         ) = (attempt, board.programs);
         let (mut pass, program) = (self.task.asking(asked), programs.program(width));
         (pass.program, pass.enough_states) = (Arc::clone(program), attempt.states);
+        pass.turn = attempt.turn;
         pass.builds_lassos &= attempt.builds_lassos || pass.liveness().is_empty();
         pass.builds_paths = aim != Aim::Shortcut;
         // A large proof is smaller without a violated monitor. A shortcut is rarely so much smaller,
@@ -387,7 +423,10 @@ impl<'a> Driver<'a> {
             Aim::Shortcut | Aim::Proof if strategy.takes_shortcuts => asked,
             _ => CheckSet::EMPTY,
         };
-        pass.urgent = (urgent, CHEAP_PROOF);
+        pass.urgent = match width {
+            Width::WithoutTiming => (asked, 0),
+            _ => (urgent, CHEAP_PROOF),
+        };
         let is_suspected =
             |id: CheckId| id.is_liveness() && board.rows[&id].status == Status::Suspected;
         if !programs.is_timed() && asked.iter().any(is_suspected) {
@@ -400,8 +439,14 @@ impl<'a> Driver<'a> {
         } else if width > programs.narrowest {
             hints.meter = hints.meter.part(Some(Purpose::FasterSteps));
         }
+        let mut earlier = board.searches.iter();
+        let is_continued = (earlier.rfind(|(other, _)| (other.aim, other.width) == (aim, width)))
+            .is_some_and(|(other, found)| other.asked == asked && found.suspended.is_some());
         pass.reason = match (aim, width) {
             _ if board.searches.is_empty() => pass.reason,
+            _ if is_continued => "the rest of a suspended search",
+            (_, Width::WithoutTiming) => "a proof without timing",
+            (Aim::Size, _) if !hints.demand.to_exercise.is_empty() => "a search for the work",
             (_, Width::ClockRanges) => "a proof for all clock offsets and partial jumps",
             (_, Width::RepeatedHandlers) => "a proof with repeated handlers",
             (_, Width::WithoutTimeouts) => "a proof with pauses in place of timeouts",

@@ -52,6 +52,12 @@ pub(crate) fn reduced(program: &Program, asked: CheckSet) -> Option<Program> {
         || lossy_calls(&reduced).any(|call| {
             reduced.network.delay(call.service).is_none() && forgets_timeout(&reduced, call)
         });
-    super::lost_calls::fail_at_once(&mut reduced);
+    forget_timeouts(&mut reduced);
     is_smaller.then_some(reduced)
+}
+
+/// For a program whose threads have any pace or unlimited pauses, which stand for the wait at a lost call.
+pub(crate) fn forget_timeouts(program: &mut Program) {
+    program.mode.forgets_timeouts = true;
+    super::lost_calls::fail_at_once(program);
 }

@@ -2,44 +2,28 @@
 //!
 //! Probe the narrowest program. Search the widest for what is open. Look for each suspected
 //! violation from the narrowest upwards. If a turn ends undecided, repeat it with more states.
-//! Without shortcuts, as in a timed model, every property goes upwards.
-//!
-//! All thresholds count states, so every choice is deterministic.
+//! A large search is suspended for its `alternatives`. Without shortcuts, as in a timed model, every property goes upwards.
 
+use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use super::approximations::Width;
 use super::board::{Aim, Attempt, Board, Status};
-use super::groups;
+use super::sizes::{
+    FIRST_SUSPENSION, FIRST_TURN, GROWTH, LARGE, PROBE, PROBE_PER_PROPERTY, SMALL_MODEL, UNPROVABLE,
+};
+use super::{alternatives, groups};
+use crate::exercise::exercises;
 use crate::findings::{Stop, Undecided};
 use crate::hints::{Demand, STATES_PER_ZONE};
-use crate::limits::Limit;
-
-/// A search with more states may be split by monitor. Smaller in the crate's tests.
-const LARGE: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
-/// It is split if the model without monitors has at most this many.
-const SMALL_MODEL: usize = LARGE / 4;
-/// A probe before a shortcut.
-const PROBE: usize = LARGE / 32;
-/// A proof without pauses can be as small as that, so its probe gets only this much per property.
-const PROBE_PER_PROPERTY: usize = PROBE / 8;
-/// A smaller proof goes on after an [urgent](crate::Pass::urgent) violation.
-pub(super) const CHEAP_PROOF: usize = LARGE / 2;
-/// The first turn of a shortcut. After each, the narrowest program gets a quarter as much.
-const FIRST_TURN: usize = 8 * LARGE;
-/// The ratio of one turn to the last.
-const GROWTH: usize = 32;
-/// Each search for a property that a bound has made unprovable.
-const UNPROVABLE: usize = LARGE;
-/// All that follows a violation, if [one is enough](Demand::decisive) for a report.
-pub const AFTER_FAILURE: usize = LARGE;
 
 /// What the engine and the caller allow.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Strategy {
     pub(super) takes_shortcuts: bool,
     pub(super) splits: bool,
+    pub(super) suspends: bool,
     pub(super) demand: Demand,
 }
 
@@ -64,13 +48,21 @@ impl Strategy {
             width,
             asked: CheckSet::EMPTY,
             states,
+            turn: None,
             builds_lassos: true,
         };
+        if all.is_empty() && !self.demand.to_exercise.is_empty() {
+            return Some(bare(Width::Model, Some(self.states_to_exercise(board)?)));
+        }
         if all.is_empty() {
             return board
                 .searches
                 .is_empty()
                 .then(|| bare(programs.narrowest, self.demand.states_left));
+        }
+        let suspends = self.suspends && self.demand.states_left.is_none() && !limits(board).0;
+        if let Some(alternative) = suspends.then(|| alternatives::next(board)).flatten() {
+            return Some(alternative);
         }
         let needs = all
             .iter()
@@ -114,18 +106,34 @@ impl Strategy {
             self.demand.states_left,
         ];
         let states = limits.into_iter().flatten().min();
-        let attempt = Attempt {
+        let mut attempt = Attempt {
             aim,
             width,
             asked,
             states,
+            turn: None,
             builds_lassos,
         };
+        if suspends && aim != Aim::Counterexample {
+            attempt.asked = alternatives::continued(board, attempt).unwrap_or(asked);
+            attempt.turn = alternatives::turn(board, attempt);
+        }
         let is_new = board
             .searches
             .last()
             .is_none_or(|(last, _)| *last != attempt);
         (is_new && states != Some(0)).then_some(attempt)
+    }
+
+    /// The size of the next search for executions that exercise the properties which are proved elsewhere.
+    fn states_to_exercise(&self, board: &Board) -> Option<usize> {
+        let Some((last, found)) = board.searches.last() else {
+            return Some(PROBE_PER_PROPERTY);
+        };
+        let (model, everything) = (board.programs.program(Width::Model), Coverage::default());
+        let is_needed = found.stop == Stop::Answered
+            && !exercises(model, found, self.demand.to_exercise, &everything);
+        last.states.filter(|_| is_needed)?.checked_mul(4)
     }
 
     fn need(&self, board: &Board, id: CheckId) -> Option<Need> {
@@ -152,20 +160,23 @@ impl Strategy {
                 }
             }
             _ if is_stopped && row.holds_at.is_none() => upwards(Aim::Probe),
-            _ if is_stopped && self.demand.limit_after_lockstep.is_none() => None,
-            Status::Unexercised(_) => need(Aim::Probe, low, Some(8 * tried(low).max(PROBE / 4))),
-            Status::Open if !self.takes_shortcuts || board.has_failed_shortcut => {
-                upwards(Aim::Proof)
+            _ if is_stopped && self.demand.total_states.is_none() => None,
+            // The slice can reach code that the model never does, so its proof is given up after a while.
+            Status::Unexercised(proof)
+                if board.searches[proof].0.width != Width::WithoutTiming
+                    || tried(low) < FIRST_SUSPENSION =>
+            {
+                need(Aim::Probe, low, Some(8 * tried(low).max(PROBE / 4)))
             }
-            Status::Open
-                if self.is_unprovable(board, id)
-                    && largest(board) > SMALL_MODEL
-                    && row.holds_at.is_some() =>
+            _ if !self.takes_shortcuts || board.has_failed_shortcut => upwards(Aim::Proof),
+            _ if self.is_unprovable(board, id)
+                && largest(board) > SMALL_MODEL
+                && row.holds_at.is_some() =>
             {
                 None
             }
-            Status::Open if is_given_up(widest) => upwards(Aim::Counterexample),
-            Status::Open => {
+            _ if is_given_up(widest) => upwards(Aim::Counterexample),
+            Status::Open | Status::Unexercised(_) => {
                 let probe = self.probe(board, low).max(tried(widest) / 4);
                 if low.can_refute() && tried(low) < probe {
                     need(Aim::Probe, low, Some(probe))
@@ -293,7 +304,8 @@ fn tried(board: &Board, id: CheckId, width: Width) -> usize {
     let used_up = searches.filter(|(attempt, found)| {
         let is_early =
             matches!(attempt.aim, Aim::Proof | Aim::Shortcut) && found.open() != attempt.asked;
-        attempt.width == width && attempt.asked.contains(id) && !is_early && found.limit().is_none()
+        let is_cut_short = is_early || found.limit().is_some() || found.suspended.is_some();
+        attempt.width == width && attempt.asked.contains(id) && !is_cut_short
     });
     used_up
         .filter_map(|(attempt, _)| attempt.states)
@@ -316,7 +328,7 @@ fn limits(board: &Board) -> (bool, bool) {
         .filter_map(|(attempt, found)| Some((attempt.aim, found.limit()?)));
     match Vec::from_iter(stopped)[..] {
         [] => (false, false),
-        [(Aim::Shortcut, Limit::States(_) | Limit::Memory(_) | Limit::NoMemory)] => (true, true),
+        [(Aim::Shortcut, limit)] => (true, limit.is_size()),
         _ => (true, false),
     }
 }

@@ -319,15 +319,19 @@ fn liveness_properties_with_the_same_monitors_share_a_pass_and_keep_their_lassos
 }
 
 #[test]
-fn a_single_safety_property_of_a_large_model_takes_one_search() {
+fn a_single_safety_property_of_a_large_model_is_not_probed() {
     let pauses = fencepost_loader::Override::parse("adversary.pauses={count=2,length=9}").unwrap();
     let file = ModelFile::parse("test.toml", catalogue::text("redis-single")).unwrap();
-    let (found, searches) = counted(&Task {
+    let engine = scripted(|_, pass| {
+        assert_eq!(pass.enough_states, None);
+        None
+    });
+    let task = Task {
         program: file.program(Some("as-documented"), &[pauses]).unwrap(),
         asked: [Property::GrantOverlap].into_iter().collect(),
-    });
-    assert!(found.statistics.states > 256, "larger than a probe");
-    assert_eq!(searches, 1);
+    };
+    let verdict = findings(&engine, &task).verdict(Property::GrantOverlap, &[]);
+    assert!(verdict.is_proof() && engine.searches.get() > 1);
 }
 
 #[test]

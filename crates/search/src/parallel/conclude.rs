@@ -23,6 +23,7 @@ use crate::limits::Limit;
 use crate::plain_search::guarded;
 use crate::reductions::Reductions;
 use crate::threads;
+use crate::turn::Size;
 
 impl Job {
     pub(super) fn conclude(
@@ -34,8 +35,7 @@ impl Job {
     ) -> Result<Findings, Failure> {
         let mut findings = self.sum_up(summary);
         findings.merge(loops);
-        crate::meter::count(findings.statistics.states as u64, summary.transitions);
-        if !self.is_void() {
+        if !self.is_void() && !summary.is_suspended {
             let build = || self.build_counterexamples(store, summary, edges, &mut findings);
             let built = guarded(build, Vec::new);
             built.map_err(|panicked| Failure::new(Cause::Internal, panicked.message))??;
@@ -50,13 +50,9 @@ impl Job {
         self.goal.until != Until::Complete && self.system.failed_assumptions() != 0
     }
 
-    fn sum_up(&self, summary: &Summary) -> Findings {
+    pub(super) fn sum_up(&self, summary: &Summary) -> Findings {
         let count = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
-        // A search that stops early counts the states up to its last level.
-        let states = count(match summary.is_answered {
-            true => summary.expanded,
-            false => summary.states,
-        });
+        let states = count(summary.counted_states());
         Findings {
             asked: self.system.checks().asked,
             stop: match summary.cut_off.or_else(|| self.budget.too_many(states)) {
@@ -64,6 +60,7 @@ impl Job {
                 None if summary.is_answered => Stop::Answered,
                 None => Stop::Complete,
             },
+            suspended: (summary.is_suspended).then(|| Size::of(summary.states, summary.expanded)),
             statistics: Statistics {
                 states,
                 transitions: count(summary.transitions),

@@ -3,6 +3,7 @@
 use fencepost_semantics::property::CheckSet;
 
 use crate::engine::{Pass, Until};
+use crate::turn::Turn;
 
 /// What a search is looking for.
 #[derive(Clone, Copy, Debug)]
@@ -11,6 +12,7 @@ pub(crate) struct Goal {
     pub(super) until: Until,
     /// It ends with the first level after which more states are stored.
     pub(super) enough_states: Option<usize>,
+    pub(super) turn: Option<Turn>,
     /// See [`Pass::urgent`].
     pub(super) urgent: (CheckSet, usize),
     pub(super) builds_paths: bool,
@@ -23,6 +25,7 @@ impl Goal {
         Goal {
             until: pass.until,
             enough_states: pass.enough_states,
+            turn: pass.turn,
             urgent: pass.urgent,
             builds_paths: pass.builds_paths,
             finishes_levels: pass.hints.finishes_levels,
@@ -45,6 +48,7 @@ impl Goal {
         Goal {
             until: Until::Complete,
             enough_states: None,
+            turn: None,
             urgent: Default::default(),
             builds_paths: true,
             finishes_levels: false,

@@ -39,6 +39,7 @@ mod plan;
 mod queue;
 mod recurrent;
 mod renaming;
+mod resumable;
 mod sample;
 mod shard;
 mod shared_lists;
@@ -71,6 +72,7 @@ use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
 use self::renaming::Renamings;
+pub(crate) use self::resumable::Resumable;
 pub(crate) use self::sample::slot_values;
 use self::symmetry::Symmetry;
 use self::transition_cache::TransitionCache;
@@ -130,19 +132,19 @@ impl ParallelSearch {
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
+        Ok(self.begin(model, limits, goal)?.run()?.findings)
+    }
+
+    /// A search that has not run yet.
+    pub(crate) fn begin(
+        &self,
+        model: &Model,
+        limits: &Limits,
+        goal: Goal,
+    ) -> Result<Resumable, Failure> {
         let job = Job::new(model, limits, *self, goal)?;
         threads::check(job.threads)?;
-        let (mut loops, mut result, mut examined) = (Findings::default(), Ok(false), 0);
-        let explored = explore::explore(&job, None, None, &mut |store, edges| {
-            // Without the log, each look covers all states again.
-            if edges.is_some() || store.len() >= 2 * examined {
-                examined = store.len();
-                result = job.find_early_lassos(store, edges, &mut loops);
-            }
-            result != Ok(false)
-        })?;
-        result?;
-        job.conclude(explored.store, &explored.summary, explored.edges, loops)
+        Ok(Resumable::new(job))
     }
 }
 

@@ -61,3 +61,38 @@ fn random_processes_have_the_same_errors_and_coverage() {
     });
     assert!(10 * is_smaller.iter().filter(|is_smaller| **is_smaller).count() > is_smaller.len());
 }
+
+/// The states with and without reductions, or the error of both, if an operation has this statement besides.
+fn with_unread_variable(statement: &str) -> Result<[usize; 2], String> {
+    let text = format!(
+        "name = 'log'\n[service.s]\ncode = '''\nstate\n  last: 0..3\n  count: 0..4\noperation note(n: 0..4)\n  \
+         refuse if n is 4\n  last = n\n  {statement}\noperation never-called\n  return last + count\n'''\
+         \n[client.c]\ncopies = 1\npace = 'any'\ncode = '''\n\
+         loop\n  note: s.note(any 0..4)\n'''\n"
+    );
+    let program = load(&text).expect(&text);
+    let [reduced, plain] = [Reductions::ALL, Reductions::NONE].map(|reductions| {
+        let engine = Fast {
+            threads: 1,
+            reductions,
+        };
+        findings(&engine, &program, CheckSet::EMPTY, &Limits::default())
+    });
+    assert_eq!(reduced.as_ref().err(), plain.as_ref().err());
+    let states = |found: Result<crate::Findings, crate::Failure>| {
+        found
+            .map(|found| found.statistics.states)
+            .map_err(|failure| failure.message)
+    };
+    Ok([states(reduced)?, states(plain)?])
+}
+
+#[test]
+fn a_variable_that_nothing_reads_is_not_stored_but_keeps_its_errors() {
+    let [reduced, plain] = with_unread_variable("count = 0").unwrap();
+    assert!(reduced < plain);
+    let [reduced, plain] = with_unread_variable("count = last").unwrap();
+    assert_eq!(reduced, plain);
+    let error = with_unread_variable("last = n + 1").unwrap_err();
+    assert!(error.contains("outside the bounds"), "{error}");
+}

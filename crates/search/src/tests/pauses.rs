@@ -145,7 +145,9 @@ fn a_large_search_has_the_same_results_with_fewer_states() {
     let (reduced, plain) = (check(&Fast::default()), check(&UNREDUCED));
     assert_eq!(reduced.verdict(Property::LostUpdate, &[]), Verdict::Proved);
     assert_eq!(reduced.violations, plain.violations);
-    assert_eq!(reduced.coverage, plain.coverage);
+    // The slice without timing executes more code than the model.
+    let [gaps, real] = [&reduced, &plain].map(|found| &found.coverage.as_ref().unwrap().never);
+    assert!(gaps.iter().all(|gap| real.contains(gap)));
     // Symmetry reduction accounts for a factor of two.
     assert!(reduced.statistics.states * 4 < plain.statistics.states);
 }

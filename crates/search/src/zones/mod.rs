@@ -60,6 +60,7 @@ use fencepost_semantics::property::CheckSet;
 use web_time::Instant;
 
 pub use self::longer_pauses::pause_length;
+use self::relaxed::Relaxation;
 pub(crate) use self::round::FIRST_PROBE;
 use self::round::Round;
 use self::strategy::Strategy;
@@ -98,6 +99,8 @@ fn fits(program: &Program) -> bool {
 /// The zone engine. It checks all properties at once, and the counts are the sums over its rounds.
 pub(crate) struct Zones {
     pub(crate) threads: usize,
+    /// Whether it may prove safety on the [slice](crate::slice).
+    pub(crate) slices: bool,
 }
 
 impl Engine for Zones {
@@ -117,7 +120,10 @@ impl Engine for Zones {
             asked: pass.asked.filter(|it| !incidental.contains(it)),
             ..Findings::default()
         };
-        let mut strategy = Strategy::new(pass, self.threads);
+        let mut strategy = Strategy::new(pass, limits, self.threads);
+        if !self.slices {
+            strategy.failures.insert(Relaxation::Untimed, pass.asked);
+        }
         loop {
             let product = strategy.product(program, findings.open(), incidental);
             let mut round = Round::new(product, &mut strategy, &mut findings);

@@ -14,6 +14,7 @@ use super::dbm::{self, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
 use crate::Progress;
+use crate::turn::Size;
 
 /// How the zones of one location are combined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,6 +118,13 @@ impl Reach {
         reach
     }
 
+    pub(super) fn size(&self) -> Size {
+        Size {
+            states: self.zones,
+            frontier: self.waiting.values().map(VecDeque::len).sum(),
+        }
+    }
+
     pub(super) fn has_reached(&self, at: LocationId) -> bool {
         self.stored.contains_key(&at)
     }
@@ -213,7 +221,7 @@ impl Reach {
         let progress = Progress {
             states: self.zones,
             depth: 0,
-            waiting: self.waiting.values().map(VecDeque::len).sum(),
+            waiting: self.size().frontier,
         };
         crate::cancel::report(progress, false);
         let abstraction = self.abstraction_of(part).into_owned();

@@ -1,7 +1,7 @@
 //! Shortcuts for large automata: proofs of safety on programs that have more behaviour, but fewer locations.
 //!
 //! - Threads and handlers run at any pace instead of pausing.
-//! - One attempt at the proof also lets tests of timers give any result.
+//! - One attempt at the proof is on the [slice without timing](crate::slice).
 //! - A thread at a wait that takes no time moves on to the next label.
 //! - The reply of a single server to a call without a timeout arrives at once, unless crashes or partitions are
 //!   possible. Its thread can still take it at any later time, and nothing else sees it.
@@ -19,49 +19,16 @@ use super::automaton::Automaton;
 use super::error::is_error;
 use super::reach::{Join, Reach};
 use crate::hints::Loops;
+use crate::turn::Turn;
 
 /// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing, and replies that
 /// only let their thread continue arrive at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Relaxation {
-    /// Tests of timers also have any result. See [`Program::without_timers`].
+    /// The [slice](crate::slice).
     Untimed,
     /// Nothing else changes.
     Unpaced,
-}
-
-impl Relaxation {
-    fn apply(self, program: &Program) -> Option<Program> {
-        match self {
-            Relaxation::Untimed => program.without_timers(),
-            Relaxation::Unpaced => {
-                let mut program = program.clone();
-                program.adversary.pauses.clear();
-                program.kinds.iter_mut().for_each(|it| it.any_pace = true);
-                Some(program)
-            }
-        }
-    }
-
-    /// A search that has not begun; `None` if the relaxation does not apply.
-    pub(super) fn start(
-        self,
-        program: &Arc<Program>,
-        asked: CheckSet,
-        symmetric: &Interchangeable,
-    ) -> Option<Relaxed> {
-        // User properties can read timers, and beliefs in either polarity.
-        if asked.is_empty() || program.properties.selected.is_some() {
-            return None;
-        }
-        // The monitors are those of the original program.
-        let mut product = Product::new(program, asked);
-        product.world.program = Arc::new(self.apply(program)?);
-        let mut automaton = Automaton::new(product, symmetric);
-        automaton.options.is_relaxed = true;
-        let reach = Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
-        Some(Relaxed { automaton, reach })
-    }
 }
 
 /// The search of a relaxation.
@@ -71,11 +38,23 @@ pub(super) struct Relaxed {
 }
 
 impl Relaxed {
-    /// Continues up to a number of zones, and returns whether the search is complete, and so a proof. At a violation,
+    /// A search that has not begun, of a program whose threads have any pace.
+    pub(super) fn new(
+        program: &Arc<Program>,
+        asked: CheckSet,
+        symmetric: &Interchangeable,
+    ) -> Relaxed {
+        let mut automaton = Automaton::new(Product::new(program, asked), symmetric);
+        automaton.options.is_relaxed = true;
+        let reach = Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
+        Relaxed { automaton, reach }
+    }
+
+    /// Continues until its turn is over, and returns whether the search is complete, and so a proof. At a violation,
     /// an error or a cutoff other than the `expected` ones, it returns the properties that it fails on.
-    pub(super) fn advance(&mut self, zones: usize, expected: &[Cutoff]) -> Result<bool, CheckSet> {
+    pub(super) fn advance(&mut self, turn: Turn, expected: &[Cutoff]) -> Result<bool, CheckSet> {
         let Relaxed { automaton, reach } = self;
-        while reach.zones < zones && !crate::cancel::is_pending() {
+        while !turn.is_over(reach.size()) && !crate::cancel::is_pending() {
             let Some(at) = reach.next(automaton, &|_, _| true) else {
                 return Ok(true);
             };
@@ -101,21 +80,25 @@ mod tests {
     use fencepost_loader::ModelFile;
     use fencepost_semantics::property::{CheckId, Property};
     use fencepost_test_support::rng::{each_seed, seeds};
-    use fencepost_test_support::{catalogue, random_model};
+    use fencepost_test_support::{catalogue, random_model, random_timers};
 
     use super::Relaxation::{Unpaced, Untimed};
     use super::*;
     use crate::cancel::Deadline;
+    use crate::slice::Slice;
     use crate::zones::symmetry::interchangeable;
     use crate::{Checked, Limits, Plain, Task, check};
 
     fn proves(relaxation: Relaxation, program: &Arc<Program>, property: Property) -> bool {
-        let search = relaxation.start(
-            program,
-            [property].into_iter().collect(),
-            &interchangeable(program),
-        );
-        search.is_some_and(|mut it| it.advance(usize::MAX, &[]) == Ok(true))
+        let asked = [property].into_iter().collect();
+        let relaxed = match relaxation {
+            Untimed => Slice::of(program, asked).map(|slice| slice.program),
+            Unpaced => Some(Arc::new(program.at_any_pace())),
+        };
+        relaxed.is_some_and(|relaxed| {
+            let mut search = Relaxed::new(&relaxed, asked, &interchangeable(program));
+            search.advance(Turn::of(usize::MAX), &[]) == Ok(true)
+        })
     }
 
     #[test]
@@ -141,12 +124,23 @@ mod tests {
     #[test]
     #[ignore = "slow"]
     fn no_violated_property_is_proved() {
+        assert_no_violation_is_proved(random_model::timed, 500);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn no_violated_property_of_a_lock_with_sessions_is_proved() {
+        let timed = |seed| random_model::in_seconds(&random_timers::text(seed));
+        assert_no_violation_is_proved(timed, 5_000);
+    }
+
+    fn assert_no_violation_is_proved(generate: fn(u64) -> String, zones: usize) {
         let limits = Limits {
-            states: Some(500),
+            states: Some(zones),
             ..Limits::default()
         };
         let violations = each_seed(seeds(8, 200), |seed| {
-            let text = random_model::timed(seed);
+            let text = generate(seed);
             let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
             let model = model.expect(&text);
             let asked = Property::ALL

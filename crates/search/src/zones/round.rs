@@ -1,6 +1,7 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
 
 mod progress;
+mod shortcuts;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
@@ -8,7 +9,6 @@ use std::sync::Arc;
 
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::trap;
@@ -21,7 +21,6 @@ use super::edge::LocationId;
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::{Join, Reach};
-use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::scout::Scout;
 use super::strategy::Strategy;
@@ -60,6 +59,16 @@ pub(super) struct Round<'a> {
     findings: &'a mut Findings,
 }
 
+/// The code that the searches of an automaton have executed, and the subjects that they have not seen.
+fn observations(automaton: &Automaton, strategy: &Strategy) -> Findings {
+    let subjects = automaton.product.monitors().subjects();
+    Findings {
+        coverage: Some(Coverage::of(automaton.program(), &automaton.coverage)),
+        without_subject: subjects.absent(&strategy.symmetric.clients),
+        ..Findings::default()
+    }
+}
+
 impl<'a> Round<'a> {
     pub(super) fn new(
         product: Product,
@@ -71,8 +80,9 @@ impl<'a> Round<'a> {
         if liveness.any(|it| Condition::symmetric(&product, it).is_none()) {
             strategy.symmetric.clients.clear();
         }
-        let mut automaton = Automaton::new(product, &strategy.symmetric);
-        automaton.options.merges_wakeups = strategy.merges_wakeups;
+        let (symmetric, earlier) = (&strategy.symmetric, strategy.automata.as_ref());
+        let mut automaton =
+            Automaton::of_round(product, symmetric, strategy.merges_wakeups, earlier);
         automaton.options.threads = strategy.threads;
         Round {
             automaton,
@@ -96,6 +106,10 @@ impl<'a> Round<'a> {
             Join::Hull,
         );
         if self.approximate()?.is_break() {
+            // A search without properties is only for its coverage.
+            if self.findings.asked.is_empty() {
+                self.record_coverage(observations(&self.automaton, self.strategy));
+            }
             return Ok(());
         }
         self.is_complete = true;
@@ -103,7 +117,7 @@ impl<'a> Round<'a> {
             self.reduce_less();
             return Ok(());
         }
-        self.record_coverage();
+        self.record_coverage(observations(&self.automaton, self.strategy));
         self.findings.complete(CheckSet::EMPTY);
         Ok(())
     }
@@ -121,14 +135,9 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Records what the complete over-approximation has executed.
-    fn record_coverage(&mut self) {
-        let Automaton {
-            product, coverage, ..
-        } = &self.automaton;
-        let subjects = product.monitors().subjects();
-        self.findings.coverage = Some(Coverage::of(self.automaton.program(), coverage));
-        self.findings.without_subject = subjects.absent(&self.strategy.symmetric.clients);
+    fn record_coverage(&mut self, observed: Findings) {
+        self.findings.coverage = observed.coverage;
+        self.findings.without_subject = observed.without_subject;
     }
 
     /// The properties of this round that have a counterexample.
@@ -235,64 +244,6 @@ impl<'a> Round<'a> {
                 return;
             }
         }
-    }
-
-    /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
-    fn prove_relaxed(&mut self, safety: CheckSet, faults: u32) -> bool {
-        let program = self.automaton.product.world.program.clone();
-        let has_failed = !self.findings.violations.is_empty();
-        // What pauses break, the first one usually does. After one violation, this round is likely to find more.
-        let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
-        let mut pauses = program.adversary.pauses.iter();
-        let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
-        let cutoffs = &self.automaton.product.cutoffs;
-        let fills_links = self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound);
-        // Progress needs the timed automaton anyway, so a large relaxation would only add to it.
-        let has_incidental = self.automaton.product.asked != self.asked;
-        // With message delays, the untimed automaton is usually larger than one whose timing works.
-        let untimed = match program.network.is_instant() {
-            true if has_incidental && !is_pace_free => Some(2 * LARGE),
-            true => Some(usize::MAX),
-            false if has_incidental => None,
-            false => {
-                (is_settled && has_failed && !is_pace_free && !fills_links).then_some(2 * LARGE)
-            }
-        };
-        // With bounded pauses, the automaton with merged wake-ups is the smaller one.
-        let unpaced = (is_pace_free && is_settled).then_some(usize::MAX);
-        let (renamed, left) = (self.strategy.symmetric.clone(), self.zones_left());
-        for (relaxation, budget) in [
-            (Relaxation::Untimed, untimed),
-            (Relaxation::Unpaced, unpaced),
-        ] {
-            let failures = self
-                .strategy
-                .failures
-                .entry(relaxation)
-                .or_insert(CheckSet::EMPTY);
-            let Some(budget) = budget.filter(|_| !failures.iter().any(|it| safety.contains(it)))
-            else {
-                continue;
-            };
-            let is_unpaced = relaxation == Relaxation::Unpaced;
-            let Some(mut search) = relaxation.start(&program, safety, &renamed) else {
-                continue;
-            };
-            search.automaton.options.threads = self.strategy.threads;
-            let expected = (is_unpaced && fills_links).then_some(Cutoff::InFlightBound);
-            match search.advance(budget.min(left), expected.as_slice()) {
-                Ok(true) => {
-                    self.findings.statistics.states += self.reach.zones;
-                    self.findings.statistics.transitions += self.reach.taken().count();
-                    (self.automaton, self.reach) = (search.automaton, search.reach);
-                    self.record_coverage();
-                    return true;
-                }
-                Ok(false) => *failures = failures.union(safety),
-                Err(failed) => *failures = failures.union(failed),
-            }
-        }
-        false
     }
 
     /// Computes the over-approximation. A large one stops as soon as some properties are decided,

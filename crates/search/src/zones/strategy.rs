@@ -1,5 +1,6 @@
 //! The reductions and the knowledge that one round of the zone engine hands to the next.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -9,10 +10,13 @@ use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckSet;
 
 use super::conditions::Condition;
-use super::relaxed::Relaxation;
+use super::relaxed::{Relaxation, Relaxed};
 use super::symmetry;
 use crate::engine::{Pass, Until};
 use crate::hints::{Demand, Observer, STATES_PER_ZONE, Sketch};
+use crate::limits::Limits;
+use crate::slice::Slice;
+use crate::turn::Continuation;
 
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
@@ -21,6 +25,12 @@ pub(super) struct Strategy {
     pub(super) merges_wakeups: bool,
     /// The properties that each relaxation has failed on.
     pub(super) failures: BTreeMap<Relaxation, CheckSet>,
+    /// It is made on demand, because most searches are too small for it.
+    pub(super) slice: OnceCell<Option<Slice>>,
+    /// The search of a relaxation whose turn is over.
+    pub(super) suspended: BTreeMap<Relaxation, Relaxed>,
+    /// The zones that a relaxation may have, without reaching the limit that would end the whole search.
+    pub(super) relaxed_zones: usize,
     /// Whether a round has left out executions with too many messages in flight.
     pub(super) fills_links: bool,
     /// Whether one violation is answer enough.
@@ -32,12 +42,14 @@ pub(super) struct Strategy {
     pub(super) sketch: Option<Arc<Sketch>>,
     /// Whether it comes from a large search, so that this one is probably large too.
     pub(super) expects_large: bool,
+    /// See [`Hints::automata`](crate::Hints::automata).
+    pub(super) automata: Option<Continuation>,
     pub(super) observer: Option<Observer>,
     pub(super) threads: usize,
 }
 
 impl Strategy {
-    pub(super) fn new(pass: &Pass, threads: usize) -> Strategy {
+    pub(super) fn new(pass: &Pass, limits: &Limits, threads: usize) -> Strategy {
         let reduces = pass.program.properties.selected.is_none();
         let mut symmetric = match reduces {
             true => symmetry::interchangeable(&pass.program),
@@ -58,6 +70,12 @@ impl Strategy {
                 .as_ref()
                 .is_some_and(|it| it.is_from_large_search),
             failures: BTreeMap::new(),
+            slice: OnceCell::new(),
+            suspended: BTreeMap::new(),
+            relaxed_zones: (limits.states).map_or(usize::MAX, |most| {
+                most.saturating_sub(limits.spent.states) / 16 * 15
+            }),
+            automata: pass.hints.automata.clone(),
             observer: pass.hints.observer.clone(),
             threads,
         };

@@ -309,6 +309,11 @@ impl Monitors {
         self.ghost.bases.is_inexact(memory, signal)
     }
 
+    /// Whether a checked property depends on which attempts are open.
+    pub fn tracks_attempts(&self) -> bool {
+        !self.ghost.attempts.askers.is_empty()
+    }
+
     /// Whether the liveness marks tell clients apart, which rules out client symmetry.
     pub fn names_clients(&self) -> bool {
         self.liveness.names_clients

@@ -12,8 +12,8 @@ pub(crate) struct StateLimit {
     pub states: usize,
     /// Whether all searches share `states` instead, and count each zone by its [`weight`].
     pub is_total: bool,
-    /// Another limit for the properties that hold in lockstep.
-    pub after_lockstep: Option<usize>,
+    /// In ticks, the states of all searches of one check. The properties that hold in lockstep have no other limit.
+    pub per_check: Option<usize>,
     /// If the user limits the states, each search gets an equal share of what is left, among this many.
     pub shares: Option<usize>,
 }
@@ -51,7 +51,7 @@ pub(crate) const OF_VARIANT_FIXES: StateLimit = StateLimit {
     states: 100_000,
     is_total: true,
     // A search with faster steps follows only one that has finished within the total.
-    after_lockstep: Some(6_000_000),
+    per_check: Some(6_000_000),
     shares: None,
 };
 
@@ -75,6 +75,8 @@ pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
     };
     StateLimit {
         states,
+        // The user should not wait much longer for a fix than for the verdict.
+        per_check: Some(own.saturating_mul(4).clamp(2_000_000, 6_000_000)),
         ..OF_VARIANT_FIXES
     }
 }

@@ -110,8 +110,8 @@ impl Session {
                 None => limit.states,
             };
             let (mut query, limits) = (query.clone(), limited(users, states));
-            query.hints.demand.limit_after_lockstep =
-                (limit.after_lockstep).and_then(|states| limited(users, states).states);
+            query.hints.demand.total_states =
+                (limit.per_check).and_then(|states| limited(users, states).states);
             (query.hints.finishes_levels, query.hints.counts_comparisons) = (true, true);
             let found = match &self.backend {
                 Backend::Cluster(..) => self.backend.answer(&query, &limits, self.show_progress),

@@ -153,9 +153,9 @@ impl Round<'_> {
         };
         // Progress has no second round, and faster steps multiply its states.
         let for_progress = first_round / servers;
-        for (properties, states, after_lockstep) in [
+        for (properties, states, per_check) in [
             (safety, self.states / weight, None),
-            (progress, for_progress, Some(3 * for_progress)),
+            (progress, for_progress, Some(5 * for_progress)),
         ] {
             if properties.is_empty() || check.error.is_some() {
                 continue;
@@ -170,7 +170,7 @@ impl Round<'_> {
                 limit: &mut StateLimit {
                     states,
                     is_total: false,
-                    after_lockstep,
+                    per_check,
                     shares: Some(faults_left),
                 },
             });

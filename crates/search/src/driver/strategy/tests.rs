@@ -1,13 +1,14 @@
 //! The choices of the strategy, for invented results.
 
 use fencepost_loader::ModelFile;
-use fencepost_semantics::coverage::{Coverage, Trigger};
+use fencepost_semantics::coverage::Trigger;
 use fencepost_semantics::property::Property::{self, GrantOverlap, LostUpdate, StuckLock};
 use fencepost_test_support::catalogue;
 
 use super::super::approximations::{Approximations, Steps};
+use super::super::sizes::AFTER_FAILURE;
 use super::*;
-use crate::{Counterexample, Findings, Verdict};
+use crate::{Counterexample, Findings, Limit, Verdict};
 use Width::{Lockstep, Model, WithoutPauses};
 
 #[derive(Clone, Copy)]

@@ -8,7 +8,7 @@ use super::channel::Channel;
 use super::fetch;
 use super::session::{ClusterSession, require_same};
 use crate::parallel::Model;
-use crate::parallel::explore::{Explored, explore};
+use crate::parallel::explore::{Exploration, Explored, Summary};
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch};
 use crate::plain_search::Cost;
 use crate::{Failure, Findings, Limits, threads};
@@ -56,8 +56,10 @@ impl ParallelSearch {
         // After a failure, the others must not wait for this process.
         let explored = explore_all(&job, &mut threads::lock(&session.channel))
             .map_err(|failure| session.peers.fail(failure))?;
-        let conclude =
-            || job.conclude(explored.store, &explored.summary, None, Findings::default());
+        let conclude = || {
+            explored.summary.count_since(&Summary::default());
+            job.conclude(explored.store, &explored.summary, None, Findings::default())
+        };
         session.reports().then(conclude).transpose()
     }
 }
@@ -70,7 +72,7 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
         .first
         .values()
         .copied()
-        .filter(|_| job.goal.builds_paths);
+        .filter(|_| job.goal.builds_paths && !all.is_suspended);
     let errors = all.failed_states.iter().map(|failed| failed.cost);
     if let Some(last) = violations.chain(errors).max().filter(|_| !job.is_void()) {
         // Only the first levels were kept, because a proof needs none.
@@ -88,7 +90,8 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
 
 /// The summary is that of all processes.
 fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Explored, Failure> {
-    let mut explored = explore(job, Some(channel), last, &mut |_, _| false)?;
+    let exploration = Exploration::new(job).run(job, Some(channel), last, &mut |_, _| false)?;
+    let mut explored = exploration.finish();
     let system = &job.system;
     let own = (
         std::mem::take(&mut explored.summary),

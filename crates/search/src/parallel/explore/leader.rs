@@ -15,6 +15,7 @@ use crate::parallel::cluster::Channel;
 use crate::parallel::columns::BATCH;
 use crate::parallel::queue::Queue;
 use crate::plain_search::Cost;
+use crate::turn::Size;
 use crate::{Cause, Failure, Limit, Progress, threads};
 
 /// The leader does smaller rounds alone. Small with debug assertions, so that tests use several
@@ -55,8 +56,9 @@ pub(super) struct Position {
     pub(super) levels: Vec<(Cost, Queue)>,
     /// The number of states at the first urgent violation.
     violated_at: Option<u64>,
-    /// The cost at which the search was last suspended.
-    suspended_at: Option<Cost>,
+    has_begun: bool,
+    /// The cost at which the search has last looked for loops.
+    examined_at: Option<Cost>,
 }
 
 type Workers<'a> = [MutexGuard<'a, Worker>];
@@ -65,6 +67,7 @@ type Workers<'a> = [MutexGuard<'a, Worker>];
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Status {
     states: u64,
+    expanded: u64,
     is_cut_off: bool,
     /// Whether the level that was filled has a state.
     has_next: bool,
@@ -82,6 +85,7 @@ impl Status {
         let pending = self.first_pending.into_iter().chain(other.first_pending);
         Status {
             states: self.states + other.states,
+            expanded: self.expanded + other.expanded,
             is_cut_off: self.is_cut_off || other.is_cut_off,
             has_next: self.has_next || other.has_next,
             first_pending: pending.min(),
@@ -111,11 +115,11 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         }
     }
 
-    /// Returns whether the search is only suspended, before the first state with more faults.
+    /// Returns whether the search only waits for a look at its loops, before the first state with more faults.
     pub(super) fn run(mut self) -> Result<bool, Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
-        if self.at.suspended_at.is_none()
+        if !mem::replace(&mut self.at.has_begun, true)
             && job.locality.owner_of(&job.initial.canonical, processes) == process
         {
             let received = &mut threads::lock(&shared.lanes[0]).received;
@@ -138,7 +142,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                     self.scan_frontier(&mut workers);
                     break;
                 }
-                if self.suspends(status) {
+                if self.looks_for_loops(status) {
                     return Ok(true);
                 }
                 if self.is_last(status) || !self.open(status, &mut workers) {
@@ -196,6 +200,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         };
         for worker in workers {
             own = own.merge(Status {
+                expanded: worker.summary.expanded,
                 has_next: worker.sink.next.len() > 0,
                 first_pending: worker.sink.later.keys().next().copied(),
                 violated: worker.summary.first.keys().map(|bit| 1 << bit).sum(),
@@ -219,14 +224,14 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         lanes.map(|lane| threads::lock(lane).len()).sum()
     }
 
-    fn suspends(&mut self, status: Status) -> bool {
+    fn looks_for_loops(&mut self, status: Status) -> bool {
         let cost = self.at.round.filled;
         !(status.has_next || status.has_error || status.is_void)
             && status
                 .first_pending
                 .is_some_and(|next| next.faults > cost.faults)
             && self.shared.job.looks_for_loops_early()
-            && self.at.suspended_at.replace(cost) != Some(cost)
+            && self.at.examined_at.replace(cost) != Some(cost)
     }
 
     /// Whether the search ends with the level that was expanded. Ending only there makes its result deterministic.
@@ -238,16 +243,25 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         let (urgent, enough) = job.goal.urgent;
         let is_past_violation = violated.iter().any(|id| urgent.contains(id))
             && status.states >= 2 * *self.at.violated_at.get_or_insert(status.states);
-        self.at.summary.is_answered = status.is_void
+        let is_answered = status.is_void
             || is_past_violation && status.states > enough as u64
             || job.goal.until.is_met(job.system.checks().asked, violated)
             || job
                 .goal
                 .enough_states
                 .is_some_and(|it| status.states > it as u64);
-        self.at.summary.is_answered
+        let ends = is_answered
             || status.has_error
-            || self.last.is_some_and(|last| self.at.round.filled >= last)
+            || self.last.is_some_and(|last| self.at.round.filled >= last);
+        let size = Size::of(status.states, status.expanded);
+        let summary = &mut self.at.summary;
+        summary.is_suspended = !ends
+            && self.last.is_none()
+            && (status.has_next || status.first_pending.is_some())
+            && job.budget.too_many(size.states).is_none()
+            && job.goal.turn.is_some_and(|turn| turn.is_over(size));
+        summary.is_answered = is_answered || summary.is_suspended;
+        ends || summary.is_suspended
     }
 
     /// Opens the level that was filled, and chooses the next. Returns false if there is none.

@@ -71,51 +71,89 @@ impl Shared<'_> {
     }
 }
 
-/// Explores this process's states. With `last`, it ends at that cost, and keeps every level.
-///
-/// `has_loops` gets the transitions with each number of faults, and can end the search.
-pub(super) fn explore(
-    job: &Job,
-    mut channel: Option<&mut Channel>,
-    last: Option<Cost>,
-    has_loops: &mut dyn FnMut(&mut Store, Option<EdgeLog>) -> bool,
-) -> Result<Explored, Failure> {
-    let mut shared = Shared {
-        job,
-        store: Store::new(job),
-        process: channel.as_deref().map_or((0, 1), Channel::process),
-        workers: (0..job.threads).map(|_| OnceLock::new()).collect(),
-        lanes: (0..job.threads).map(|_| Mutex::default()).collect(),
-        has_multi_faults: AtomicBool::new(false),
-        is_halted: AtomicBool::new(false),
-    };
-    let _deadline = job.budget.deadline().enter();
-    let mut position = Position::default();
-    loop {
-        let (team, channel, at) = (&shared, channel.as_deref_mut(), &mut position);
-        if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run())? {
-            break;
-        }
-        let workers = shared.workers.iter().filter_map(OnceLock::get);
-        let logs = workers
-            .map(|worker| threads::lock(worker).take_log(job))
-            .collect();
-        if has_loops(&mut shared.store, EdgeLog::join(logs)) {
-            position.summary.is_answered = true;
-            break;
+/// The states that a process has found, and how far it has expanded them.
+pub(super) struct Exploration {
+    store: Store,
+    workers: Vec<OnceLock<Mutex<Worker>>>,
+    lanes: Vec<Mutex<Lane>>,
+    has_multi_faults: AtomicBool,
+    position: Position,
+}
+
+impl Exploration {
+    pub(super) fn new(job: &Job) -> Exploration {
+        Exploration {
+            store: Store::new(job),
+            workers: (0..job.threads).map(|_| OnceLock::new()).collect(),
+            lanes: (0..job.threads).map(|_| Mutex::default()).collect(),
+            has_multi_faults: AtomicBool::new(false),
+            position: Position::default(),
         }
     }
-    let (mut summary, levels) = (position.summary, position.levels);
-    let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
-    let logs: Vec<_> = workers
-        .filter_map(|worker| worker.into_inner().ok())
-        .map(|worker| worker.finish(&mut summary))
-        .collect();
-    summary.states = shared.store.len();
-    Ok(Explored {
-        store: shared.store,
-        summary,
-        edges: EdgeLog::join(logs),
-        levels,
-    })
+
+    /// Goes on until the job's goal is met. With `last`, it ends at that cost, and keeps every level.
+    ///
+    /// `has_loops` gets the transitions with each number of faults, and can end the search.
+    pub(super) fn run(
+        self,
+        job: &Job,
+        mut channel: Option<&mut Channel>,
+        last: Option<Cost>,
+        has_loops: &mut dyn FnMut(&mut Store, Option<EdgeLog>) -> bool,
+    ) -> Result<Exploration, Failure> {
+        let mut shared = Shared {
+            job,
+            store: self.store,
+            process: channel.as_deref().map_or((0, 1), Channel::process),
+            workers: self.workers,
+            lanes: self.lanes,
+            has_multi_faults: self.has_multi_faults,
+            is_halted: AtomicBool::new(false),
+        };
+        let _deadline = job.budget.deadline().enter();
+        let mut position = self.position;
+        (position.summary.is_answered, position.summary.is_suspended) = (false, false);
+        loop {
+            let (team, channel, at) = (&shared, channel.as_deref_mut(), &mut position);
+            if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run())? {
+                break;
+            }
+            let workers = shared.workers.iter().filter_map(OnceLock::get);
+            let logs = workers
+                .map(|worker| threads::lock(worker).take_log(job))
+                .collect();
+            if has_loops(&mut shared.store, EdgeLog::join(logs)) {
+                position.summary.is_answered = true;
+                break;
+            }
+        }
+        Ok(Exploration {
+            store: shared.store,
+            workers: shared.workers,
+            lanes: shared.lanes,
+            has_multi_faults: shared.has_multi_faults,
+            position,
+        })
+    }
+
+    pub(super) fn summary(&self) -> Summary {
+        let mut summary = self.position.summary.clone();
+        for worker in self.workers.iter().filter_map(OnceLock::get) {
+            summary.merge(threads::lock(worker).summary.clone());
+        }
+        summary.states = self.store.len();
+        summary
+    }
+
+    pub(super) fn finish(self) -> Explored {
+        let summary = self.summary();
+        let workers = self.workers.into_iter().filter_map(OnceLock::into_inner);
+        let workers = workers.filter_map(|worker| worker.into_inner().ok());
+        Explored {
+            store: self.store,
+            summary,
+            edges: EdgeLog::join(workers.map(Worker::into_log).collect()),
+            levels: self.position.levels,
+        }
+    }
 }

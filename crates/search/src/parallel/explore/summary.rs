@@ -21,6 +21,8 @@ pub(in crate::parallel) struct Summary {
     pub(in crate::parallel) cut_off: Option<Limit>,
     /// Whether the search stopped because it had its answer, or must be repeated.
     pub(in crate::parallel) is_answered: bool,
+    /// Whether it stopped only because its turn was over.
+    pub(in crate::parallel) is_suspended: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -49,5 +51,21 @@ impl Summary {
         self.failed_states.extend(other.failed_states);
         self.cut_off = self.cut_off.or(other.cut_off);
         self.is_answered |= other.is_answered;
+        self.is_suspended |= other.is_suspended;
+    }
+
+    /// A search that stops early counts the states up to its last level.
+    pub(in crate::parallel) fn counted_states(&self) -> u64 {
+        if self.is_answered {
+            self.expanded
+        } else {
+            self.states
+        }
+    }
+
+    /// Reports the work since an earlier summary of the same search.
+    pub(in crate::parallel) fn count_since(&self, earlier: &Summary) {
+        let states = self.counted_states() - earlier.counted_states();
+        crate::meter::count(states, self.transitions - earlier.transitions);
     }
 }

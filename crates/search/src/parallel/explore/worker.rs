@@ -196,8 +196,7 @@ impl Worker {
         Some(log)
     }
 
-    pub(super) fn finish(self, summary: &mut Summary) -> Option<EdgeLog> {
-        summary.merge(self.summary);
+    pub(super) fn into_log(self) -> Option<EdgeLog> {
         self.recorder.map(Recorder::into_log)
     }
 }

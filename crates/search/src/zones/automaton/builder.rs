@@ -145,7 +145,7 @@ impl Automaton {
             effects.push(effect_number);
         }
         self.cache.source = Some((from, source, highest));
-        if self.role.shares_results() {
+        if self.keeps_results() {
             spin_lock(&self.store).keep(from, number, &built, &effects);
         }
         built
@@ -165,9 +165,11 @@ impl Automaton {
             return (error, 0, 0);
         };
         // Most edges execute nothing new, and so need no memory for it.
-        if !has_noted(&self.coverage, &step.lines, &step.branches) {
-            findings.executed.lines.extend(step.lines);
-            findings.executed.branches.extend(step.branches);
+        if self.options.shared_with.is_some()
+            || !has_noted(&self.coverage, &step.lines, &step.branches)
+        {
+            findings.lines.extend(step.lines);
+            findings.branches.extend(step.branches);
         }
         findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
         if self.options.is_relaxed {

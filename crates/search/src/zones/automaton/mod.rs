@@ -5,6 +5,7 @@
 
 mod builder;
 mod helpers;
+mod sharing;
 mod states;
 mod store;
 
@@ -15,7 +16,7 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 
-use fencepost_language::program::{ClassId, Pc, Program, ThreadId};
+use fencepost_language::program::{ClassId, ClientId, Pc, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Symmetry, Timer};
 use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState};
@@ -33,6 +34,7 @@ use super::memory_guard::{self, MemoryGuard};
 use super::rates::Rates;
 use super::windows::Windows;
 use crate::threads::spin_lock;
+use crate::turn::Continuation;
 
 pub(super) const INITIAL: LocationId = 0;
 
@@ -86,6 +88,8 @@ pub(super) struct Options {
     pub(super) reliable: BTreeSet<ThreadId>,
     /// How many threads of this process may build its edges. That changes no result.
     pub(super) threads: usize,
+    /// Present if other searches [share](sharing) its store, with the sets of clients that it renames.
+    shared_with: Option<Vec<Vec<ClientId>>>,
 }
 
 struct Location {
@@ -132,9 +136,35 @@ impl Executed {
 
 impl Automaton {
     pub(super) fn new(product: Product, symmetric: &Interchangeable) -> Automaton {
+        Automaton::in_store(product, symmetric, Arc::default())
+    }
+
+    /// With `earlier`, it builds no edge again that a search with another length of pause has left there.
+    pub(super) fn of_round(
+        product: Product,
+        symmetric: &Interchangeable,
+        merges_wakeups: bool,
+        earlier: Option<&Continuation>,
+    ) -> Automaton {
+        let shared =
+            earlier.and_then(|all| sharing::store(all, &product, symmetric, merges_wakeups));
+        let shared_with = shared.is_some().then(|| symmetric.clients.clone());
+        let mut automaton = Automaton::in_store(product, symmetric, shared.unwrap_or_default());
+        (
+            automaton.options.merges_wakeups,
+            automaton.options.shared_with,
+        ) = (merges_wakeups, shared_with);
+        automaton
+    }
+
+    fn in_store(
+        product: Product,
+        symmetric: &Interchangeable,
+        store: Arc<Mutex<Store>>,
+    ) -> Automaton {
         let coverage = Arc::new(CoverageRecorder::of(&product.world.program));
         let symmetry = Symmetry::new(&product, symmetric);
-        let mut automaton = Automaton::empty(product, symmetry, Arc::default(), coverage);
+        let mut automaton = Automaton::empty(product, symmetry, store, coverage);
         automaton.intern(&mut automaton.product.initial(), None);
         automaton
     }
@@ -326,13 +356,32 @@ impl Automaton {
         id
     }
 
-    /// Executes an action, unless another thread has.
+    fn keeps_results(&self) -> bool {
+        match self.role {
+            Role::Alone => self.options.shared_with.is_some(),
+            Role::Helped(_) | Role::Helper(_) => self.role.shares_results(),
+        }
+    }
+
+    fn takes_results(&self) -> bool {
+        match (&self.role, &self.options.shared_with) {
+            (Role::Alone, None) => false,
+            (Role::Helped(_), None) | (Role::Helper(_), _) => true,
+            // Only executing an action records the subjects of the properties.
+            (_, Some(renamed)) => self
+                .product
+                .monitors()
+                .subjects()
+                .absent(renamed)
+                .is_empty(),
+        }
+    }
+
+    /// Executes an action, unless another thread or search has.
     fn result(&mut self, from: LocationId, action: usize) -> Built {
         let state = self.state_id(from);
-        let known = match self.role {
-            Role::Alone => None,
-            Role::Helped(_) | Role::Helper(_) => spin_lock(&self.store).result(state, action),
-        };
+        let kept = || spin_lock(&self.store).result(state, action, &self.coverage);
+        let known = self.takes_results().then(kept).flatten();
         known.unwrap_or_else(|| {
             let actions = Arc::clone(self.listed(from));
             self.build(state, action, &actions.all[action])
@@ -358,7 +407,7 @@ impl Automaton {
         }
         self.has_merged |= built.has_merged;
         // What a helper takes does not count.
-        if built.findings != Findings::default() && !matches!(self.role, Role::Helper(_)) {
+        if built.findings.has_news(&self.coverage) && !matches!(self.role, Role::Helper(_)) {
             self.pending.insert((from, action), built.findings);
         }
         let result = self.locations[from].results[action].insert(Executed {
@@ -392,8 +441,8 @@ impl Automaton {
             self.product.cutoffs.merge(findings.cutoffs);
             self.coverage.note(
                 &actions.all[action].event,
-                &findings.executed.lines,
-                &findings.executed.branches,
+                &findings.lines,
+                &findings.branches,
             );
             self.inexact_ranks = self.inexact_ranks.or(findings.inexact_ranks);
         }

@@ -4,7 +4,8 @@ use std::hash::Hash;
 use std::mem::take;
 use std::sync::Arc;
 
-use fencepost_semantics::interpreter::timed::Timer;
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::timed::{Site, Timer};
 use fencepost_semantics::interpreter::{
     ClientState, Message, ProductState, ServiceState, State, ThreadState,
 };
@@ -108,6 +109,22 @@ pub(super) fn narrow(number: usize) -> u32 {
 }
 
 impl States {
+    /// Gives the pauses of all states this length. Their numbers stay, because all had the same length before.
+    pub(super) fn set_pause_length(&mut self, length: Nanos) {
+        let with_length = |list: Arc<[Timer]>| {
+            let mut list = list.to_vec();
+            let pauses = list
+                .iter_mut()
+                .filter(|timer| matches!(timer.site, Site::Pause(_)));
+            pauses.for_each(|timer| timer.most = length);
+            list.into()
+        };
+        self.timers = take(&mut self.timers)
+            .into_iter()
+            .map(with_length)
+            .collect();
+    }
+
     /// Returns the state's number, and leaves it as it is. New states get consecutive numbers. It is fastest if the
     /// state resembles the one with the number `similar`.
     pub(super) fn insert(&mut self, node: &mut ProductState, similar: Option<usize>) -> usize {

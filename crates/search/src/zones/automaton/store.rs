@@ -7,8 +7,8 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::program::ClassId;
-use fencepost_semantics::interpreter::ExecutedCode;
+use fencepost_language::program::{ClassId, CodeId, Pc};
+use fencepost_semantics::coverage::{CoverageRecorder, has_noted};
 use foldhash::fast::FixedState;
 use smallvec::SmallVec;
 
@@ -19,12 +19,22 @@ use crate::zones::edge::Effect;
 pub(super) type StateId = usize;
 
 /// What the execution of an action has shown.
-#[derive(Clone, Default, PartialEq)]
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub(super) struct Findings {
     pub(super) cutoffs: u32,
-    /// Without the code that was known to be covered.
-    pub(super) executed: ExecutedCode,
+    /// Unless the store is shared with later searches, without the code that was known to be covered.
+    pub(super) lines: Vec<(CodeId, Pc)>,
+    pub(super) branches: Vec<(CodeId, Pc, bool)>,
     pub(super) inexact_ranks: Option<ClassId>,
+}
+
+impl Findings {
+    /// Whether it adds to what a search has recorded.
+    pub(super) fn has_news(&self, coverage: &CoverageRecorder) -> bool {
+        self.cutoffs != 0
+            || self.inexact_ranks.is_some()
+            || !has_noted(coverage, &self.lines, &self.branches)
+    }
 }
 
 /// The result of an action.
@@ -39,6 +49,13 @@ pub(super) struct Built {
 /// A state and one of its actions.
 type Key = [u32; 2];
 
+/// A [`Built`] in the store.
+struct Kept {
+    edges: Range<u32>,
+    has_merged: bool,
+    findings: u32,
+}
+
 #[derive(Default)]
 pub(super) struct Store {
     pub(super) states: States,
@@ -47,11 +64,11 @@ pub(super) struct Store {
     /// For each state, the number of its list of actions plus 1, or 0 until that is known.
     actions: Vec<u32>,
 
-    // The results that one thread has kept for the others.
-    results: HashMap<Key, (Range<u32>, bool), FixedState>,
+    // The results that one thread has kept for the others, or for later searches.
+    results: HashMap<Key, Kept, FixedState>,
     /// The numbers of a target and an effect.
     edges: Vec<[u32; 2]>,
-    findings: HashMap<Key, Findings, FixedState>,
+    findings: Table<Findings>,
     /// For each state, whether a thread has looked for its busy loops.
     is_examined: Vec<bool>,
 }
@@ -88,29 +105,39 @@ impl Store {
         !std::mem::replace(&mut self.is_examined[state], true)
     }
 
-    pub(super) fn result(&self, state: StateId, action: usize) -> Option<Built> {
-        let key = [state, action].map(narrow);
-        let (range, has_merged) = self.results.get(&key)?;
-        let edges = self.edges[range.start as usize..range.end as usize].iter();
+    /// Its findings are empty unless they add to the coverage, or have a cutoff.
+    pub(super) fn result(
+        &self,
+        state: StateId,
+        action: usize,
+        coverage: &CoverageRecorder,
+    ) -> Option<Built> {
+        let kept = self.results.get(&[state, action].map(narrow))?;
+        let edges = self.edges[kept.edges.start as usize..kept.edges.end as usize].iter();
         let edge =
             |[to, effect]: &[u32; 2]| (*to as usize, Arc::clone(&self.effects[*effect as usize]));
+        let findings = Some(&self.findings[kept.findings as usize]);
+        let findings = findings.filter(|findings| findings.has_news(coverage));
         Some(Built {
             edges: edges.map(edge).collect(),
-            has_merged: *has_merged,
-            findings: self.findings.get(&key).cloned().unwrap_or_default(),
+            has_merged: kept.has_merged,
+            findings: findings.cloned().unwrap_or_default(),
         })
     }
 
     /// `effects` has the numbers of the result's effects.
     pub(super) fn keep(&mut self, state: StateId, action: usize, built: &Built, effects: &[usize]) {
-        let (key, first) = ([state, action].map(narrow), narrow(self.edges.len()));
+        let first = narrow(self.edges.len());
         let edges = built.edges.iter().zip(effects);
         self.edges
             .extend(edges.map(|(edge, effect)| [edge.0, *effect].map(narrow)));
-        let range = first..narrow(self.edges.len());
-        self.results.insert(key, (range, built.has_merged));
-        if built.findings != Findings::default() {
-            self.findings.insert(key, built.findings.clone());
-        }
+        let known = self.findings.get_index_of(&built.findings);
+        let findings = known.unwrap_or_else(|| self.findings.insert_full(built.findings.clone()).0);
+        let kept = Kept {
+            edges: first..narrow(self.edges.len()),
+            has_merged: built.has_merged,
+            findings: narrow(findings),
+        };
+        self.results.insert([state, action].map(narrow), kept);
     }
 }

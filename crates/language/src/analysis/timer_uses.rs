@@ -1,0 +1,165 @@
+//! How a program uses its `timer` variables, and which threads do nothing but keep them running.
+
+use crate::program::control_flow::successors;
+use crate::program::operands::{Access, Operand};
+use crate::program::{
+    Base, Call, CallTarget, ClientKind, CodeId, Expr, Instruction, Literal, Place, Program, Type,
+};
+
+fn has_timer(ty: &Type) -> bool {
+    match ty {
+        Type::Queue(member, _) | Type::Set(member, _) | Type::Table(_, member) => has_timer(member),
+        Type::Record(fields) => fields.iter().any(|(_, field)| has_timer(field)),
+        _ => matches!(ty, Type::Timer(_)),
+    }
+}
+
+fn is_timer_read(operand: Operand<'_>) -> bool {
+    matches!(operand, Operand::Place(place, Access::Read | Access::Update) if has_timer(&place.ty))
+}
+
+/// Whether the value of an operand depends on a timer, other than through a yes-or-no test.
+fn exposes_timer(operand: Operand<'_>) -> bool {
+    match operand {
+        Operand::Expr(Expr::IsRunning(_) | Expr::Less(..) | Expr::Is(..)) => false,
+        _ => is_timer_read(operand) || operand.children().into_iter().any(exposes_timer),
+    }
+}
+
+impl Expr {
+    pub(crate) fn reads_timer(&self) -> bool {
+        Operand::Expr(self).subtree().any(is_timer_read)
+    }
+
+    /// Whether it is a test of a timer, or a comparison of one.
+    pub(crate) fn is_timer_test(&self) -> bool {
+        matches!(self, Expr::IsRunning(_) | Expr::Less(..) | Expr::Is(..))
+            && self.operands().into_iter().any(exposes_timer)
+    }
+
+    /// Whether it is `left of` a timer, and not of a lease.
+    pub(crate) fn is_rest_of_timer(&self) -> bool {
+        matches!(self, Expr::LeftOf(place) if has_timer(&place.ty))
+    }
+
+    fn filters_by_timer(&self) -> bool {
+        matches!(self, Expr::First(_, Some((_, filter)))
+            | Expr::Pick(_, Some((_, filter)))
+            | Expr::AnyOf(_, Some((_, filter))) if filter.reads_timer())
+    }
+}
+
+impl Instruction {
+    pub(crate) fn reads_timer(&self) -> bool {
+        self.operands().any(is_timer_read)
+    }
+
+    /// Whether it takes more from a timer than the result of a test, a timeout, or the end of a hold.
+    fn measures_timer(&self) -> bool {
+        match self {
+            Instruction::Set(place, Expr::Load(_)) if matches!(place.ty, Type::Timer(_)) => false,
+            Instruction::Hold { with, .. } => with.iter().map(Operand::Expr).any(exposes_timer),
+            Instruction::Call(call) | Instruction::Send(call) => {
+                let is_timeout = |operand: &Operand<'_>| {
+                    (operand.as_expr().zip(call.within.as_ref())).is_some_and(|(expr, within)| {
+                        std::ptr::eq(expr, within)
+                            && within.is_rest_of_timer()
+                            && within.is_infallible(&[])
+                    })
+                };
+                let mut operands = Operand::of(self).into_iter();
+                operands.any(|operand| !is_timeout(&operand) && exposes_timer(operand))
+                    || matches!(&call.to, CallTarget::Those(_, filter) if filter.reads_timer())
+            }
+            _ => Operand::of(self).into_iter().any(exposes_timer),
+        }
+    }
+}
+
+impl Program {
+    /// Whether a nondeterministic choice can stand for each use of a timer. A filter cannot choose, and an operation
+    /// must resume as soon as its condition holds.
+    pub(crate) fn only_tests_timers(&self) -> bool {
+        let mut filters = false;
+        self.each_expression(&mut |_, expr| filters |= expr.filters_by_timer());
+        let operations = self.services.iter().flat_map(|service| &service.operations);
+        let mut of_operations = operations.flat_map(|operation| &self.code(operation.code).lines);
+        let awaits_timer =
+            |line: &Instruction| matches!(line, Instruction::WaitUntil(_)) && line.reads_timer();
+        let mut lines = self.codes.iter().flat_map(|code| &code.lines);
+        !filters && !of_operations.any(awaits_timer) && !lines.any(Instruction::measures_timer)
+    }
+
+    /// Whether only timers show what a thread does, and it has no error. No other code tests whether it runs, and no
+    /// monitor follows its work.
+    pub(crate) fn only_serves_timers(&self, kind: &ClientKind, number: u8) -> bool {
+        let thread = &kind.threads[usize::from(number)];
+        let lines = kind.codes().flat_map(|code| &self.code(code).lines);
+        let mut expressions = lines.flat_map(Instruction::expressions);
+        let mut workers = self.annotations.work.workers.iter();
+        (self.code(thread.code).lines.iter()).all(|line| match line {
+            Instruction::Call(call) | Instruction::Send(call) => self.is_unobservable_call(call),
+            _ => self.is_unobservable(line),
+        }) && (thread.stopped || !self.is_started(kind, number))
+            && !workers.any(|(code, _)| *code == thread.code)
+            && !expressions.any(|expr| *expr == Expr::IsStopped(number))
+    }
+
+    fn is_unobservable_call(&self, call: &Call) -> bool {
+        let code = self.callee(call).code;
+        let mut arguments = call.args.iter().zip(&self.code(code).locals);
+        let is_constant = |expr: &Expr| matches!(expr, Expr::Value(_));
+        let has_target = match &call.to {
+            CallTarget::One(server) => is_constant(server),
+            CallTarget::AnyOne | CallTarget::All => true,
+            CallTarget::Others | CallTarget::Those(..) => false,
+        };
+        has_target
+            && arguments.all(|(argument, parameter)| argument.fits(&parameter.ty))
+            && call.destinations().all(is_private)
+            && (call.within.iter()).all(|within| within.is_infallible(&[]))
+            && !self.has_loop(code)
+            && (self.code(code).lines.iter()).all(|line| self.is_unobservable(line))
+    }
+
+    fn has_loop(&self, code: CodeId) -> bool {
+        let lines = &self.code(code).lines;
+        (0..lines.len()).any(|at| successors(lines, at).iter().any(|next| *next <= at))
+    }
+
+    /// Whether a line changes only timers and locals, and cannot fail.
+    fn is_unobservable(&self, line: &Instruction) -> bool {
+        match line {
+            Instruction::Branch(test, _) | Instruction::WaitUntil(test) => test.is_infallible(&[]),
+            Instruction::Set(place, value) => is_private(place) && value.fits(&place.ty),
+            Instruction::StartTimer(place, Expr::Value(_)) => is_private(place),
+            Instruction::Return(values) => values.iter().all(|value| value.is_infallible(&[])),
+            Instruction::Wait { .. } => self.is_constant_wait(line),
+            _ => matches!(
+                line,
+                Instruction::Step
+                    | Instruction::Jump(_)
+                    | Instruction::Either(_)
+                    | Instruction::Refuse
+                    | Instruction::NoAnswer
+                    | Instruction::WaitAny
+                    | Instruction::NextTick
+                    | Instruction::Stop
+                    | Instruction::End
+            ),
+        }
+    }
+
+    /// Whether a line is a `wait` with constant bounds. In ticks, a thread's wait of 0 is an error.
+    pub(crate) fn is_constant_wait(&self, line: &Instruction) -> bool {
+        matches!(line, Instruction::Wait {
+            least: Expr::Value(Literal::Number(least)),
+            most: None | Some(Expr::Value(_)),
+        } if *least > 0 || self.timing.is_some())
+    }
+}
+
+fn is_private(place: &Place) -> bool {
+    (matches!(place.base, Base::Local(_)) || matches!(place.ty, Type::Timer(_)))
+        && place.has_valid_indexes(&[])
+}

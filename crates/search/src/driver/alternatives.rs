@@ -1,0 +1,115 @@
+//! The searches that may decide a property more cheaply than a large search, which is suspended for them.
+//!
+//! - A proof of safety is tried on the [slice without timing](crate::slice), as long as that may make the whole search needless.
+//! - A proof of progress waits for a short search for a loop.
+//!
+//! The large search then continues where it was. A small one is never suspended.
+
+use fencepost_semantics::property::{CheckId, CheckSet};
+
+use super::approximations::Width;
+use super::board::{Aim, Attempt, Board, Status};
+use super::groups;
+use super::sizes::{BEFORE_LOOPS, FIRST_SUSPENSION, PROBE};
+use crate::turn::{Size, Turn};
+
+/// When to suspend a search, if an alternative is left for one of its properties.
+pub(super) fn turn(board: &Board, attempt: Attempt) -> Option<Turn> {
+    let earlier = board.searches.iter().filter(|(other, _)| {
+        other.width == attempt.width && attempt.asked.iter().any(|id| other.asked.contains(id))
+    });
+    let sizes = earlier.filter_map(|(_, found)| Some(found.suspended?.states));
+    let states = FIRST_SUSPENSION.max(4 * sizes.max().unwrap_or(0));
+    let open = open(board, attempt);
+    if may_slice_all(board, open) {
+        Some(Turn::of(states))
+    } else {
+        let has_loop_left = open.iter().any(|id| lacks_loop_search(board, attempt, id));
+        has_loop_left.then_some(Turn::of(BEFORE_LOOPS))
+    }
+}
+
+/// The next alternative to the search that was suspended last.
+pub(super) fn next(board: &Board) -> Option<Attempt> {
+    let last = last_main_search(board)?;
+    let (suspended, found) = &board.searches[last];
+    let size = found.suspended?;
+    let mut since = board.searches[last + 1..].iter();
+    let has_had_turn = since.any(|(_, found)| found.suspended.is_some());
+    let slice = (!has_had_turn).then(|| on_slice(board, *suspended, size));
+    let has_waited = size.states > BEFORE_LOOPS;
+    (slice.flatten()).or_else(|| has_waited.then(|| for_loop(board, *suspended))?)
+}
+
+/// The properties with which an attempt continues the suspended search. They include those that an alternative has
+/// decided, because a new search without their monitors would rarely make up for the lost states.
+pub(super) fn continued(board: &Board, attempt: Attempt) -> Option<CheckSet> {
+    let (last, found) = &board.searches[last_main_search(board)?];
+    let has_liveness = |asked: CheckSet| asked.iter().any(CheckId::is_liveness);
+    let is_same = (last.aim, last.width) == (attempt.aim, attempt.width)
+        && attempt.asked.iter().all(|id| last.asked.contains(id))
+        && has_liveness(attempt.asked) == has_liveness(last.asked);
+    (found.suspended.is_some() && is_same).then_some(last.asked)
+}
+
+/// Whether an attempt looks for a loop while another search is suspended, whose states it must not displace.
+pub(super) fn is_loop_search(board: &Board, attempt: Attempt) -> bool {
+    let is_suspended = |last: usize| board.searches[last].1.suspended.is_some();
+    attempt.aim == Aim::Counterexample && last_main_search(board).is_some_and(is_suspended)
+}
+
+/// The position of the last search that was no alternative.
+fn last_main_search(board: &Board) -> Option<usize> {
+    board.searches.iter().rposition(|(attempt, _)| {
+        attempt.width != Width::WithoutTiming && attempt.aim != Aim::Counterexample
+    })
+}
+
+fn may_slice_all(board: &Board, open: CheckSet) -> bool {
+    let may_slice = |id| !board.rows[&id].needs_timing && board.programs.may_slice(id);
+    !open.is_empty() && open.iter().all(may_slice)
+}
+
+fn open(board: &Board, attempt: Attempt) -> CheckSet {
+    (attempt.asked).filter(|id| board.rows[&id].status == Status::Open)
+}
+
+/// Each monitor has its own search, because the slice is small enough that their product would dominate.
+fn on_slice(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
+    let (slice, asked) = (board.programs.slice()?, open(board, suspended));
+    may_slice_all(board, asked).then(|| Attempt {
+        aim: Aim::Shortcut,
+        width: Width::WithoutTiming,
+        asked: groups::with_one_monitor(&slice.program, asked),
+        states: None,
+        turn: Some(Turn::against(size)),
+        builds_lassos: false,
+    })
+}
+
+fn lacks_loop_search(board: &Board, proof: Attempt, id: CheckId) -> bool {
+    let mut searches = board.searches.iter();
+    id.is_liveness()
+        && !proof.builds_lassos
+        && narrowest_open(board, id).can_refute()
+        && !searches.any(|(other, _)| other.builds_lassos && other.asked.contains(id))
+}
+
+fn narrowest_open(board: &Board, id: CheckId) -> Width {
+    board.programs.after(board.rows[&id].holds_at)
+}
+
+fn for_loop(board: &Board, suspended: Attempt) -> Option<Attempt> {
+    let open = open(board, suspended).filter(|id| lacks_loop_search(board, suspended, id));
+    let first = open.iter().next()?;
+    let width = narrowest_open(board, first);
+    let asked = open.filter(|id| narrowest_open(board, id) == width);
+    Some(Attempt {
+        aim: Aim::Counterexample,
+        width,
+        asked: groups::with_same_lassos(board.programs.program(width), first, asked),
+        states: Some(PROBE),
+        turn: None,
+        builds_lassos: true,
+    })
+}

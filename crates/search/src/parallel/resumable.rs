@@ -1,0 +1,76 @@
+//! [`Resumable`]: a search in one process, which can go on after it has ended for lack of states.
+
+use std::sync::Arc;
+
+use super::explore::{Exploration, Summary};
+use super::goal::Goal;
+use super::job::Job;
+use crate::failure::Failure;
+use crate::findings::{Findings, Stop};
+
+pub(crate) struct Resumable {
+    job: Arc<Job>,
+    exploration: Exploration,
+    /// The lassos that were found before the end of the exploration.
+    loops: Findings,
+    /// The number of states at the last look for those.
+    examined: u64,
+    /// The part of the exploration that earlier runs have reported as their work.
+    counted: Summary,
+}
+
+/// The result of one run.
+pub(crate) struct Outcome {
+    pub(crate) findings: Findings,
+    /// Present if the search can go on.
+    pub(crate) rest: Option<Resumable>,
+}
+
+impl Resumable {
+    pub(super) fn new(job: Arc<Job>) -> Resumable {
+        Resumable {
+            exploration: Exploration::new(&job),
+            job,
+            loops: Findings::default(),
+            examined: 0,
+            counted: Summary::default(),
+        }
+    }
+
+    /// The same search with another goal, which must have the same [mode](Goal::mode).
+    pub(crate) fn with_goal(mut self, goal: Goal) -> Option<Resumable> {
+        let job = Arc::get_mut(&mut self.job).filter(|job| job.goal.mode == goal.mode)?;
+        job.goal = goal;
+        Some(self)
+    }
+
+    pub(crate) fn run(mut self) -> Result<Outcome, Failure> {
+        let (job, mut result) = (&self.job, Ok(false));
+        self.exploration = self.exploration.run(job, None, None, &mut |store, edges| {
+            // Without the log, each look covers all states again.
+            if edges.is_some() || store.len() >= 2 * self.examined {
+                self.examined = store.len();
+                result = job.find_early_lassos(store, edges, &mut self.loops);
+            }
+            result != Ok(false)
+        })?;
+        let has_loops = result? || !self.loops.violations.is_empty();
+        let summary = self.exploration.summary();
+        summary.count_since(&self.counted);
+        let findings = job.sum_up(&summary);
+        let has_news = has_loops
+            || job.is_void()
+            || !summary.first.is_empty()
+            || !summary.failed_states.is_empty();
+        if summary.is_suspended || findings.stop == Stop::Answered && !has_news {
+            self.counted = summary;
+            let rest = Some(self);
+            return Ok(Outcome { findings, rest });
+        }
+        let explored = self.exploration.finish();
+        Ok(Outcome {
+            findings: job.conclude(explored.store, &summary, explored.edges, self.loops)?,
+            rest: None,
+        })
+    }
+}

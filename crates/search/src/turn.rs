@@ -1,0 +1,95 @@
+//! [`Turn`]: when a search is suspended, so that another can run.
+
+use std::any::Any;
+use std::fmt;
+use std::sync::{Arc, Mutex};
+
+use serde::{Deserialize, Serialize};
+
+use crate::threads::lock;
+
+/// How far an unfinished search has come.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Size {
+    /// Its states or zones.
+    pub states: usize,
+    /// Those that wait to be expanded.
+    pub frontier: usize,
+}
+
+impl Size {
+    pub(crate) fn of(states: u64, expanded: u64) -> Size {
+        let count = |count| usize::try_from(count).unwrap_or(usize::MAX);
+        Size {
+            states: count(states),
+            frontier: count(states.saturating_sub(expanded)),
+        }
+    }
+}
+
+/// A search gets `least` states. It goes on up to `most`, as long as its frontier is no larger than `frontier`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Turn {
+    least: usize,
+    most: usize,
+    frontier: usize,
+}
+
+impl Turn {
+    pub(crate) const fn of(states: usize) -> Turn {
+        Turn {
+            least: states,
+            most: states,
+            frontier: 0,
+        }
+    }
+
+    /// The turn of a search that may replace a suspended one. It gets a quarter as many states. It gets more only
+    /// while it has the smaller frontier, and so is likely to end first.
+    pub(crate) fn against(rival: Size) -> Turn {
+        Turn {
+            least: rival.states / 4,
+            most: rival.states.saturating_mul(4),
+            frontier: rival.frontier,
+        }
+    }
+
+    pub(crate) fn at_least(self, states: usize) -> Turn {
+        Turn {
+            least: self.least.max(states),
+            ..self
+        }
+    }
+
+    pub(crate) fn at_most(self, states: usize) -> Turn {
+        Turn {
+            least: self.least.min(states),
+            most: self.most.min(states),
+            ..self
+        }
+    }
+
+    pub(crate) fn is_over(self, own: Size) -> bool {
+        own.states > self.least && (own.states > self.most || own.frontier > self.frontier)
+    }
+}
+
+/// Where an engine can leave its work, to build on it in a later pass. That changes no findings.
+#[derive(Clone, Default)]
+pub struct Continuation(Arc<Mutex<Option<Box<dyn Any + Send>>>>);
+
+impl Continuation {
+    pub(crate) fn keep<T: Any + Send>(&self, search: T) {
+        *lock(&self.0) = Some(Box::new(search));
+    }
+
+    pub(crate) fn take<T: Any>(&self) -> Option<T> {
+        lock(&self.0).take()?.downcast().ok().map(|search| *search)
+    }
+}
+
+impl fmt::Debug for Continuation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Continuation")
+    }
+}

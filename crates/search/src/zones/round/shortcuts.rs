@@ -1,0 +1,122 @@
+//! The relaxations that a round tries, to prove safety in fewer zones.
+
+use std::sync::Arc;
+
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::CheckSet;
+
+use super::{LARGE, Round, observations};
+use crate::exercise::exercises;
+use crate::slice::Slice;
+use crate::turn::{Size, Turn};
+use crate::zones::relaxed::{Relaxation, Relaxed};
+
+impl Round<'_> {
+    /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
+    pub(super) fn prove_relaxed(&mut self, safety: CheckSet, faults: u32) -> bool {
+        let program = &self.automaton.product.world.program;
+        // User properties can read timers, and beliefs in either polarity.
+        if safety.is_empty() || program.properties.selected.is_some() {
+            return false;
+        }
+        let has_failed = !self.findings.violations.is_empty();
+        // What pauses break, the first one usually does. After one violation, this round is likely to find more.
+        let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
+        let mut pauses = program.adversary.pauses.iter();
+        let is_pace_free = pauses.any(|rule| rule.count.is_none() && rule.length.is_none());
+        // Progress needs the timed automaton anyway, so a large relaxation would only add to it.
+        let has_incidental = self.automaton.product.asked != self.asked;
+        // The round's own search prefers few timers, which lengthens its frontier.
+        let against_own = Turn::against(Size {
+            states: self.zones(),
+            frontier: self.reach.size().frontier / 3,
+        });
+        let is_instant = program.network.is_instant();
+        let untimed = if is_instant && (is_pace_free || !has_incidental) {
+            Some(Turn::of(usize::MAX))
+        } else if has_incidental {
+            is_instant.then_some(Turn::of(2 * LARGE))
+        } else if is_settled && has_failed && !is_pace_free && !self.fills_links() {
+            Some(against_own.at_least(2 * LARGE))
+        } else {
+            // With message delays, the slice is often larger than an automaton whose timing works.
+            self.is_large().then_some(against_own)
+        };
+        // With bounded pauses, the automaton with merged wake-ups is the smaller one.
+        let unpaced = (is_pace_free && is_settled).then_some(Turn::of(usize::MAX));
+        untimed.is_some_and(|turn| self.prove_with(Relaxation::Untimed, safety, turn))
+            || unpaced.is_some_and(|turn| self.prove_with(Relaxation::Unpaced, safety, turn))
+    }
+
+    fn fills_links(&self) -> bool {
+        let cutoffs = &self.automaton.product.cutoffs;
+        self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound)
+    }
+
+    fn prove_with(&mut self, relaxation: Relaxation, safety: CheckSet, turn: Turn) -> bool {
+        let failures = self.strategy.failures.get(&relaxation);
+        if failures.is_some_and(|failed| failed.iter().any(|id| safety.contains(id))) {
+            return false;
+        }
+        let suspended = self.strategy.suspended.remove(&relaxation);
+        let suspended = suspended.filter(|search| search.automaton.product.asked == safety);
+        let Some(mut search) = suspended.or_else(|| self.begin(relaxation, safety)) else {
+            return false;
+        };
+        let turn = turn.at_most(self.zones_left().min(self.strategy.relaxed_zones));
+        let expected = self.fills_links().then_some(Cutoff::InFlightBound);
+        let result = search.advance(turn, expected.as_slice());
+        match result {
+            Ok(true) if self.adopt_coverage(relaxation, &search) => {
+                self.findings.statistics.states += self.reach.zones;
+                self.findings.statistics.transitions += self.reach.taken().count();
+                (self.automaton, self.reach) = (search.automaton, search.reach);
+                return true;
+            }
+            Ok(_) => _ = self.strategy.suspended.insert(relaxation, search),
+            Err(failed) => {
+                let failures = self.strategy.failures.entry(relaxation).or_default();
+                *failures = failures.union(failed);
+            }
+        }
+        false
+    }
+
+    /// `None` if the relaxation cannot prove all these properties.
+    fn begin(&self, relaxation: Relaxation, safety: CheckSet) -> Option<Relaxed> {
+        let program = match relaxation {
+            Relaxation::Untimed => {
+                let slice = self.slice()?;
+                let can_prove = safety.iter().all(|id| slice.can_prove.contains(id));
+                can_prove.then(|| Arc::clone(&slice.program))?
+            }
+            Relaxation::Unpaced => Arc::new(self.automaton.program().at_any_pace()),
+        };
+        let mut search = Relaxed::new(&program, safety, &self.strategy.symmetric);
+        search.automaton.options.threads = self.strategy.threads;
+        Some(search)
+    }
+
+    fn slice(&self) -> Option<&Slice> {
+        let make = || Slice::of(self.automaton.program(), self.findings.asked);
+        self.strategy.slice.get_or_init(make).as_ref()
+    }
+
+    /// Records the coverage of a complete relaxation. Returns false instead if it is the slice, and the round's own search
+    /// has yet to exercise its proofs.
+    fn adopt_coverage(&mut self, relaxation: Relaxation, search: &Relaxed) -> bool {
+        let mut wider = observations(&search.automaton, self.strategy);
+        let proved = (search.automaton.product.asked).filter(|id| wider.vacuity(id).is_none());
+        if relaxation == Relaxation::Untimed
+            && let (Some(slice), Some(coverage)) = (self.slice(), &mut wider.coverage)
+        {
+            slice.translate(coverage);
+            let real = observations(&self.automaton, self.strategy);
+            if !exercises(self.automaton.program(), &real, proved, coverage) {
+                return false;
+            }
+        }
+        self.record_coverage(wider);
+        true
+    }
+}
