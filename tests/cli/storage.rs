@@ -272,7 +272,7 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
                         "lost-update"
                     };
                     shows(
-                        &run(&format!("{command} --property {harm}")),
+                        &run(&format!("{command} --property {harm} --no-reductions")),
                         0,
                         &["safe within the bounds"],
                     );

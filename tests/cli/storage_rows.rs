@@ -180,8 +180,42 @@ fn unlocking_before_the_commit_needs_no_fault() {
         shows(&run(&format!("{early} {storage}")), 1, &[&row, fix]);
     }
     // The whole model agrees with the proof without the lock.
-    let whole = run(&format!("{early} sql --fencing cas --property lost-update"));
+    let whole = run(&format!(
+        "{early} sql --fencing cas --property lost-update --no-reductions"
+    ));
     shows(&whole, 0, &["safe within the bounds"]);
+}
+
+#[test]
+fn a_named_property_is_vacuous_if_the_work_never_runs() {
+    let options = Vec::from_iter("--storage sql --fencing cas --property lost-update".split(' '));
+    for (test, code, verdict) in [
+        ("running", 0, "passed"),
+        ("over", 3, "vacuous: lost-update"),
+    ] {
+        let guarded = format!("start late for 3\n  if late is {test}\n    work-on-storage");
+        let text = OWN_MODEL.replace("work-on-storage", &guarded);
+        let text = text.replace("loop\n", "state\n  late: timer\nloop\n");
+        shows(&check_text(&text, &options), code, &[verdict]);
+    }
+}
+
+/// Redisson's tokens repeat only after a restart.
+#[test]
+#[ignore = "slow"]
+fn the_token_rule_is_safe_only_under_the_faults_that_keep_tokens_unique() {
+    let cells = column(&run("check redisson --storage sql --fencing reads"));
+    assert!(
+        cells.starts_with("...") && cells.ends_with("L.."),
+        "{cells}"
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_third_client_changes_no_cell() {
+    let output = run("check redisson --storage sql --clients 3");
+    assert_defaults("redisson", "sql", &output);
 }
 
 #[test]

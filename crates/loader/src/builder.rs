@@ -160,16 +160,16 @@ impl ModelBuilder {
             let calls = store
                 .and_then(Storage::of_service)
                 .is_some_and(|kind| procedure::append(source, kind, root));
-            if calls {
-                has_work = true;
+            let is_storage = Storage::ALL
+                .iter()
+                .any(|kind| kind.component().code == source.code());
+            has_work |= calls;
+            if calls || is_storage && storage::tokens::assume_unique(source, root) {
                 parsed.text = source.code().to_owned();
                 parsed.code = self.parse_cache.parse(source.code()).code.clone();
             } else if root.get("storage").is_some() {
                 procedure::drop_unused_hook(&mut parsed.code, source);
             }
-            let is_storage = Storage::ALL
-                .iter()
-                .any(|kind| kind.component().code == source.code());
             let library = (calls || is_storage).then_some(answers);
             if library.is_some() || root.get("storage").is_some() {
                 let start = if calls { source.own_code().len() } else { 0 };

@@ -77,6 +77,7 @@ pub use origin::path_of;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
 pub use storage::single_fault::SingleFault;
+pub use storage::tokens::TokenProof;
 pub use storage::work::Stopping;
 pub use storage::{HARMS, SERVICE as STORE, STORAGE, Storage, StorageFaults};
 pub use tunable::Tunable;

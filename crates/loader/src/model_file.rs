@@ -179,6 +179,19 @@ impl ModelFile {
         Ok(self.with_commands(model, flags))
     }
 
+    /// The same model, changed for a part of the proof of the rule `reads`.
+    #[must_use]
+    pub fn token_model(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+        part: storage::tokens::TokenProof,
+    ) -> Option<Model> {
+        let mut document = self.changed(variant, overrides).ok()?;
+        part.mark(&mut document)?;
+        self.builder.model(&document).ok()
+    }
+
     fn model_of<'a>(&self, variant: &'a Variant) -> Option<&'a Model> {
         let build = || {
             let mut changed = self.document.clone();

@@ -1,8 +1,12 @@
-//! Compares "safe whatever the lock does" with the full search, which runs if a check names the property.
+//! Compares "safe whatever the lock does" with the full search.
 
 mod random;
 
 use fencepost::{Checker, Property, Verdict};
+use fencepost_check::Request;
+use fencepost_loader::{ModelFile, Override};
+use fencepost_search::{Fast, Limits};
+use fencepost_semantics::property::PropertyId;
 use fencepost_test_support::rng::{each_seed, seeds};
 
 use self::random::Departure;
@@ -32,44 +36,57 @@ fn compare(
             (settings.iter()).fold(checker, |checker, (key, value)| checker.set(key, value));
         Ok(checker.threads(1).max_states(MAX_STATES))
     };
-    let run = |harms: &[Property]| {
-        let named = harms.iter().copied();
-        let report = checker().and_then(|checker| named.fold(checker, Checker::property).run());
-        report.map_err(|error| failure(error.to_string()))
-    };
-    let default = run(&[])?;
+    let default = checker().and_then(|checker| checker.run());
+    let default = default.map_err(|error| failure(error.to_string()))?;
     let mut harms = vec![Property::LostUpdate, Property::DuplicateEffect];
     harms.retain(|harm| !matches!(default.verdict(*harm), Verdict::NotChecked(_)));
-    let full = run(&harms)?;
-    let [by_default, in_full] = [&default, &full].map(|report| {
-        let text = Vec::from_iter(report.to_string().split_whitespace().map(str::to_owned));
-        text.join(" ")
-            .contains("The data is safe whatever the lock does")
-    });
-    assert!(!harms.is_empty() && !in_full, "{text}\n{full}");
+    assert!(!harms.is_empty(), "{text}\n{default}");
+    let words = Vec::from_iter(default.to_string().split_whitespace().map(str::to_owned));
+    let by_default = (words.join(" ")).contains("The data is safe whatever the lock does");
 
-    let is_proof = |verdict: &Verdict| verdict.holds() || matches!(verdict, Verdict::Vacuous(_));
-    for harm in &harms {
-        let (found, expected) = (default.verdict(*harm), full.verdict(*harm));
-        if is_proof(&found) && expected == Verdict::Violated
-            || found == Verdict::Violated && is_proof(&expected)
-        {
-            let name = harm.name();
+    let mut agreement = if by_default {
+        Agreement::SafeWhateverTheLockDoes
+    } else {
+        Agreement::SafeWithThisLock
+    };
+    let full = full_search(&text, settings, &harms).map_err(&failure)?;
+    for (harm, expected) in harms.iter().zip(full) {
+        let found = default.verdict(*harm);
+        let is_proof = found.holds() || matches!(found, Verdict::Vacuous(_));
+        let is_violated = expected.counterexample().is_some();
+        if is_proof && is_violated || found == Verdict::Violated && expected.is_proof() {
+            let (name, expected) = (harm.name(), expected.word());
             return Err(failure(format!(
                 "{name} is {found}, but {expected} in the full search"
             )));
         }
+        if is_violated {
+            agreement = Agreement::Violated;
+        } else if !expected.is_proof() && agreement != Agreement::Violated {
+            agreement = Agreement::Undecided;
+        }
     }
-    let verdicts = Vec::from_iter(harms.iter().map(|harm| full.verdict(*harm)));
-    Ok(if verdicts.contains(&Verdict::Violated) {
-        Agreement::Violated
-    } else if !verdicts.iter().all(Verdict::holds) {
-        Agreement::Undecided
-    } else if by_default {
-        Agreement::SafeWhateverTheLockDoes
-    } else {
-        Agreement::SafeWithThisLock
-    })
+    Ok(agreement)
+}
+
+/// The verdicts of a search of the whole model.
+fn full_search(
+    text: &str,
+    settings: &[(&str, &str)],
+    harms: &[Property],
+) -> Result<Vec<fencepost_search::Verdict>, String> {
+    let file = ModelFile::parse("model.toml", text).unwrap();
+    let option = |(key, value): &(&str, &str)| Override::parse(&format!("{key}={value}")).unwrap();
+    let overrides = Vec::from_iter(settings.iter().map(option));
+    let named = Vec::from_iter(harms.iter().map(|harm| PropertyId::from(harm.name())));
+    let plan = Request::new(&file, &overrides, &named).plan(None).unwrap();
+    let limits = Limits {
+        states: Some(MAX_STATES),
+        ..Limits::default()
+    };
+    let search = plan.queries()[0].search(&Fast::default(), &limits);
+    let search = search.map_err(|failure| failure.message)?;
+    Ok(named.iter().map(|id| search.verdict(*id)).collect())
 }
 
 #[test]

@@ -7,8 +7,8 @@ use fencepost_document::SpecError;
 use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, IgnoredOption, Model, ModelFile, PartialOption, Settings, SingleFault,
-    VariantKind,
+    Described, Expected, HARMS, IgnoredOption, Model, ModelFile, PartialOption, Settings,
+    SingleFault, VariantKind,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -17,9 +17,6 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::plan::clients::ClientFamily;
 use crate::run::search::{Method, Query};
-
-/// After the proof of a row without the lock, a search of this size shows whether the work ever runs.
-const TO_SHOW_WORK: usize = 20_000;
 
 /// What to check in one variant with its overrides.
 #[derive(Clone, Debug)]
@@ -115,12 +112,15 @@ impl CheckPlan {
                 .filter(|check| is_meant(check.id(&query.model.program)))
         };
         let end = self.early_end.as_ref();
-        let shows_only_work =
-            self.properties.is_empty() && self.model.storage_faults.only.is_some();
+        // After a proof without the lock, a search without properties shows whether the work ever runs.
+        let shows_only_work = self.properties.is_empty() && self.model.storage.is_some();
+        let is_proved = |harm: &Property| self.model.why_inapplicable((*harm).into()).is_none();
         Demand {
             decisive: checks(&|id| end.is_some_and(|end| end.decisive.contains(&id))),
             states_after_failure: end.map_or(0, |end| end.states),
-            states_left: shows_only_work.then_some(TO_SHOW_WORK),
+            to_exercise: (HARMS.into_iter())
+                .filter(|harm| shows_only_work && is_proved(harm))
+                .collect(),
             optional: checks(&|id| !self.asked_by_name && !self.expected.contains(&id)),
             ..Demand::default()
         }

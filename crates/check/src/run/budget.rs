@@ -24,6 +24,8 @@ pub struct Budget {
     limits: Limits,
     sums_states: bool,
     may_repeat: bool,
+    /// Whether the engine may use reductions.
+    pub(crate) has_reductions: bool,
     /// The searches that have not begun.
     waiting: u32,
     /// The time that is kept for each of them.
@@ -48,6 +50,7 @@ impl Budget {
             limits: limits.begun(),
             sums_states: true,
             may_repeat: true,
+            has_reductions: true,
             waiting: 0,
             reserve: Duration::ZERO,
             notify: None,

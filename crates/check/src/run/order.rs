@@ -25,7 +25,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     let spent_before = budget.spent_states();
     let (mut rest, mut without_lock) = (plans.to_vec(), None);
     if let [plan] = plans
-        && let Some([work, others]) = storage_alone::split(plan)
+        && let Some([work, others]) = storage_alone::split(plan, budget.has_reductions)
     {
         let work = [work];
         let mut checks = budget.with_further(&work, spent_before, |budget| round(budget, &work))?;

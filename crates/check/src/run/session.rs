@@ -122,9 +122,13 @@ impl Engine for SharedThreads {
 impl Session {
     /// The timeout starts now, unless it is running.
     pub fn new(backend: Backend, limits: &Limits) -> Session {
-        let budget = match backend {
+        let mut budget = match backend {
             Backend::Fast(_) | Backend::Interpreted(_) => Budget::new(limits),
             Backend::Cluster(..) => Budget::new(limits).without_repeats(),
+        };
+        budget.has_reductions = match &backend {
+            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine.allows_splitting(),
+            Backend::Interpreted(engine) => engine.allows_splitting(),
         };
         Session {
             backend,

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage};
+use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, TokenProof};
 use fencepost_search::meter::Purpose;
+use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::PropertyId;
 
 use crate::advice::storage::answer::WithoutLock;
@@ -23,30 +24,45 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
 /// The check of the work alone, if that stands for this one.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
     let has_views = !is_late && own.model.storage != Some(Storage::Api);
-    with_clients(own, is_late, has_views.then_some("any"))
+    with_clients(
+        &parse(&own.model.work_alone(is_late)?)?,
+        has_views.then_some("any"),
+    )
 }
 
 /// The same with late messages and two clients, for the table. With three, the search needs millions of states.
 pub(crate) fn plan_for_table(own: &CheckPlan) -> Option<CheckPlan> {
-    with_clients(own, true, Some("2"))
+    with_clients(&parse(&own.model.work_alone(true)?)?, Some("2"))
 }
 
-fn with_clients(own: &CheckPlan, is_late: bool, count: Option<&str>) -> Option<CheckPlan> {
-    let file = ModelFile::parse("work-alone", &own.model.work_alone(is_late)?).ok()?;
+/// Likewise for a rule that needs the lock's tokens to be unique.
+pub(crate) fn plan_with_tokens(own: &CheckPlan) -> Option<CheckPlan> {
+    let file = parse(&own.model.work_with_unique_tokens()?)?;
+    let plan = with_clients(&file, Some("2"))?;
+    let model = file.token_model(None, &plan.overrides, TokenProof::OfRule)?;
+    Some(CheckPlan { model, ..plan })
+}
+
+fn parse(text: &str) -> Option<ModelFile> {
+    ModelFile::parse("work-alone", text).ok()
+}
+
+fn with_clients(file: &ModelFile, count: Option<&str>) -> Option<CheckPlan> {
     let option = |count| Override::parse(&format!("{CLIENT_COUNT}={count}")).ok();
     let overrides = Vec::from_iter(count.and_then(option));
-    let request = Request::new(&file, &overrides, &[]);
+    let request = Request::new(file, &overrides, &[]);
     let mut plan = request.with_any_clients(request.plan(None).ok()?);
     plan.properties = harms(&plan.model);
     Some(plan)
 }
 
 /// That check, and the plan for all other properties. Its search shows whether the work ever runs.
-pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
+/// Without reductions, a property that is selected by name gets the full search.
+pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckPlan>; 2]> {
     let program = &own.model.program;
     let store = program
         .storage
-        .filter(|_| !own.checks_expectations() && !own.asked_by_name)?;
+        .filter(|_| !own.checks_expectations() && (has_reductions || !own.asked_by_name))?;
     // A request that its thread has abandoned acts like one more client.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
     let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
@@ -54,12 +70,16 @@ pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
     let is_row = own.model.storage_faults.only.is_some();
     let late = || plan(own, true).filter(|_| is_row && !own.has_any_clients());
     let alone = prompt.or_else(late)?;
-    let alone = alone.metered(&own.meter, Some(Purpose::WorkAlone));
+    let mut alone = alone.metered(&own.meter, Some(Purpose::WorkAlone));
+    if own.asked_by_name {
+        alone.properties.retain(|id| own.properties.contains(id));
+    }
     let mut rest = own.clone();
     rest.properties.retain(|id| !alone.properties.contains(id));
     let shows_work = |id: &PropertyId| id.built_in().is_some() && own.requires(*id);
+    let is_bare = own.asked_by_name && rest.properties.is_empty();
     let applies = rest.properties.len() < own.properties.len()
-        && (is_row || rest.properties.iter().any(shows_work));
+        && (is_row || is_bare || rest.properties.iter().any(shows_work));
     applies.then(|| [alone, rest].map(Arc::new))
 }
 
@@ -74,13 +94,20 @@ pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut CheckResult, alone: &CheckR
     };
     for row in alone.rows() {
         let clients = own.has_any_clients().then_some(ClientScope::Any);
-        let (plan, search) = (Arc::clone(own), Arc::clone(search));
         let mut row = PropertyResult {
-            plan,
-            search,
+            plan: Arc::clone(own),
+            search: Arc::clone(search),
             clients,
             ..row.clone()
         };
+        // No other property shows that a limit has come before the work was seen to run.
+        if let Some(limit) = search
+            .found
+            .limit()
+            .filter(|_| search.query.properties.is_empty())
+        {
+            row.verdict = Verdict::Unknown(Undecided::Limit(limit));
+        }
         row.status = row.decide();
         rest.properties.insert(row.id, row);
     }

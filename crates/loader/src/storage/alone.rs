@@ -23,6 +23,19 @@ impl Model {
     /// covers lost messages too.
     #[must_use]
     pub fn work_alone(&self, is_late: bool) -> Option<String> {
+        (!needs_token(&self.work.as_ref()?.rule)).then(|| self.without_lock(is_late))?
+    }
+
+    /// Likewise with late messages, for the rule `reads`. It is to be built for [`TokenProof::OfRule`](crate::TokenProof).
+    #[must_use]
+    pub fn work_with_unique_tokens(&self) -> Option<String> {
+        let work = self.work.as_ref()?;
+        // In lockstep, the work that checks the tokens would be slower than the real one.
+        let applies = work.rule == "reads" && !work.unlocks_early && self.program.timing.is_some();
+        Some(self.without_lock(true).filter(|_| applies)? + "\n[storage]")
+    }
+
+    fn without_lock(&self, is_late: bool) -> Option<String> {
         let (storage, work, program) = (self.storage?, self.work.as_ref()?, &self.program);
         let store = program.storage?;
         let service = &program.services[usize::from(store)];
@@ -65,8 +78,7 @@ impl Model {
             && workers.all(|thread| clients.insert(program.client_of(thread)))
             && work.delivery <= covered
             && service.servers == 1
-            && storage.rules()[1..].contains(&&*work.rule)
-            && !needs_token(&work.rule);
+            && storage.rules()[1..].contains(&&*work.rule);
         applies.then(|| {
             format!(
                 "format = 9

@@ -9,6 +9,7 @@ pub(crate) mod kinds;
 pub(crate) mod procedure;
 pub(crate) mod single_fault;
 pub(crate) mod table;
+pub(crate) mod tokens;
 pub(crate) mod unlock;
 pub(crate) mod work;
 

@@ -60,7 +60,7 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         return false;
     };
     let mut text = match storage {
-        Storage::Sql | Storage::S3 => WRITE_WORK,
+        Storage::Sql | Storage::S3 => super::tokens::work(root).unwrap_or(WRITE_WORK),
         Storage::Api => include_str!("../../library/call-work.lock"),
     }
     .to_owned();

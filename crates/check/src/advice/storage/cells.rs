@@ -1,7 +1,9 @@
 //! [`Cells`]: decides what one fault does to a lock and its storage.
 
+use std::sync::Arc;
+
 use fencepost_document::duration;
-use fencepost_loader::{FENCING, HARMS, Override, SingleFault};
+use fencepost_loader::{FENCING, HARMS, Override, SingleFault, TokenProof};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -23,11 +25,27 @@ const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
 /// A brief try gets the states of one among so many attempts.
 const BRIEF_ATTEMPTS: usize = 8;
 
+/// Most harms need only so many clients.
+const FEWEST_CLIENTS: usize = 2;
+
+/// With one more client, a search has at least so many times the states.
+const GROWTH_PER_CLIENT: usize = 6;
+
+/// What is known before the cells of a column are searched.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Column {
+    /// Whether its cells can no longer change the exit code. A search that is all but certain to be cut off is then left out.
+    pub is_advice: bool,
+    /// Whether its rule is proved for any lock whose tokens are unique.
+    pub needs_only_tokens: bool,
+}
+
 /// The checks under one fault.
 pub(super) struct Cells<'a> {
     pub session: &'a mut Session,
     pub base: &'a CheckPlan,
     pub fault: SingleFault,
+    pub column: Column,
 }
 
 impl<'a> Cells<'a> {
@@ -36,6 +54,7 @@ impl<'a> Cells<'a> {
             session,
             base,
             fault: SingleFault::None,
+            column: Column::default(),
         }
     }
 
@@ -54,18 +73,76 @@ impl<'a> Cells<'a> {
 
     /// Whether the work alone is safe with late messages, which cover every other fault.
     pub(super) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
+        self.is_safe_alone(settings, storage_alone::plan_for_table)
+    }
+
+    /// Likewise, if the lock's tokens are unique.
+    pub(super) fn needs_only_tokens(&mut self) -> bool {
+        self.is_safe_alone(&[], storage_alone::plan_with_tokens)
+    }
+
+    fn is_safe_alone(
+        &mut self,
+        settings: &[String],
+        plan_alone: fn(&CheckPlan) -> Option<CheckPlan>,
+    ) -> bool {
         let prompt = self.load(&[settings, &[NO_DELAY.to_owned()]].concat(), &[]);
-        let Some(alone) = prompt.and_then(|plan| storage_alone::plan_for_table(&plan)) else {
+        let Some(alone) = prompt.as_ref().and_then(plan_alone) else {
             return false;
         };
         let alone = alone.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
-        check(
-            self.session,
-            &alone,
-            &harms(&alone.model),
-            Purpose::WorkAlone,
-            1,
-        ) == Cell::Holds
+        let harms = harms(&alone.model);
+        check(self.session, &alone, &harms, Purpose::WorkAlone, 1) == Cell::Holds
+    }
+
+    /// Whether no two runs of a thread present the same token. The faults of the storage only change what the work returns.
+    pub(super) fn has_unique_tokens(&mut self, settings: &[String]) -> bool {
+        let of_lock = match self.fault {
+            SingleFault::LateRequest | SingleFault::LostAnswer => SingleFault::None,
+            other => other,
+        };
+        let cells = self.with_fault(of_lock);
+        let with_tokens = |plan: CheckPlan| {
+            let model = (cells.base.file.as_ref()?).token_model(
+                plan.variant.as_deref(),
+                &plan.overrides,
+                TokenProof::OfLock,
+            )?;
+            Some(CheckPlan { model, ..plan })
+        };
+        let repeat = PropertyId::from(Property::DuplicateEffect);
+        let plan = cells
+            .load(settings, &[NO_DELAY.to_owned()])
+            .and_then(with_tokens);
+        let plan = plan.filter(|plan| plan.model.why_inapplicable(repeat).is_none());
+        let purpose = Purpose::Fault(cells.only());
+        plan.is_some_and(|plan| check(cells.session, &plan, &[repeat], purpose, 1) == Cell::Holds)
+    }
+
+    fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
+        Cells {
+            session: self.session,
+            fault,
+            ..*self
+        }
+    }
+
+    /// Like [`check`]. It first looks for a harm with the fewest clients, while the others stay idle.
+    fn check(&mut self, plan: &CheckPlan, harms: &[PropertyId], attempts: usize) -> Cell {
+        let purpose = Purpose::Fault(self.only());
+        if let Some(program) = plan.model.program.with_idle_clients(FEWEST_CLIENTS) {
+            let mut fewer = plan.clone();
+            fewer.model.program = Arc::new(program);
+            let found = search(self.session, &fewer, harms, purpose.clone(), attempts);
+            let states = found.as_ref().map_or(0, |found| found.statistics().states);
+            let is_hopeless = states * GROWTH_PER_CLIENT > limits::of_cell(plan, attempts).states;
+            match found.as_ref().map_or(Cell::Undecided, cell_of) {
+                harm @ Cell::Violates(_) => return harm,
+                _ if is_hopeless && self.column.is_advice => return Cell::Undecided,
+                _ => {}
+            }
+        }
+        check(self.session, plan, harms, purpose, attempts)
     }
 
     /// Whether the lock works, and else the first options with which it does. The `originals`, which undo
@@ -128,6 +205,9 @@ impl<'a> Cells<'a> {
             }
             _ if !is_loaded => Cell::Error,
             Some(harm) => Cell::Violates(harm),
+            None if self.column.needs_only_tokens && self.has_unique_tokens(settings) => {
+                Cell::Holds
+            }
             None if fault == SingleFault::LateRequest => {
                 self.late_request(&mut plan, settings, harms)
             }
@@ -155,22 +235,24 @@ impl<'a> Cells<'a> {
 
     /// The parts of this fault show most of its harms in far fewer states. One that does replaces the plan.
     fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
+        let mut has_large_part = false;
         for (_, fault) in SingleFault::PARTS_OF_CUT_OFF {
-            let (session, base) = (&mut *self.session, self.base);
-            let part = Cells {
-                session,
-                base,
-                fault,
+            let mut part = self.with_fault(fault);
+            let Some(probe) = part.load(settings, &[]) else {
+                continue;
             };
-            let purpose = Purpose::Fault(part.only());
-            if let Some(probe) = part.load(settings, &[])
-                && let harm @ Cell::Violates(_) = check(part.session, &probe, harms, purpose, 2)
-            {
+            let cell = part.check(&probe, harms, 2);
+            if let Cell::Violates(_) = cell {
                 *plan = probe;
-                return harm;
+                return cell;
             }
+            has_large_part |= cell == Cell::Undecided;
         }
-        check(self.session, plan, harms, Purpose::Fault(self.only()), 1)
+        // The whole is then too large for a proof. With a token rule, its harm would have shown as a repeated token.
+        if has_large_part && (self.column.is_advice || self.column.needs_only_tokens) {
+            return Cell::Undecided;
+        }
+        self.check(plan, harms, 1)
     }
 
     /// The worst harm goes first, because a search for all would end at a repeated write. Each probe has
@@ -190,10 +272,8 @@ impl<'a> Cells<'a> {
             ([one, shortest].concat(), 1),
         ];
         for (restrictions, attempts) in probes {
-            let purpose = Purpose::Fault(self.only());
             if let Some(probe) = self.load(settings, &restrictions)
-                && let harm @ Cell::Violates(_) =
-                    check(self.session, &probe, worst, purpose, attempts)
+                && let harm @ Cell::Violates(_) = self.check(&probe, worst, attempts)
             {
                 *plan = probe;
                 return harm;
@@ -212,14 +292,13 @@ impl<'a> Cells<'a> {
 
     /// If only the shortest delays show a harm, their plan replaces this one.
     fn decide(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
-        let (shortest, purpose) = (shortest_delays(plan), Purpose::Fault(self.only()));
+        let shortest = shortest_delays(plan);
         let attempts = if shortest.is_empty() { 1 } else { 2 };
-        let cell = check(self.session, plan, harms, purpose.clone(), attempts);
+        let cell = self.check(plan, harms, attempts);
         if cell == Cell::Undecided
             && attempts > 1
             && let Some(smaller) = self.load(settings, &shortest)
-            && let harm @ Cell::Violates(_) =
-                check(self.session, &smaller, harms, purpose, attempts)
+            && let harm @ Cell::Violates(_) = self.check(&smaller, harms, attempts)
         {
             *plan = smaller;
             return harm;
@@ -236,6 +315,17 @@ pub(super) fn check(
     purpose: Purpose,
     attempts: usize,
 ) -> Cell {
+    search(session, plan, properties, purpose, attempts)
+        .map_or(Cell::Undecided, |check| cell_of(&check))
+}
+
+fn search(
+    session: &mut Session,
+    plan: &CheckPlan,
+    properties: &[PropertyId],
+    purpose: Purpose,
+    attempts: usize,
+) -> Option<CheckResult> {
     let mut properties = properties.to_vec();
     properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
     let check = session.check_derived(DerivedCheck {
@@ -247,7 +337,7 @@ pub(super) fn check(
             ..plan.clone()
         },
     });
-    check.map_or(Cell::Undecided, |check| cell_of(&check))
+    check.ok()
 }
 
 /// Checks the required harms of a row within the user's limits alone.

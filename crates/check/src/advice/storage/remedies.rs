@@ -3,7 +3,7 @@
 use fencepost_loader::FENCING;
 
 use super::answer::{Cell, StorageAnswer};
-use super::cells::Cells;
+use super::cells::{Cells, Column};
 use super::{configured, restore, table};
 use crate::advice::derived::Task;
 use crate::advice::fix;
@@ -65,8 +65,12 @@ fn add_column(answer: &mut StorageAnswer, base: &CheckPlan, session: &mut Sessio
     };
     let is_safe = needs_no_lock(session, base, rule);
     let settings = [format!("{FENCING}={rule}")];
+    let kind = Column {
+        is_advice: true,
+        needs_only_tokens: false,
+    };
     let searched =
-        (!is_safe).then(|| table::column(session, base, &settings, &|_| Vec::new(), None));
+        (!is_safe).then(|| table::column(session, base, &settings, kind, &|_| Vec::new(), None));
     for (index, row) in answer.rows.iter_mut().enumerate() {
         row.with_rule = Some(match (row.fault, &searched) {
             (None, _) => configured::with_rule(base, rule, is_safe, session),

@@ -6,7 +6,7 @@ use fencepost_loader::{HARMS, SingleFault};
 use fencepost_semantics::property::PropertyId;
 
 use super::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
-use super::cells::{self, Cells};
+use super::cells::{self, Cells, Column};
 use super::configured;
 use crate::advice::derived::Task;
 use crate::advice::results::Assessment;
@@ -73,6 +73,15 @@ fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) 
     let base = &*check.plan;
     let mut cells = Cells::without_fault(session, base);
     let needs_no_lock = cells.needs_no_lock(&[]);
+    let kind = Column {
+        is_advice: check.conclusion_by(|row| row.status) == Conclusion::Fails,
+        needs_only_tokens: cells.needs_only_tokens(),
+    };
+    cells.column = kind;
+    if kind.needs_only_tokens {
+        // Three rows need this proof, which the session remembers.
+        cells.has_unique_tokens(&[]);
+    }
 
     // An early unlock needs no fault, and multiplies the states of every other row.
     let unlocks_early = (base.model.work.as_ref()).is_some_and(|work| work.unlocks_early);
@@ -85,7 +94,7 @@ fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) 
             proved_by(check, fault)
         }
     };
-    let mut rows = column(session, base, &[], &proved, known);
+    let mut rows = column(session, base, &[], kind, &proved, known);
 
     // What happens without a fault can happen with one.
     if let Some(harm) = required_harm(&rows[0]) {
@@ -155,6 +164,7 @@ pub(super) fn column(
     session: &mut Session,
     base: &CheckPlan,
     settings: &[String],
+    column: Column,
     proved: &dyn Fn(SingleFault) -> Vec<PropertyId>,
     known: Option<PropertyId>,
 ) -> Vec<StorageRow> {
@@ -165,6 +175,7 @@ pub(super) fn column(
                 session,
                 base,
                 fault,
+                column,
             };
             cells.row(settings, &proved, known)
         })
