@@ -20,6 +20,7 @@ mod promela;
 mod speed;
 mod spin;
 mod table;
+mod waits;
 
 use std::time::Instant;
 
@@ -44,7 +45,7 @@ struct Options {
     /// How often a row with a ratio of times is repeated
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     rounds: u8,
-    /// The time limit of each check of `clients` and `three`
+    /// The time limit of each check of `clients`, `waits` and `three`
     #[arg(long, value_name = "SECONDS", default_value_t = 30)]
     timeout: u32,
     #[command(flatten)]
@@ -75,6 +76,8 @@ enum Name {
     Storage,
     /// The catalogue's fixes with two, three and any number of clients, on two threads
     Clients,
+    /// The slowest ordinary commands, with delays or three clients, on one thread
+    Waits,
     /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
     Three,
 }
@@ -113,6 +116,7 @@ fn main() -> Fallible<()> {
             Name::Systems => catalogue::systems(&options),
             Name::Storage => catalogue::storage(&options),
             Name::Clients => clients::fixes(&options),
+            Name::Waits => waits::print(&options),
             Name::Three => catalogue::three_clients(&options),
         };
         if let Err(error) = result {
