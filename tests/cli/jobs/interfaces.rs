@@ -177,7 +177,7 @@ fn the_explorer_shows_the_counterexample_in_the_users_steps() {
     );
     let link = request(server.addr, "GET", "/stateright/path/duplicate-effect");
     assert!(link.contains("/stateright/#/steps/0/"), "{link}");
-    let choices = request(server.addr, "GET", "/stateright/.states/0/0");
+    let choices = request(server.addr, "GET", "/.states/0/0");
     assert!(
         choices.contains("A: lock") && choices.contains("A crashes"),
         "{choices}"

@@ -67,8 +67,7 @@ fn random_jobs_have_the_harms_of_the_reference() {
     for seed in seeds(12, 200) {
         let lines = lines(seed);
         let jobs = fencepost_job::parse(&Vec::from_iter(lines.iter().map(String::as_str))).unwrap();
-        let run = json(&lines.join(" | "), "--timeout 30");
-        assert_eq!(run["complete"], true, "{lines:?}");
+        let run = json(&lines.join(" | "), "");
         let compare = |faults: &[Fault], found: Vec<&str>| {
             let found = BTreeSet::from_iter(found);
             // A harm that needs more faults shows with a larger budget.

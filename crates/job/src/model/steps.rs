@@ -224,7 +224,10 @@ impl Variables<'_> {
                     .granted_keys(place.step)
                     .any(|key| key == guarded.key)
             {
-                lines.push(record(Harm::StaleOverwrite, &format!("{token} < {writer}")));
+                lines.extend(when(
+                    &format!("{token} < {writer}"),
+                    "has-overwritten = yes",
+                ));
             }
             lines.push(format!("{writer} = {token}"));
         }

@@ -1,6 +1,6 @@
 //! Resetting the dead variables of a service changes no verdict and no path.
 
-use fencepost_semantics::property::CheckSet;
+use fencepost_semantics::property::{CheckSet, PropertyId};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::{findings, load};
@@ -95,4 +95,32 @@ fn a_variable_that_nothing_reads_is_not_stored_but_keeps_its_errors() {
     assert_eq!(reduced, plain);
     let error = with_unread_variable("last = n + 1").unwrap_err();
     assert!(error.contains("outside the bounds"), "{error}");
+}
+
+/// The states in the search for an invariant, in a model where `seen` is read only to compute `twice`.
+fn with_formula(invariant: &str, index: &str) -> Result<usize, String> {
+    let text = format!(
+        "name = 'log'\n[service.s]\ncode = '''\nstate\n  seen: yes/no per 1..2\n  twice: yes/no\n  last: 1..3\n\
+         action note for any n in 1..2\n  twice = twice or seen[{index}]\n  seen[n] = yes\n  last = n + 1\n'''\n\
+         [property.p]\nalways = '{invariant}'\n"
+    );
+    let program = PropertyId::from("p")
+        .select(&load(&text).expect(&text))
+        .unwrap();
+    let found = findings(
+        &Fast::default(),
+        &program,
+        CheckSet::selected_in(&program),
+        &Limits::default(),
+    );
+    found
+        .map(|found| found.statistics.states)
+        .map_err(|failure| failure.message)
+}
+
+#[test]
+fn a_formula_reads_its_flags_only_if_its_result_is_read_or_it_can_fail() {
+    assert_eq!(with_formula("s.last > 0", "n"), Ok(3));
+    assert!(with_formula("s.last > 0 or s.twice", "n").unwrap() > 3);
+    assert!(with_formula("s.last > 0", "last").is_err());
 }

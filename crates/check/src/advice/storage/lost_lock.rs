@@ -26,11 +26,8 @@ const FAULTS: [SingleFault; 3] = [
 pub(crate) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
     let row = |fault| -> Task<'_, StorageRow> {
         Box::new(move |session, base| {
-            let mut cells = Cells {
-                session,
-                base,
-                fault,
-            };
+            let mut cells = Cells::without_fault(session, base);
+            (cells.fault, cells.column.is_advice) = (fault, true);
             cells.row(&[], &[Property::DuplicateEffect.into()], None)
         })
     };
