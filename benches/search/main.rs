@@ -34,7 +34,7 @@ use command::{Fallible, Fencepost};
 struct Options {
     /// The tables to print. The default ones are in BENCHMARKS.md
     #[arg(default_values = [
-        "promela", "systems", "storage", "jobs", "clients", "waits", "threads", "bytes", "cluster"
+        "promela", "systems", "storage", "jobs", "clients", "threads", "bytes", "cluster"
     ])]
     tables: Vec<Name>,
     /// Measure only the rows whose model contains one of these texts (repeatable)

@@ -36,7 +36,8 @@ const STEPS: [&str; 24] = [
 
 fn lines(seed: u64) -> Vec<String> {
     let (mut rng, mut lines) = (Rng::new(seed), Vec::<String>::new());
-    for _ in 0..=usize::from(rng.once_in(3)) {
+    let count = 1 + usize::from(rng.once_in(3));
+    for _ in 0..count {
         let trigger = rng.one(&["request", "message", "schedule"]);
         let mut line = format!(
             "on {trigger}: {}",
@@ -50,7 +51,7 @@ fn lines(seed: u64) -> Vec<String> {
             );
             let all = Vec::from_iter(lines.iter().chain([&longer]).map(String::as_str));
             if fencepost_job::parse(&all)
-                .is_ok_and(|jobs| jobs.iter().all(|job| job.steps.len() <= 5))
+                .is_ok_and(|jobs| jobs.iter().all(|job| job.steps.len() + count <= 6))
             {
                 line = longer;
             }
