@@ -71,6 +71,12 @@ impl Fault {
         }
     }
 
+    /// Those of a check without `only-fault`. Jobs without a lock keep its row, since an edit can add one.
+    pub fn possible(jobs: &[Job]) -> Vec<Fault> {
+        let is_possible = |fault: &Fault| *fault != Fault::Redelivery || fault.applies_to(jobs);
+        Fault::ALL.into_iter().filter(is_possible).collect()
+    }
+
     /// Whether the jobs have what it affects.
     pub fn applies_to(self, jobs: &[Job]) -> bool {
         match self {

@@ -50,7 +50,7 @@ const KEYS: &[Key] = &[
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
         .about("The faults that can happen. Default: all.")
         .takes(
-            || json!({ "anyOf": [words(), array(one_of(fault_words().map(|choice| choice.0)))] }),
+            || json!({ "anyOf": [words(), array(one_of(fault_words().map(|(word, _)| word)))] }),
         ),
     common::REQUIRE,
     common::ACCEPT,
@@ -144,11 +144,11 @@ fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
     let jobs = read_jobs(fields.required(JOBS)?.node)?;
     let most = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
     let workers = fields.optional(CLIENTS).map(|field| field.whole(2..=most));
-    let is_possible = |fault: &Fault| *fault != Fault::Redelivery || fault.applies_to(&jobs);
-    let mut faults = Vec::from_iter(Fault::ALL.into_iter().filter(is_possible));
+    let possible = Fault::possible(&jobs);
+    let mut faults = possible.clone();
     if let Some(field) = fields.optional(ONLY_FAULT) {
         faults = named_faults(&field)?;
-        if !faults.iter().all(is_possible) {
+        if !faults.iter().all(|fault| possible.contains(fault)) {
             return Err(field.error("has `redelivery`, which needs a job that runs `on message`"));
         }
     }

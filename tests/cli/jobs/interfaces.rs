@@ -203,3 +203,12 @@ fn the_library_checks_jobs() {
         .assert_violated("stale-cache");
     assert!(Checker::from_job("on request: fill cache").is_err());
 }
+
+#[test]
+fn a_harm_in_the_table_fails_a_check_that_a_limit_has_stopped() {
+    let output = check(
+        OUTBOX,
+        "--clients 5 --max-states 3000 --property duplicate-effect",
+    );
+    shows(&output, 1, &["sends twice", "can happen twice"]);
+}

@@ -25,9 +25,8 @@ fn parts(check: &CheckResult) -> Option<(&Design, &JobAnswer)> {
 pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
     let (design, answer) = parts(check)?;
     let without_fault = &answer.rows[0];
-    let fails_without_fault = check
-        .rows()
-        .any(|row| row.status.is_failure() && without_fault.has(row.name()));
+    let fails_without_fault =
+        (check.job_failures().iter()).any(|row| without_fault.has(row.name()));
     let is_tolerant = check.rows().any(PropertyResult::is_tolerated);
     let verdict = match check.conclusion() {
         _ if check.fails_by_warnings() || !check.plan.model.omissions.is_empty() => return None,
@@ -70,12 +69,10 @@ pub(crate) fn block(check: &CheckResult) -> Option<Block> {
     let (design, answer) = parts(check)?;
     let mut block = Block::new(check.conclusion(), result(check, answer));
     block.tone = outcome::tone_of_result(check);
-    let shown = first_drawn(check).filter(|row| row.status.is_failure());
-    block.cause.extend(
-        shown
-            .and_then(Timeline::of)
-            .map(|timeline| timeline.story.cause()),
-    );
+    let shown = check.job_failures().first().copied().and_then(Timeline::of);
+    block
+        .cause
+        .extend(shown.map(|timeline| timeline.story.cause()));
     block.lock.extend(
         answer
             .lock
@@ -90,20 +87,19 @@ pub(crate) fn block(check: &CheckResult) -> Option<Block> {
 
 fn result(check: &CheckResult, answer: &JobAnswer) -> String {
     let series = |phrases: Vec<String>| (!phrases.is_empty()).then(|| phrases.join("; "));
-    let harms = |test: &dyn Fn(&PropertyResult) -> bool| {
-        let timelines = check
-            .rows()
-            .filter(|row| test(row))
-            .filter_map(Timeline::of);
+    let harms = |rows: Vec<&PropertyResult>| {
+        let timelines = rows.into_iter().filter_map(Timeline::of);
         series(
             timelines
                 .map(|timeline| timeline.story.finding.possibility)
                 .collect(),
         )
     };
-    let needs_fault = |row: &PropertyResult| !answer.rows[0].has(row.name());
-    let without_fault = harms(&|row| row.status.is_failure() && !needs_fault(row));
-    let mut with_fault = harms(&|row| row.status.is_failure() && needs_fault(row));
+    let failures = check.job_failures();
+    let (without_fault, with_fault) = failures
+        .iter()
+        .partition(|row| answer.rows[0].has(row.name()));
+    let (without_fault, mut with_fault) = (harms(without_fault), harms(with_fault));
     let proved = check.rows().filter(|row| row.verdict.is_proof());
     let promises = proved.filter_map(|row| Some(Harm::named(row.name())?.promise().to_owned()));
     let detail = match check.conclusion() {
@@ -115,7 +111,9 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
         Conclusion::Unknown | Conclusion::Mistaken => None,
     };
     let detail = detail.map(|text| format!(": {text}")).unwrap_or_default();
-    let open = check.rows().filter(|row| row.status == Status::Unknown);
+    let open = check.rows().filter(|row| {
+        row.status == Status::Unknown && failures.iter().all(|failure| failure.id != row.id)
+    });
     let open = joined(open.map(|row| row.name().to_owned()).collect(), "and");
     let gap = match check.cut_off() {
         Some(limit) => format!("The search for {open} was CUT OFF by {limit}."),
@@ -126,7 +124,8 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
         with_fault.map(|text| format!("After a fault, {text}.")),
         (check.fails_by_warnings()).then(|| warning::denied(std::slice::from_ref(check))),
         crate::closing::omissions::sentence(std::slice::from_ref(check)),
-        harms(&PropertyResult::is_tolerated).map(|text| format!("Accepted: {text}.")),
+        harms(check.rows().filter(|row| row.is_tolerated()).collect())
+            .map(|text| format!("Accepted: {text}.")),
         (!open.is_empty()).then_some(gap),
     ];
     Vec::from_iter(sentences.into_iter().flatten()).join(" ")

@@ -68,7 +68,7 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
     let (Some(answer), Some(translation)) = (&check.job_answer, &check.plan.model.jobs) else {
         return Vec::new();
     };
-    let failures = check.rows().filter(|row| row.status.is_failure());
+    let failures = check.job_failures().into_iter();
     let Some(worst) = failures.filter_map(|row| Harm::named(row.name())).max() else {
         return Vec::new();
     };

@@ -6,7 +6,6 @@ use fencepost_trace::escape::printable;
 use super::table;
 use super::timeline::Timeline;
 use crate::closing::outcome::tone_of_result;
-use crate::counterexample::finding::{draws_by_default, first_drawn};
 use crate::output::block::Block;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
@@ -54,9 +53,7 @@ pub(crate) fn report(
         let taken = height(&|| opening() + &closing());
         // A narrow terminal gets the same steps in more rows.
         let rows = MAX_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
-        let first = first_drawn(check)
-            .filter(|_| draws_by_default(check))
-            .and_then(Timeline::of);
+        let first = check.job_failures().first().copied().and_then(Timeline::of);
         first.map(|own| timeline(own, rows)).unwrap_or_default()
     };
     opening() + &middle + &closing()

@@ -20,5 +20,5 @@ pub(super) const FIRST_TURN: usize = 8 * LARGE;
 pub(super) const GROWTH: usize = 32;
 /// Each search for a property that a bound has made unprovable.
 pub(super) const UNPROVABLE: usize = LARGE;
-/// All that follows a violation, if [one is enough](Demand::decisive) for a report.
+/// All that follows a violation, if [one is enough](crate::Demand::decisive) for a report.
 pub const AFTER_FAILURE: usize = LARGE;

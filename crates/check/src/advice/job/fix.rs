@@ -43,11 +43,8 @@ pub(super) fn search(
     own: &Design,
     assessor: &mut Assessor<'_>,
 ) {
-    let faults = Fault::ALL
-        .into_iter()
-        .filter(|fault| *fault != Fault::Redelivery || fault.applies_to(&own.jobs));
     let design = Design {
-        faults: faults.collect(),
+        faults: Fault::possible(&own.jobs),
         ..own.clone()
     };
     let is_present = |harm: &Harm| matches!(assessor.assess(&design, *harm), Finding::Present(_));

@@ -1,6 +1,6 @@
 //! What a report on jobs adds to the verdicts: the table of faults, the corrected lines, and the faults that lose a named lock.
 //!
-//! The verdicts are about all faults together, so nothing here changes the exit code.
+//! The verdicts are about all faults together. So the table changes the exit code only if a limit has stopped their search.
 
 pub(crate) mod answer;
 mod assessor;
