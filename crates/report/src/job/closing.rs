@@ -6,24 +6,16 @@ use fencepost_job::{Design, Fault, Harm, Job};
 use fencepost_trace::capital;
 
 use super::timeline::Timeline;
-use super::{fix, lock};
+use super::{design_and_answer, fix, lock};
 use crate::closing::{outcome, warning};
 use crate::counterexample::finding::first_drawn;
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::jobs;
 
-/// `None` unless the check is of one configuration with jobs.
-fn parts(check: &CheckResult) -> Option<(&Design, &JobAnswer)> {
-    Some((
-        &check.plan.model.jobs.as_ref()?.design,
-        check.job_answer.as_ref()?,
-    ))
-}
-
 /// One of the three verdicts, or what stands in their place: "safe only while nothing fails".
 pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
-    let (design, answer) = parts(check)?;
+    let (design, answer) = design_and_answer(check)?;
     let without_fault = &answer.rows[0];
     let fails_without_fault =
         (check.job_failures().iter()).any(|row| without_fault.has(row.name()));
@@ -66,7 +58,7 @@ pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
 
 /// Without commands.
 pub(crate) fn block(check: &CheckResult) -> Option<Block> {
-    let (design, answer) = parts(check)?;
+    let (design, answer) = design_and_answer(check)?;
     let mut block = Block::new(check.conclusion(), result(check, answer));
     block.tone = outcome::tone_of_result(check);
     let shown = check.job_failures().first().copied().and_then(Timeline::of);
@@ -141,7 +133,7 @@ fn scope(check: &CheckResult, design: &Design) -> String {
 
 /// The Explorer for a failure, and the recipes of its fix.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
-    let (_, answer) = parts(check)?;
+    let (_, answer) = design_and_answer(check)?;
     let browse = first_drawn(check)
         .map(|_| invocation.with_accepted("explore", &check.plan, check.plan.named_properties()));
     let topics = answer.fix.iter().flat_map(fix::topics);

@@ -6,6 +6,8 @@ use fencepost_job::{Design, Edit, Harm, Job, Operation};
 use fencepost_loader::jobs;
 use indexmap::IndexSet;
 
+use super::design_and_answer;
+
 /// What to change, and what that takes.
 fn instruction(edit: Edit) -> &'static str {
     match edit {
@@ -65,14 +67,14 @@ fn pattern(harm: Harm, design: &Design) -> &'static str {
 }
 
 pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
-    let (Some(answer), Some(translation)) = (&check.job_answer, &check.plan.model.jobs) else {
+    let Some((design, answer)) = design_and_answer(check) else {
         return Vec::new();
     };
     let failures = check.job_failures().into_iter();
     let Some(worst) = failures.filter_map(|row| Harm::named(row.name())).max() else {
         return Vec::new();
     };
-    let (design, mut sentences) = (&translation.design, Vec::new());
+    let mut sentences = Vec::new();
     let is_option = check
         .plan
         .overrides

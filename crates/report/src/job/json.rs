@@ -6,7 +6,7 @@ use fencepost_loader::jobs::NO_FAULT;
 use serde_json::{Value, json};
 
 use super::timeline::Timeline;
-use super::{closing, lock, table};
+use super::{closing, design_and_answer, lock, table};
 
 fn lines(jobs: &[Job]) -> Vec<String> {
     jobs.iter().map(Job::to_string).collect()
@@ -14,10 +14,7 @@ fn lines(jobs: &[Job]) -> Vec<String> {
 
 /// The field `job` of a run.
 pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
-    let (answer, design) = (
-        check.job_answer.as_ref()?,
-        &check.plan.model.jobs.as_ref()?.design,
-    );
+    let (design, answer) = design_and_answer(check)?;
     let rows = answer.rows.iter().enumerate().map(|(index, row)| {
         let words = Vec::from_iter(row.faults.iter().map(|fault| fault.word())).join(",");
         json!({

@@ -7,3 +7,14 @@ mod lock;
 pub(crate) mod table;
 pub(crate) mod text;
 pub mod timeline;
+
+use fencepost_check::{CheckResult, JobAnswer};
+use fencepost_job::Design;
+
+/// `None` unless the check is of one configuration with jobs.
+fn design_and_answer(check: &CheckResult) -> Option<(&Design, &JobAnswer)> {
+    Some((
+        &check.plan.model.jobs.as_ref()?.design,
+        check.job_answer.as_ref()?,
+    ))
+}

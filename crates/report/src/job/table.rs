@@ -4,6 +4,7 @@ use fencepost_check::{CheckResult, JobRow};
 use fencepost_job::{Design, Fault, Job};
 use fencepost_trace::capital;
 
+use super::design_and_answer;
 use super::timeline::Timeline;
 use crate::html::parts::{cell, table};
 
@@ -32,13 +33,13 @@ pub(super) fn words(row: &JobRow) -> String {
 
 /// The headings and the rows. Empty without jobs.
 fn cells(check: &CheckResult) -> Vec<Vec<String>> {
-    let (Some(answer), Some(translation)) = (&check.job_answer, &check.plan.model.jobs) else {
+    let Some((design, answer)) = design_and_answer(check) else {
         return Vec::new();
     };
     if check.empty_check().is_some() {
         return Vec::new();
     }
-    let (design, fix) = (&translation.design, answer.fix.as_ref());
+    let fix = answer.fix.as_ref();
     let with = fix.map(|fix| fix.remaining.map_or("With the fix", |_| "With the edit"));
     let mut rows = vec![Vec::from_iter(
         ["", "As it is"].into_iter().chain(with).map(String::from),
