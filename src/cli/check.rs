@@ -42,26 +42,19 @@ use crate::resolve::{self, Input, Skipped};
 #[derive(Args)]
 #[command(mut_arg("hosts", |it| it.hide(false)), mut_arg("process", |it| it.hide(false)))]
 #[command(after_help = "Examples:
-  fencepost check --fencing off          the study-guide model without fencing
-  fencepost check --fencing on           the same with fencing tokens
+  fencepost check --fencing off          see a paused client corrupt the data
+  fencepost check --fencing reads        prove the fix
   fencepost check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'
   fencepost check lease --storage sql    a lock, and the storage that it protects
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
-  fencepost check                        every variant of the study guide
-  fencepost check models/                every model file of a directory
-  fencepost check models/ --recursive --deny-warnings
-  fencepost check models/ --save-expect   record the verdicts in the files
   fencepost check my-lock.toml --watch   again after each save
-  fencepost check no-expiry --variant unfenced
   fencepost check --variant unfenced --compare fenced-reads
-  fencepost check --set lock.servers=51 --property stale-overwrite
+  fencepost check models/ --save-expect  record the verdicts in the files
   fencepost check models/ --format human --format junit --out junit.xml
-  fencepost check models/ --format human --format github   in GitHub Actions
-  fencepost check --fencing on --report report/
-  fencepost check --fencing on --property lost-update --trace-format mermaid")]
+  fencepost check --fencing on --report report/")]
 pub(super) struct Check {
-    /// Model files, directories or built-in model names [default: study-guide]
+    /// Model files, directories or built-in model names [default: study-guide, a lock on five servers with two clients]
     #[arg(value_name = "MODEL")]
     models: Vec<String>,
 
@@ -76,8 +69,6 @@ pub(super) struct Check {
     model_args: ModelArgs,
 
     /// Check only this property, predefined or declared by the model, and require it (repeatable)
-    ///
-    /// Of several models, those to which it does not apply are skipped.
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
@@ -86,15 +77,10 @@ pub(super) struct Check {
     accept: Vec<PropertyId>,
 
     /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
-    ///
-    /// Without it, the schedule is replayed with the checked fix, if there is one. The variant is searched too, which
-    /// does not change the exit code. --fencing, --clients and --set apply to both sides.
     #[arg(long, value_name = "VARIANT", conflicts_with_all = ["save_expect", "hosts"])]
     compare: Option<String>,
 
     /// After a pass, add one kind of fault at a time, and list those that break a required property
-    ///
-    /// Of a model's variants, the passing one with the fewest violations is tried. The exit code does not change.
     #[arg(long, conflicts_with = "save_expect")]
     try_faults: bool,
 
@@ -103,8 +89,6 @@ pub(super) struct Check {
     deny_warnings: bool,
 
     /// Write the verdicts into each variant's `expect`, and print what changed instead of a report
-    ///
-    /// Comments and layout are kept. A file without variants gets one. An unknown verdict is never recorded.
     #[arg(long, conflicts_with_all = [
         "job", "storage", "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
         "format", "out", "trace_format", "trace_out", "report",

@@ -37,7 +37,7 @@ use super::{CliError, CliResult};
   fencepost explore --fencing on --open
   fencepost explore no-expiry --addr 127.0.0.1:8080")]
 pub(super) struct Explore {
-    /// Model file or built-in model name [default: study-guide]
+    /// Model file or built-in model name [default: study-guide, a lock on five servers with two clients]
     #[arg(value_name = "MODEL")]
     model: Option<String>,
 

@@ -11,7 +11,7 @@ const EVERYDAY_COMMANDS: [&str; 8] = [
 const EVERYDAY_OPTIONS: [(&str, &str); 9] = [
     (
         "check",
-        "storage fencing clients set variant property try-faults verbose watch timeout format out",
+        "job storage fencing clients set variant property try-faults verbose watch timeout format out",
     ),
     ("explore", "storage fencing clients set variant addr open"),
     (

@@ -54,8 +54,8 @@ use result::{CliError, CliResult};
                   logs of a real system.",
     after_help = "Examples:
   fencepost check --fencing off         see a paused client corrupt the data
+  fencepost check --job 'on request: lock; read row; write row; unlock'
   fencepost check lease --storage sql   check a lock with your storage
-  fencepost study                       check the claims of the study guide
   fencepost models                      list the built-in models
   fencepost check my-lock.toml          check your own model
   fencepost test billing.toml           test an application

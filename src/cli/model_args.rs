@@ -21,20 +21,18 @@ pub(super) struct OverrideArgs {
     ///
     /// sql: a row that is read and written back. s3: an object that is read and replaced. api: a
     /// call to an outside service, made once for each job. Without --variant, the client is as it
-    /// ships, with real timeouts and one pause of any length. The keys work, pause and
-    /// storage-delay of --set mean "up to".
+    /// ships, with real timeouts and one pause of any length.
     #[arg(long, value_name = "KIND", value_parser = Storage::ALL.map(Storage::name))]
     storage: Option<String>,
 
-    /// Fencing rule of the resource
+    /// How the store refuses an outdated holder, such as off, on, reads or cas
     ///
-    /// off: accept everything. on (or writes): refuse a write whose token is below the highest seen.
-    /// reads: reads carry the token too. strict: refuse an equal token as well. cas: compare versions
-    /// instead. owner: check the lock atomically with the write. ask: ask the lock service, then write.
+    /// off: it accepts everything. on: it refuses a write whose token is below the highest seen.
+    /// reads: it does that for reads too. cas: it compares versions instead.
     ///
-    /// --storage sql takes on, reads, cas, and issued: a token from the database. s3 takes if-match
-    /// and if-match-nonce. api takes idempotency-key.
-    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(fencing_rules()))]
+    /// With --storage, sql also takes issued, s3 takes if-match, and api takes idempotency-key.
+    /// docs/reference/short-form.md has the rarer rules strict, owner and ask.
+    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(fencing_rules()), hide_possible_values = true)]
     fencing: Option<String>,
 
     /// Number of identical clients; `check` also takes `any`
@@ -42,6 +40,10 @@ pub(super) struct OverrideArgs {
     clients: Option<String>,
 
     /// Override a model parameter or key, such as ttl=20, lock.servers=3 or client.A.rounds=2
+    ///
+    /// With --storage or --job, only-fault=none,pause checks only those rows of the table of faults.
+    /// With --storage, work=45s and pause=2s set the longest work and pause, and unlock=before-commit
+    /// lets the commit follow the unlock.
     #[arg(long, value_name = "KEY=VALUE")]
     set: Vec<String>,
 }

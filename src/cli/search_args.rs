@@ -39,8 +39,6 @@ pub(super) struct SearchArgs {
     no_reductions: bool,
 
     /// Stop a search once the report counts N states; undecided properties are unknown
-    ///
-    /// A check may also run searches that it discards, so its total work can be several times N.
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 

@@ -12,10 +12,10 @@ use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
 
-/// Reproduce the study guide's claims and extend them by exhaustive search
+/// Check common claims about leases and fencing on the default model
 ///
-/// The guide's runs are schedules, executed in the same model that `check` searches. Without SECTION,
-/// prints a table of the claims, each confirmed or corrected.
+/// The claims are those of an essay, the study guide, which you do not need: `study -v` prints the evidence for each.
+/// Without SECTION, prints a table of the claims, each confirmed or corrected.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost study          the table of claims

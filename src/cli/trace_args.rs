@@ -23,10 +23,7 @@ use crate::resolve::file_kind::SCHEDULE;
 pub(super) struct TraceArgs {
     /// Counterexample format
     ///
-    /// timeline: the report's text table. svg: an image. html: a self-contained interactive page with
-    /// all verdicts and counterexamples. mermaid: a sequence diagram. itf: the Informal Trace Format of
-    /// Apalache and Quint. json: every step and the resulting state. schedule: a file that `run`
-    /// executes. Without --trace-out, it replaces the report on standard output.
+    /// Without --trace-out, it replaces the report on standard output.
     #[arg(long, value_name = "FORMAT", value_parser = formats())]
     trace_format: Option<String>,
 
@@ -35,7 +32,7 @@ pub(super) struct TraceArgs {
     /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json, .toml) selects the format unless
     /// --trace-format is given. HTML holds all counterexamples, and is written even if there is none.
     ///
-    /// Other formats get one file for each counterexample or note: cex.svg becomes cex-lost-update.svg.
+    /// Other formats get one file for each counterexample: cex.svg becomes cex-lost-update.svg.
     /// With several configurations, the name also has the model and variant. To write exactly FILE, check
     /// one --property in one configuration.
     #[arg(long, value_name = "FILE")]
@@ -55,9 +52,7 @@ pub(super) struct TraceArgs {
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum ItfDialect {
-    /// Quint's tools and the `itf` crate
     Quint,
-    /// Apalache
     Apalache,
 }
 

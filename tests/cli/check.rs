@@ -320,8 +320,9 @@ fn the_help_examples_run() {
     for example in examples {
         // The description follows two spaces.
         let arguments = example.split("  ").next().expect("a command");
+        let words = shlex::split(arguments).expect("balanced quotes");
         let arguments: Vec<_> = std::iter::once("check")
-            .chain(arguments.split_whitespace())
+            .chain(words.iter().map(String::as_str))
             .collect();
         let mut command = command(&arguments);
         let output = command.current_dir(here.path()).output();
@@ -337,11 +338,9 @@ fn the_help_examples_run() {
         failed,
         [
             "check --fencing off",
+            "check --job on schedule: lock; skip if done; call mail; mark done; unlock",
             "check lease --storage sql",
-            "check no-expiry --variant unfenced",
             "check --variant unfenced --compare fenced-reads",
-            "check --set lock.servers=51 --property stale-overwrite",
-            "check --fencing on --property lost-update --trace-format mermaid"
         ]
     );
 }
