@@ -75,6 +75,19 @@ fn the_rules_of_the_front_page_pass_with_every_lock() {
 }
 
 #[test]
+fn the_front_page_names_an_added_token_and_both_limits_of_a_pause() {
+    let page = fs::read_to_string(format!("{MODELS}/README.md")).unwrap();
+    let row = |model: &str| {
+        let start = format!("| [`{model}`]");
+        page.lines().find(|line| line.starts_with(&start)).unwrap()
+    };
+    assert!(row("redis-single").contains("| Only with an added `INCR`"));
+    assert!(row("zookeeper").ends_with("| Yes |"));
+    let (tolerated, none) = row("redisson").split_once("**None**").unwrap();
+    assert!(tolerated.contains("**19.8s**") && none.starts_with(" if renewals can be lost"));
+}
+
+#[test]
 fn a_page_lists_what_each_variant_violates() {
     let page = fs::read_to_string(format!("{MODELS}/study-guide.md")).unwrap();
     for (variant, violated) in [

@@ -20,11 +20,11 @@ const STORAGES: &str = "## Your lock with your storage\n\n\
 
 const CHOOSING: &str = "## Choosing a lock\n\n\
     Without such a rule, a holder that pauses for too long can lose an update. The table has the longest single pause \
-    that is harmless, with exact clocks and instant requests unless stated. A system's page has the pauses for \
+    that is harmless, with exact clocks, instant requests and no other fault unless stated. A system's page has the pauses for \
     other settings, what else breaks the lock, and the commands that check each claim. Most claims are for two \
     clients; see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n\n\
-    The last column says whether the lock's own token protects a row from a holder that pauses.\n\
-    `--storage sql --fencing reads` shows what other faults do to it.\n\n\
+    The last column says whether the lock can give a fencing token that protects a row from a holder that pauses. \
+    A system's page says how to get the token, and `--storage sql --fencing reads` shows what other faults do to it.\n\n\
     | Model | System | Tolerated pause | Token |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
@@ -34,6 +34,8 @@ struct Row {
     system: String,
     /// The rules that pass, of all storages; for `reads`, under pauses only. `tests/cli/storage.rs` verifies them.
     passing_rules: Option<Vec<String>>,
+    /// What the token of the rule `reads` needs, if the lock has none as it ships.
+    added_token: Option<String>,
     breaks: Vec<Claim>,
     pauses: Vec<Claim>,
     fixes: Vec<Claim>,
@@ -87,6 +89,16 @@ struct Claim {
 }
 
 impl Row {
+    /// The first pause that the lock tolerates, and then the first case in which it tolerates none.
+    /// Either alone would rank a lock by the faults that its claims happen to include.
+    fn tolerated_pause(&self, model: &ModelFile) -> String {
+        let pauses = self.pauses.iter().filter(|claim| claim.pause.is_some());
+        let (none, tolerated): (Vec<_>, Vec<_>) =
+            pauses.partition(|claim| claim.pause.as_deref() == Some("none"));
+        let claims = [tolerated.first(), none.first()].into_iter().flatten();
+        Vec::from_iter(claims.map(|claim| entry(model, claim).0)).join(". ")
+    }
+
     /// Its lists of claims, each with a heading and the sentence that introduces it.
     fn lists(&self) -> [(&str, &str, &[Claim]); 3] {
         [
@@ -120,9 +132,10 @@ pub(super) fn section<'a>(
             continue;
         };
         let model = others.remove(position);
-        let pause = row.pauses.first().map(|claim| entry(model, claim).0);
         let token = match &row.passing_rules {
-            Some(rules) if rules.iter().any(|rule| rule == "reads") => "Yes",
+            Some(rules) if rules.iter().any(|rule| rule == "reads") => {
+                row.added_token.as_deref().unwrap_or("Yes")
+            }
             Some(_) => "No",
             None => "Takes no storage",
         };
@@ -131,7 +144,7 @@ pub(super) fn section<'a>(
             "| [`{0}`]({0}.md) | {1} | {2} | {token} |",
             row.model,
             cell(&row.system),
-            cell(&pause.unwrap_or_default())
+            cell(&row.tolerated_pause(model))
         );
     }
     Ok((text, others))
