@@ -82,11 +82,11 @@ fn copy_of(directory: &str) -> TempDir {
 #[ignore = "slow"]
 fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
-        ("guides/ci", &[0, 0, 1][..]),
-        ("guides/data", &[1]),
+        ("guides/data", &[1][..]),
+        ("guides/shared-locks", &[0, 0, 1]),
         ("guides/storage", &[1, 0, 1, 1, 1, 0]),
         ("guides/study", &[1]),
-        ("guides/threads", &[1, 0, 0, 2]),
+        ("guides/threads", &[1, 0, 0, 3]),
         ("jobs/cache", &[1, 1, 0]),
         ("jobs/consumer", &[1, 0]),
         ("jobs/outbox", &[1, 0]),
@@ -120,10 +120,18 @@ fn the_check_of_a_model_prints_what_its_tutorial_quotes() {
     for (name, (_, model)) in ["first.toml", "second.toml"].into_iter().zip(models) {
         fs::write(directory.path().join(name), model).unwrap();
     }
-    let codes = follow(page, |line| shell(directory.path(), line));
-    assert_eq!(codes, [1, 0, 1]);
-    let second = fs::read_to_string(directory.path().join("second.toml")).unwrap();
+    let command = |line: &str| shell(directory.path(), line);
+    let (before, variants) = page.split_once("## Keep the verdicts").unwrap();
+    assert_eq!(follow(before, command), [1, 0, 1]);
+    let file = directory.path().join("second.toml");
+    let second = fs::read_to_string(&file).unwrap();
     assert!(manual::page("docs/examples/second.toml").starts_with(&second));
+
+    fs::write(&file, second + first_block(variants, "toml variants")).unwrap();
+    let exit_code = || outcome(&command("fencepost check second.toml").output().unwrap()).0;
+    assert_eq!(exit_code(), 1, "the bug is not yet expected");
+    assert_eq!(follow(variants, command), [0]);
+    assert_eq!(exit_code(), 0);
 }
 
 #[test]
@@ -142,6 +150,37 @@ fn the_ci_step_of_getting_started_fails_without_the_fix() {
         let has_fix = printed.contains("`--fencing reads` (checked)");
         assert_eq!(has_fix, expected == 1, "{printed}");
     }
+}
+
+/// The command that a job of the CI guide gives to the action.
+fn command_of_workflow(yaml: &str) -> String {
+    let inputs = yaml.lines().filter_map(|line| line.trim().split_once(": "));
+    let arguments = inputs.filter_map(|(input, value)| match input {
+        "models" | "args" => Some(value.to_owned()),
+        "jobs" => Some(format!("--job {value}")),
+        _ => None,
+    });
+    format!("fencepost check {}", Vec::from_iter(arguments).join(" "))
+}
+
+#[test]
+#[ignore = "slow"]
+fn each_job_of_the_ci_guide_passes_and_fails_after_its_change() {
+    let page = manual::page("docs/guides/ci.md");
+    let directory = tempfile::tempdir().unwrap();
+    let model = first_block(manual::page("docs/start/start.md"), "toml file=lock.toml");
+    fs::write(directory.path().join("lock.toml"), model).unwrap();
+    let command = |line: &str| shell(directory.path(), line);
+    let jobs = Vec::from_iter(blocks(page).filter(|(info, _)| *info == "yaml"));
+    assert_eq!(jobs.len(), 3);
+    for (_, job) in jobs {
+        let line = command_of_workflow(job);
+        let (code, printed) = outcome(&command(&line).output().unwrap());
+        assert_eq!(code, 0, "$ {line}\n{printed}");
+    }
+    assert!(directory.path().join("locks.html").exists());
+    // Each 1 is a change that must fail. The others prepare a file.
+    assert_eq!(follow(page, command), [0, 1, 1, 1, 0, 0, 1]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Checks the manual's samples, quoted output and links against the command.
 //!
 //! A `toml` block on any page is a complete model. Other TOML has a tag: `toml schedule`,
-//! `toml application` or `toml editor`. A `fence` block is a code fragment whose first line names the model that it belongs in.
+//! `toml application`, `toml variants` or `toml editor`. A `fence` block is a code fragment whose first line names the model that it belongs in.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -49,7 +49,8 @@ fn exceeds(text: &str, limit: &str) {
     let title = only_error(text);
     assert!(title.contains(limit), "{title}");
     let row = title.replace("more than ", "").replacen(' ', " | ", 1);
-    let documented = manual::page("docs/reference/limits.md");
+    let pages = ["docs/reference/limits.md", "docs/internals/model-rules.md"];
+    let documented = pages.map(manual::page).concat();
     assert!(documented.contains(&format!("| {row} |")), "{row}");
 }
 

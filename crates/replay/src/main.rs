@@ -1,4 +1,4 @@
-//! Replays executions of Fencepost's models on real servers; see `docs/reference/replay.md`.
+//! Replays executions of Fencepost's models on real servers; see `docs/internals/replay.md`.
 //!
 //! [`path`] finds an execution, [`translate`] turns it into a [`script`], and [`run`] executes that through one
 //! [`driver`] per server.

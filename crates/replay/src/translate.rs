@@ -42,7 +42,7 @@ pub(crate) fn script(system: &System, execution: &Execution) -> Result<Script> {
 
 fn unmapped(what: &str) -> Error {
     Error::setup(format!(
-        "{what} has no mapping to a real server; docs/reference/replay.md lists what can be replayed"
+        "{what} has no mapping to a real server; docs/internals/replay.md lists what can be replayed"
     ))
 }
 

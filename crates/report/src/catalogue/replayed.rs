@@ -9,7 +9,7 @@ use super::cell::wrapped;
 pub(super) fn paragraphs(model: &str) -> String {
     let paragraph = |row: &str| match row.split(',').collect::<Vec<_>>()[..] {
         [name, variant, property, repair, server] if name == model => Some(format!(
-            "[**Reproduced**](../docs/reference/replay.md) on {server}: `{property}` in `{variant}`. \
+            "[**Reproduced**](../docs/internals/replay.md) on {server}: `{property}` in `{variant}`. \
              With `{repair}`, the same schedule is refused.\n\n"
         )),
         _ => None,
