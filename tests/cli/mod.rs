@@ -62,6 +62,7 @@ mod permissions;
 mod readme;
 mod real_clients;
 mod reload;
+mod returned_values;
 mod sanitise;
 mod save_expect;
 mod saved_schedules;

@@ -283,6 +283,9 @@ impl<'a> Builder<'a> {
                     Value::record(values.iter().map(|(yes, it)| it.only_if(yes)))
                 }
                 ReplyMode::Each => Value::record(positive.iter().cloned().map(Value::boolean)),
+                ReplyMode::Value if self.program.returns_yes_no(call, index) => {
+                    Value::boolean(has_quorum.and(self.combine(&call.answer, &values).is_true()))
+                }
                 ReplyMode::Value | ReplyMode::Highest | ReplyMode::Lowest | ReplyMode::Same => {
                     self.combine(&call.answer, &values).only_if(&has_quorum)
                 }

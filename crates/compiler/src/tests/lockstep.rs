@@ -22,6 +22,7 @@ fn failed_calls_first_members_and_first_waits_match_the_interpreter() {
         include_str!("../../../../tests/soundness/refusal-or-silence.toml"),
         include_str!("../../../../tests/soundness/field-of-first.toml"),
         include_str!("../../../../tests/soundness/first-wait-range.toml"),
+        include_str!("../../../../tests/soundness/yes-no-among-values.toml"),
     ] {
         let states = lockstep(&load(text).unwrap(), all(), whole(), 1_000);
         assert!(states.unwrap_or_else(|it| panic!("{it}")) > 10, "{text}");

@@ -238,7 +238,12 @@ impl Analysis<'_> {
                 _ => continue,
             });
         }
-        let answer = answers.pop_first()?;
+        let answer = match answers.pop_first()? {
+            Known::Constant(Literal::None) if self.program.returns_yes_no(call, position) => {
+                Known::Constant(Literal::YesNo(false))
+            }
+            answer => answer,
+        };
         // A timeout takes the same branch as a negative answer, but not as a positive one.
         let is_negative = matches!(
             answer,

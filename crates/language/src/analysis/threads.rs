@@ -2,7 +2,7 @@
 
 use crate::program::{
     Call, CallTarget, ClientKind, Code, Instruction, Machine, Operation, Program, ReplyMode,
-    ThreadId,
+    ThreadId, Type,
 };
 
 impl Program {
@@ -16,6 +16,11 @@ impl Program {
     #[inline]
     pub fn callee(&self, call: &Call) -> &Operation {
         &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
+    }
+
+    /// Whether the operation returns `yes/no` at this position. The caller then gets `no` in place of `none`.
+    pub fn returns_yes_no(&self, call: &Call, position: usize) -> bool {
+        self.callee(call).answers.get(position) == Some(&Type::YesNo)
     }
 
     /// The calls and sends that can run at several servers, in order, within one step.

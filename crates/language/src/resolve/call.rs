@@ -634,20 +634,24 @@ impl Lower<'_, '_> {
             _ => None,
         };
         if !targets.is_empty() && snapshot.is_none() && self.lacks_values(&prepared, call) {
-            // The answer can still be positive, but each target becomes `none`.
+            // The answer can still be positive, but each target becomes `none` or `no`.
             let service = &self.env.services[usize::from(prepared.service)];
             let types = service.operations[prepared.operation]
                 .unreachable_values
                 .clone();
-            for (found, ty) in found.iter().zip(types) {
+            for (found, ty) in found.iter().zip(&types) {
                 if let (Some(found), Some(ty)) = (found, ty) {
-                    self.infer(found, &Ty::Is(ty));
+                    self.infer(found, &Ty::Is(ty.clone()));
                 }
             }
             let test = self.untargeted(prepared, (ReplyMode::YesNo, None), call, span, tested);
-            for target in targets {
-                let none = at(ast::Expr::None, target.span.clone());
-                self.assign(std::slice::from_ref(target), &none, span);
+            for (index, target) in targets.iter().enumerate() {
+                let absent = match types.get(index) {
+                    Some(Some(Type::YesNo)) => ast::Expr::No,
+                    _ => ast::Expr::None,
+                };
+                let absent = at(absent, target.span.clone());
+                self.assign(std::slice::from_ref(target), &absent, span);
             }
             return test;
         }
@@ -704,8 +708,13 @@ impl Lower<'_, '_> {
                 moved.push((found.place.clone(), Expr::Load(place.clone())));
                 place
             };
-            if index == 0 {
-                test = Some(positive(&place, yes_no));
+            if index == 0 && tested {
+                // A returned `no` looks the same as a failed call.
+                test = Some(if ty == Type::YesNo && !yes_no {
+                    self.has_call_succeeded(span)
+                } else {
+                    positive(&place, yes_no)
+                });
             }
             into.push(place);
         }

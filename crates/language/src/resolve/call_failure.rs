@@ -13,6 +13,15 @@ impl Lower<'_, '_> {
                 .note("nothing else waits for answers");
             return Typed::unknown();
         }
+        Typed::yes_no(self.call_failure_is(Literal::Choice(failure as u8), span))
+    }
+
+    /// The condition that the last call, which is to one server, has a positive answer.
+    pub(super) fn has_call_succeeded(&mut self, span: &Span) -> Expr {
+        self.call_failure_is(Literal::None, span)
+    }
+
+    fn call_failure_is(&mut self, value: Literal, span: &Span) -> Expr {
         let place = match &self.call_failure {
             Some((place, _)) => place.clone(),
             None => {
@@ -22,8 +31,7 @@ impl Lower<'_, '_> {
                 place
             }
         };
-        let value = Expr::Value(Literal::Choice(failure as u8));
-        Typed::yes_no(Expr::Is(Box::new(Expr::Load(place)), Box::new(value)))
+        Expr::Is(Box::new(Expr::Load(place)), Box::new(Expr::Value(value)))
     }
 
     /// Makes all calls of a finished routine assign the local, if it has one.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use super::annotation_sites::Sites;
 use super::constant::Parameters;
 use super::duration_table::DurationTable;
+use super::growth::Growth;
 use super::number::to_id;
 use super::types::{can_be_none, duration, is_zero, optional};
 use crate::program::{
@@ -51,8 +52,8 @@ pub(super) struct Env<'p> {
     pub used_procedures: BTreeSet<(u16, String)>,
     /// The token type of each lock.
     pub tokens: BTreeMap<LockId, Type>,
-    /// The local (by name) or duration whose range last widened, with its location.
-    pub growing: Option<(Option<String>, Option<u16>, Span)>,
+    /// The line to report if inference does not converge.
+    pub growing: Option<Growth>,
     /// Per lock: the longest lease, and whether any never expires.
     pub lengths: Vec<(Ticks, bool)>,
     /// Likewise for the guaranteed length.
@@ -117,7 +118,7 @@ pub(super) struct OperationEnv<'p> {
     pub words: Vec<Option<Type>>,
     /// The reply types; `None` until inferred.
     pub answers: Option<Vec<Type>>,
-    /// One entry per value of an unreachable `return`: its optional type if it is a number or a client. Code that
+    /// One entry per value of an unreachable `return`: its optional type if it is a number, a client or `yes/no`. Code that
     /// uses such a reply behind a test for `none` needs that type.
     pub unreachable_values: Vec<Option<Type>>,
     /// Whether none of its `return`s is reachable, which is known once inference has converged.
@@ -305,6 +306,17 @@ impl Env<'_> {
     pub(super) fn fields(&self, service: usize) -> impl Iterator<Item = &VariableEnv> {
         let service = &self.services[service];
         service.state.iter().chain(&service.shared)
+    }
+
+    /// The names of the service and the variable whose first protected value this is.
+    pub(super) fn data_name(&self, first: DataId) -> (&str, &str) {
+        let service = usize::from(self.data[usize::from(first)].service);
+        let mut fields = self.fields(service);
+        let field = fields.find(|field| *innermost(&field.ty) == Type::Data(first));
+        (
+            self.services[service].name,
+            field.map_or("…", |field| &field.name),
+        )
     }
 
     pub(super) fn type_of(&self, variable: &Variable) -> Option<&Type> {

@@ -7,7 +7,9 @@ use super::counters::NO_NUMERIC_VALUE;
 use super::durations::Usage;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_stack};
 use super::number::to_id;
-use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
+use super::types::{
+    Ty, can_be_none, how_to_avoid_none, is_assignable, number, optional, type_name,
+};
 use super::{clocks, constant, type_exprs};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 use crate::resolve::declaration::{Constant, Parameter};
@@ -408,8 +410,14 @@ impl Lower<'_, '_> {
             (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => {
                 if !can_be_none(ty) {
                     let span = left.span.start..right.span.end;
-                    self.report
+                    let error = self
+                        .report
                         .error(&span, format!("{} is never none", type_name(ty)));
+                    if self.context != Context::Property
+                        && let Some(help) = how_to_avoid_none(ty)
+                    {
+                        error.help(help);
+                    }
                     return Typed::unknown();
                 }
             }

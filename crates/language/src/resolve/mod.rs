@@ -23,6 +23,7 @@ mod emit;
 mod env;
 mod expr;
 mod first_member;
+mod growth;
 mod initial_state;
 mod lower;
 mod names;
@@ -49,9 +50,8 @@ mod unused;
 #[cfg(test)]
 mod tests;
 
-pub use types::{can_be_none, type_name};
+pub use types::{can_be_none, how_to_avoid_none, type_name};
 
-use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::quoted;
 
 use crate::analysis::live_variables;
@@ -180,20 +180,7 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
         }
         if round == MAX_PASSES {
             report.quiet = false;
-            let (name, source, span) = env.growing.take().unwrap_or_default();
-            report.source = source;
-            match name {
-                Some(name) => report
-                    .error(&span, format!("cannot infer a bound for {}", quoted(&name)))
-                    .help(Help::new(
-                        Change::Declare,
-                        "declare it with a bound under `state`: `{}`",
-                        &[&format!("{name}: 0..9")],
-                    )),
-                None => report
-                    .error(&span, "cannot infer a bound for this duration")
-                    .help("compute it in a variable that is declared with a bound, such as `0..9`"),
-            };
+            env.growing.take().unwrap_or_default().report(report);
         }
     }
     report.quiet = false;

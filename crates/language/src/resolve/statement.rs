@@ -18,7 +18,7 @@ use super::env::{Part, Variable};
 use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
 use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
-use crate::program::{Basis, Expr, Instruction, Literal, Type};
+use crate::program::{Basis, DataId, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt, at};
 use crate::syntax::limits;
 use grants::Lease;
@@ -279,15 +279,12 @@ impl Lower<'_, '_> {
                 return;
             }
         }
-        let before = self.env.changed;
+        let had_changed = std::mem::take(&mut self.env.changed);
         self.infer(&found, &typed.ty);
-        if self.env.changed
-            && !before
-            && let (Some(Variable::Local(_, name)), Ty::Is(Type::Number { .. })) =
-                (&found.variable, &typed.ty)
-        {
-            self.env.growing = Some((Some(name.clone()), self.report.source, target.span.clone()));
+        if self.env.changed && matches!(typed.ty, Ty::Is(Type::Number { .. })) {
+            self.number_grows(&found, &target.span, &typed.expr, &value.span);
         }
+        self.env.changed |= had_changed;
         self.emit
             .line(Instruction::Set(found.place, typed.expr), span);
     }
@@ -320,7 +317,7 @@ impl Lower<'_, '_> {
         match (&found.ty, ticks) {
             (Ty::Is(Type::Timer(known)), Some((value, max))) => {
                 if max > *known && !self.dead {
-                    self.env.growing = Some((None, self.report.source, length.span.clone()));
+                    self.duration_grows(&length.span);
                 }
                 self.infer(&found, &Ty::Is(Type::Timer(max)));
                 self.emit
@@ -484,15 +481,39 @@ impl Lower<'_, '_> {
         let basis = match basis {
             ast::Basis::LastRead => Some(Basis::LastRead),
             ast::Basis::Blind => Some(Basis::Blind),
-            ast::Basis::Copy(from) => {
-                let ty = place.as_ref().map(|place| Type::Copy(place.first));
-                ty.and_then(|ty| self.expected(from, &ty))
-                    .map(|typed| Basis::Copy(typed.expr))
-            }
+            ast::Basis::Copy(from) => place
+                .as_ref()
+                .and_then(|place| self.snapshot_basis(data, place.first, from)),
         };
         if let (Some(place), Some(basis)) = (place, basis) {
             self.emit.line(Instruction::Write(place, basis), span);
         }
+    }
+
+    /// The basis of `write target from snapshot`, where `target` is the protected value `data`.
+    fn snapshot_basis(
+        &mut self,
+        target: &SpannedExpr,
+        data: DataId,
+        snapshot: &SpannedExpr,
+    ) -> Option<Basis> {
+        let ty = Type::Copy(data);
+        let typed = self.expr(snapshot, Some(&ty));
+        if let Ty::Is(Type::Copy(other)) = typed.ty
+            && other != data
+        {
+            let (service, name) = self.env.data_name(data);
+            let (other_service, other_name) = self.env.data_name(other);
+            let source = format!("{other_service}.{other_name}");
+            let title = format!("this is a snapshot of `{source}`, not of `{service}.{name}`");
+            let (target, value) = (self.written(&target.span), self.written(&snapshot.span));
+            self.report.error(&snapshot.span, title).help(format!(
+                "to keep a copy of another value, as a cache does, declare `{name}: copy of {source}` and write `{target} = {value}`"
+            ));
+            return None;
+        }
+        self.check(snapshot, &typed, &ty)
+            .then_some(Basis::Copy(typed.expr))
     }
 }
 

@@ -110,10 +110,15 @@ impl Lower<'_, '_> {
                 self.reject_counter_arithmetic(load, false);
                 return Some(Typed::unknown());
             }
-            _ => Err(NotConstant::new(
-                &load.span,
-                "this has to be a duration, or a number that is never none",
-            )),
+            ref ty => {
+                let title = "this has to be a duration, or a number that is never none";
+                let error = NotConstant::new(&load.span, title);
+                let number = ty.known().filter(|ty| matches!(ty, Type::Number { .. }));
+                Err(match number.and_then(types::how_to_avoid_none) {
+                    Some(help) => error.help(help),
+                    None => error,
+                })
+            }
         };
         Some(result.unwrap_or_else(|error| self.reject_if_reachable(error)))
     }

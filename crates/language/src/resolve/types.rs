@@ -133,6 +133,25 @@ pub fn can_be_none(ty: &Type) -> bool {
     }
 }
 
+/// The help for code that needs a value of this type, and may have `none`. Loading and the search give the same advice.
+#[must_use]
+pub fn how_to_avoid_none(ty: &Type) -> Option<&'static str> {
+    match ty {
+        Type::Number { .. } | Type::Duration { .. } | Type::Choice { .. } => Some(
+            "if a call, `first` or `any` can give `none`, write `result = …` with an undeclared name, \
+             test `if result is none`, and then copy `result` to a declared variable",
+        ),
+        Type::YesNo => Some(
+            "a failed call gives `no`; before `first` or `any`, test for a match, as in `if q is not empty`",
+        ),
+        Type::Record(_) => Some(
+            "write `result = …` with an undeclared name; test `if call was refused or call timed out` after a call, \
+             and `if result in q` after `first` or `any`",
+        ),
+        _ => None,
+    }
+}
+
 pub(super) fn optional(ty: &Type) -> Type {
     let mut ty = ty.clone();
     if let Type::Number { optional, .. }

@@ -285,6 +285,9 @@ impl Run<'_> {
                 ReplyMode::YesNo => Value::YesNo(is_enough),
                 ReplyMode::Count => Value::Number(i32::try_from(positive.len()).unwrap_or(0)),
                 ReplyMode::Each => self.each(call, at, outcomes),
+                ReplyMode::Value if self.program().returns_yes_no(call, at) => {
+                    Value::YesNo(is_enough && all.first() == Some(&Value::YesNo(true)))
+                }
                 _ if !is_enough => Value::None,
                 ReplyMode::Value => all.into_iter().next().unwrap_or(Value::None),
                 ReplyMode::Highest => all.into_iter().max().unwrap_or(Value::None),

@@ -4,7 +4,7 @@ use fencepost_language::program::{
     Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, Type,
     Variable,
 };
-use fencepost_language::resolve::{can_be_none, type_name};
+use fencepost_language::resolve::{can_be_none, how_to_avoid_none, type_name};
 
 use super::cutoff::Cutoff;
 use super::journal::Entry;
@@ -172,6 +172,10 @@ impl<'a> Run<'a> {
     }
 
     fn sum(&self, one: &Value, other: &Value, sign: i32) -> Fallible<Value> {
+        let with_none = || ModelError {
+            way_out: Some(NONE_HELP),
+            ..self.error("a sum with `none`")
+        };
         match (one, other) {
             (Value::Number(one), Value::Number(other)) => Ok(Value::Number(one + sign * other)),
             (Value::Instant(at), Value::Number(by)) => Ok(Value::Instant(at + sign * by)),
@@ -180,10 +184,8 @@ impl<'a> Run<'a> {
             (Value::Timer(one), Value::Number(other)) => {
                 Ok(Value::Number(i32::from(*one) + sign * other))
             }
-            (at, Value::Number(by)) => self
-                .move_instant(at, sign * by)
-                .ok_or_else(|| self.error("a sum with `none`")),
-            _ => Err(self.error("a sum with `none`")),
+            (at, Value::Number(by)) => self.move_instant(at, sign * by).ok_or_else(with_none),
+            _ => Err(with_none()),
         }
     }
 
@@ -325,7 +327,7 @@ impl<'a> Run<'a> {
             }
             (Type::Record(_), Value::None) if is_local => Ok(value),
             (_, Value::None) if !can_be_none(ty) => Err(ModelError {
-                way_out: Some(NONE_HELP),
+                way_out: how_to_avoid_none(ty),
                 ..self.error(format!(
                     "`none` is stored where {} is required",
                     type_name(ty)

@@ -226,7 +226,7 @@ impl Lower<'_, '_> {
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.length_or_remainder(expr)?;
         if self.env.growing.is_none() && !matches!(ticks.0, Expr::Value(_)) {
-            self.env.growing = Some((None, self.report.source, expr.span.clone()));
+            self.duration_grows(&expr.span);
         }
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
             let (zero, min) = match self.is_timed() {

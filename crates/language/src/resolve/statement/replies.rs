@@ -48,19 +48,11 @@ impl Lower<'_, '_> {
             self.emit.line(Instruction::Return(vec![typed.expr]), span);
             return;
         }
-        let typed: Vec<_> = (0..)
+        let (types, values) = (0..)
             .zip(values)
             .map(|(position, value)| self.returned_value(position, value))
-            .collect();
-        for (value, typed) in values.iter().zip(&typed) {
-            if typed.ty == Ty::Is(Type::YesNo) {
-                self.report
-                    .error(&value.span, "yes or no cannot be one of several values")
-                    .help("answer with `refuse` where it is no");
-                return;
-            }
-        }
-        let (types, values) = typed.into_iter().map(|one| (one.ty, one.expr)).unzip();
+            .map(|typed| (typed.ty, typed.expr))
+            .unzip();
         self.answers(types, span);
         self.emit.line(Instruction::Return(values), span);
     }
@@ -73,7 +65,7 @@ impl Lower<'_, '_> {
         if self.dead {
             let operation = &mut self.env.services[service].operations[operation];
             let types = types.iter().map(|it| match it.known()? {
-                ty @ (Type::Number { .. } | Type::Client) => Some(optional(ty)),
+                ty @ (Type::Number { .. } | Type::Client | Type::YesNo) => Some(optional(ty)),
                 _ => None,
             });
             operation.unreachable_values = types.collect();
