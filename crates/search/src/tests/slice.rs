@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::all;
-use fencepost_language::program::Program;
 use fencepost_language::program::properties::Selection;
+use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::property::Property::{
-    BeliefOverlap, DuplicateEffect, GrantOverlap, LostUpdate, StaleOverwrite, UnlockedWrite,
+    BeliefOverlap, DuplicateEffect, GrantOverlap, LostUpdate, StaleOverwrite, StuckLock,
+    UnlockedWrite,
 };
 use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -149,6 +150,58 @@ fn a_thread_stays_if_it_can_fail() {
 }
 
 #[test]
+fn a_thread_stays_if_it_sets_a_variable_of_its_client() {
+    let client = format!(
+        "  ready: yes/no\nthread main\n  start helper\n  wait 2\n  if ready\n    {PAY_TWICE}\n\
+         thread helper, stopped, background\n"
+    );
+    let service = "operation agree\n  return yes";
+    for line in ["ready = yes", "ready = lock.agree"] {
+        assert_found(DuplicateEffect, service, &format!("{client}  {line}"), "");
+    }
+}
+
+#[test]
+fn a_thread_stays_if_one_of_its_lines_can_be_an_error() {
+    let service = "state\n  count: 0..3\n  last: client\n  ends: timer per client\n\
+                   operation add\n  count = 3\n  last = nobody\n  start ends[caller] for 2\n\
+                   operation get\n  return count\noperation take(small: 0..1)\n  refuse if small is 0\n\
+                   operation test\n  refuse if ends[last] is running\n\
+                   operation assign\n  is-live = ends[last] is running\n  refuse if is-live";
+    for lines in [
+        "get: large = lock.get\n  take: lock.take(large)",
+        "lock.take(0) at spare",
+        "lock.test",
+        "lock.assign",
+    ] {
+        let client = format!(
+            "  spare: server of lock\nthread main\n  lock.add\n  start helper\n  wait until spare is none\n\
+             thread helper, stopped, background\n  {lines}"
+        );
+        assert_found(DuplicateEffect, service, &client, "");
+    }
+}
+
+#[test]
+fn a_thread_stays_if_its_calls_have_a_loop() {
+    let omits_helper = |lines: &str| {
+        let service = format!("operation ping\n  {lines}");
+        let client = "thread main\n  start helper\nthread helper, stopped, background\n  lock.ping";
+        let program = load(&model(&service, client, "")).unwrap();
+        !program.without_timing().unwrap().omitted.is_empty()
+    };
+    assert!(omits_helper("start alive for 2"));
+    assert!(!omits_helper("loop\n    wait 1"));
+}
+
+#[test]
+fn starting_a_thread_that_runs_from_the_beginning_is_an_error() {
+    let client =
+        "thread main\n  start helper\nthread helper, background\n  wait 3\n  start valid for 3";
+    assert_found(DuplicateEffect, ACQUIRE, client, "");
+}
+
+#[test]
 fn starting_an_omitted_thread_twice_is_an_error() {
     let client = format!("thread main\n  one: start helper\n  two: start helper\n{IDLE_HELPER}");
     assert_found(DuplicateEffect, ACQUIRE, &client, "");
@@ -168,6 +221,15 @@ fn the_rest_of_a_timer_must_not_be_stored() {
         "thread main\n  start valid for 3\n  rest = left of valid\n  if rest > 1\n    {PAY_TWICE}"
     );
     assert_found(DuplicateEffect, ACQUIRE, &client, "");
+}
+
+/// A rule without its timer would have to run at once, before the second call.
+#[test]
+fn a_rule_with_a_timer_can_be_late() {
+    let service = "operation begin\n  flag = yes\n  start alive for 2\noperation test\n  refuse unless flag\n\
+                   rule end when flag and alive is over\n  flag = no";
+    let client = format!("thread main\n  lock.begin\n  wait 1\n  if lock.test\n    {PAY_TWICE}");
+    assert_found(DuplicateEffect, service, &client, "");
 }
 
 #[test]
@@ -200,6 +262,17 @@ fn a_filter_cannot_choose_the_result_of_a_timer() {
     let service = "state\n  line: queue of client at most 2\n  ends: timer per client\noperation next\n  \
                    start ends[caller] for 2\n  push caller to line\n  return first who in line where ends[who] is running";
     assert_no_slice(service, "lock.next");
+}
+
+#[test]
+fn a_timer_cannot_choose_the_servers_of_a_call() {
+    assert_no_slice(ACQUIRE, "send lock.acquire to those where valid is running");
+}
+
+#[test]
+fn an_operation_must_not_wait_in_a_loop() {
+    let service = "operation watch\n  loop\n    wait until flag\n    flag = no";
+    assert_no_slice(service, "lock.watch");
 }
 
 #[test]
@@ -283,6 +356,63 @@ fn a_timed_hold_rules_out_the_properties_that_depend_on_attempts() {
         slice.unwrap().can_prove,
         [GrantOverlap].into_iter().collect()
     );
+}
+
+#[test]
+fn an_omitted_thread_rules_out_the_properties_that_depend_on_attempts() {
+    let service = format!("{ACQUIRE} for 3\noperation save\n  write value blind");
+    let client = format!(
+        "thread main\n  take: want\n        retry lock.acquire\n        hold\n        start job\n        \
+         start helper\n  wait 1\n  lock.save\nthread job, stopped\n  lock.save\n{IDLE_HELPER}"
+    );
+    let asked = [StaleOverwrite, GrantOverlap].into_iter().collect();
+    let slice = Slice::of(&load(&model(&service, &client, "")).unwrap(), asked);
+    assert_eq!(
+        slice.unwrap().can_prove,
+        [GrantOverlap].into_iter().collect()
+    );
+}
+
+#[test]
+fn the_slice_does_not_prove_progress() {
+    let client =
+        "thread main\n  start valid for 3\n  take: want\n        retry lock.acquire\n        hold";
+    let program = load(&model(ACQUIRE, client, "")).unwrap();
+    let has_slice = |property| Slice::of(&program, [property].into_iter().collect()).is_some();
+    assert_eq!([GrantOverlap, StuckLock].map(has_slice), [true, false]);
+}
+
+/// Whether the call of `ping` can still wait in the slice.
+fn waits_at_lost_call(ping: &str, client: &str, tables: &str) -> bool {
+    let service = format!("{ACQUIRE}\noperation ping\n  flag = yes\n  {ping}");
+    let client = format!("thread main\n  start valid for 5\n  wait 1\n  {client}");
+    let tables = format!("[network.lock.ping]\nloss = 1\n{tables}");
+    let program = Steps::Faster.of(&load(&model(&service, &client, &tables)).unwrap());
+    let slice = Slice::of(&program, all()).unwrap();
+    let mut lines = slice.program.codes.iter().flat_map(|code| &code.lines);
+    lines.any(|line| matches!(line, Instruction::Call(call) if call.within.is_some()))
+}
+
+#[test]
+fn a_lost_call_fails_at_once_only_if_the_thread_can_as_well_wait_before_it() {
+    let call = "call: lock.ping within 3\n        send lock.acquire";
+    assert!(!waits_at_lost_call("", call, ""));
+    for ping in ["read value", "write value blind", "no answer"] {
+        assert!(waits_at_lost_call(ping, call, ""), "{ping}");
+    }
+    for tables in ["[adversary]\nlock.crash = 1", "[network]\npartition = 1"] {
+        assert!(waits_at_lost_call("", call, tables), "{tables}");
+    }
+    // The request of a serving thread begins with its first step.
+    let serving = "wait 1\nthread reader\n  start valid for 2\n  lock.ping within 3\n  send lock.acquire\n  \
+                   get: seen = lock.peek\n  serve seen";
+    assert!(waits_at_lost_call(
+        "\noperation peek\n  return value",
+        serving,
+        ""
+    ));
+    let stopped = format!("{call}\nthread other\n  stop main");
+    assert!(waits_at_lost_call("", &stopped, ""));
 }
 
 /// Only the slice reaches the write. The counters make the model large enough for it.
