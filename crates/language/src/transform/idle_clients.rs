@@ -1,18 +1,15 @@
 //! An under-approximation in which only the first clients ever do anything. It finds most violations in far fewer states.
 
-use crate::program::{Expr, Instruction, Program, ThreadKind};
+use crate::program::{CodeId, Expr, Instruction, Program, ThreadKind};
 
 impl Program {
-    /// The program in which the other clients stay at their first `wait any`. Each of its executions is one of this
+    /// The program in which the other clients stay at their first `wait any`, after any constant waits. Each of its executions is one of this
     /// program. `None` if there are no others, or they cannot stay idle.
     #[must_use]
     pub fn with_idle_clients(&self, active: usize) -> Option<Program> {
         let kind = self.clients.get(active)?.kind;
         let copied = &self.kinds[usize::from(kind)];
-        let can_idle = |thread: &ThreadKind| {
-            let code = &self.codes[usize::from(thread.code)];
-            thread.stopped || code.lines[usize::from(code.rests_first())] == Instruction::WaitAny
-        };
+        let can_idle = |thread: &ThreadKind| thread.stopped || self.begins_idle(thread.code);
         // A stopped thread stands for an idle one, so no handler may tell them apart.
         let lines = (copied.other_codes()).flat_map(|code| &self.codes[usize::from(code)].lines);
         let mut expressions = lines.flat_map(Instruction::expressions);
@@ -32,5 +29,12 @@ impl Program {
         program.kinds.push(idle);
         (program.clients[active..].iter_mut()).for_each(|client| client.kind = number);
         Some(program)
+    }
+
+    /// Whether a thread reaches a `wait any` after nothing but constant waits.
+    fn begins_idle(&self, code: CodeId) -> bool {
+        let code = &self.codes[usize::from(code)];
+        let mut lines = code.lines[usize::from(code.rests_first())..].iter();
+        lines.find(|line| !self.is_constant_wait(line)) == Some(&Instruction::WaitAny)
     }
 }

@@ -28,8 +28,8 @@ const BRIEF_ATTEMPTS: usize = 8;
 /// Most harms need only so many clients.
 const FEWEST_CLIENTS: usize = 2;
 
-/// With one more client, a search has at least so many times the states.
-const GROWTH_PER_CLIENT: usize = 6;
+/// As advice, a cell that is safe with the fewest clients gets the states of one among so many attempts for the others.
+const ATTEMPTS_WITH_MORE_CLIENTS: usize = 4;
 
 /// What is known before the cells of a column are searched.
 #[derive(Clone, Copy, Default)]
@@ -130,18 +130,17 @@ impl<'a> Cells<'a> {
     /// Like [`check`]. It first looks for a harm with the fewest clients, while the others stay idle.
     fn check(&mut self, plan: &CheckPlan, harms: &[PropertyId], attempts: usize) -> Cell {
         let purpose = Purpose::Fault(self.only());
-        if let Some(program) = plan.model.program.with_idle_clients(FEWEST_CLIENTS) {
-            let mut fewer = plan.clone();
-            fewer.model.program = Arc::new(program);
-            let found = search(self.session, &fewer, harms, purpose.clone(), attempts);
-            let states = found.as_ref().map_or(0, |found| found.statistics().states);
-            let is_hopeless = states * GROWTH_PER_CLIENT > limits::of_cell(plan, attempts).states;
-            match found.as_ref().map_or(Cell::Undecided, cell_of) {
-                harm @ Cell::Violates(_) => return harm,
-                _ if is_hopeless && self.column.is_advice => return Cell::Undecided,
-                _ => {}
-            }
-        }
+        let Some(program) = plan.model.program.with_idle_clients(FEWEST_CLIENTS) else {
+            return check(self.session, plan, harms, purpose, attempts);
+        };
+        let mut fewer = plan.clone();
+        fewer.model.program = Arc::new(program);
+        let attempts = match check(self.session, &fewer, harms, purpose.clone(), attempts) {
+            harm @ Cell::Violates(_) => return harm,
+            _ if !self.column.is_advice => attempts,
+            Cell::Holds => attempts * ATTEMPTS_WITH_MORE_CLIENTS,
+            open => return open,
+        };
         check(self.session, plan, harms, purpose, attempts)
     }
 
@@ -315,17 +314,6 @@ pub(super) fn check(
     purpose: Purpose,
     attempts: usize,
 ) -> Cell {
-    search(session, plan, properties, purpose, attempts)
-        .map_or(Cell::Undecided, |check| cell_of(&check))
-}
-
-fn search(
-    session: &mut Session,
-    plan: &CheckPlan,
-    properties: &[PropertyId],
-    purpose: Purpose,
-    attempts: usize,
-) -> Option<CheckResult> {
     let mut properties = properties.to_vec();
     properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
     let check = session.check_derived(DerivedCheck {
@@ -337,7 +325,7 @@ fn search(
             ..plan.clone()
         },
     });
-    check.ok()
+    check.map_or(Cell::Undecided, |check| cell_of(&check))
 }
 
 /// Checks the required harms of a row within the user's limits alone.
