@@ -34,6 +34,9 @@ pub struct Hints {
     pub finishes_levels: bool,
     /// Whether comparisons of zones count against the limit on states, for work that has no other.
     pub counts_comparisons: bool,
+    /// Whether locations whose zones have grown are explored after the new ones, the oldest first. That can save most
+    /// expansions, but may find another counterexample.
+    pub revisits_last: bool,
     /// Is told of violations of safety while the search goes on.
     pub observer: Option<Observer>,
     /// Where each search is listed.

@@ -48,6 +48,10 @@ pub(super) struct Reach {
     pub(super) prefers_few_timers: bool,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
+    /// See [`Hints::revisits_last`](crate::Hints::revisits_last).
+    pub(super) revisits_last: bool,
+    /// With that hint, the known locations whose zones have grown.
+    revisits: BTreeSet<LocationId>,
     is_helped: bool,
     /// The locations that have begun to wait, and that no helper has got. Some may no longer wait.
     undelegated: Vec<LocationId>,
@@ -68,6 +72,8 @@ impl Reach {
             earlier: None,
             prefers_few_timers: false,
             waiting: BTreeMap::new(),
+            revisits_last: false,
+            revisits: BTreeSet::new(),
             is_helped: false,
             undelegated: Vec::new(),
             taken: Vec::new(),
@@ -121,7 +127,7 @@ impl Reach {
     pub(super) fn size(&self) -> Size {
         Size {
             states: self.zones,
-            frontier: self.waiting.values().map(VecDeque::len).sum(),
+            frontier: self.waiting.values().map(VecDeque::len).sum::<usize>() + self.revisits.len(),
         }
     }
 
@@ -195,11 +201,17 @@ impl Reach {
             alike.for_each(|it| part.zone.join(&it.0.zone));
         }
         if stored.iter().all(|it| !it.1) {
-            let key = match self.prefers_few_timers && stored.is_empty() {
-                true => part.zone.clocks(),
-                false => usize::MAX,
-            };
-            self.waiting.entry(key).or_default().push_back(at);
+            if self.revisits_last && !stored.is_empty() {
+                self.revisits.insert(at);
+            } else {
+                let goes_by_timers = self.prefers_few_timers && stored.is_empty();
+                let key = if goes_by_timers {
+                    part.zone.clocks()
+                } else {
+                    usize::MAX
+                };
+                self.waiting.entry(key).or_default().push_back(at);
+            }
             if self.is_helped {
                 self.undelegated.push(at);
             }
@@ -258,7 +270,8 @@ impl Reach {
 
     /// Takes the next location from the queue. It is not queued again until it has been explored.
     pub(super) fn pop(&mut self) -> Option<LocationId> {
-        self.waiting.values_mut().find_map(VecDeque::pop_front)
+        let next = self.waiting.values_mut().find_map(VecDeque::pop_front);
+        next.or_else(|| self.revisits.pop_first())
     }
 
     /// Offers the automaton's helpers the newest waiting locations, which a breadth-first search needs last.

@@ -105,6 +105,7 @@ impl<'a> Round<'a> {
             self.reach.abstraction.clone(),
             Join::Hull,
         );
+        self.reach.revisits_last = self.strategy.revisits_last;
         if self.approximate()?.is_break() {
             // A search without properties is only for its coverage.
             if self.findings.asked.is_empty() {

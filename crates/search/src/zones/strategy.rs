@@ -44,6 +44,8 @@ pub(super) struct Strategy {
     pub(super) expects_large: bool,
     /// See [`Hints::automata`](crate::Hints::automata).
     pub(super) automata: Option<Continuation>,
+    /// See [`Hints::revisits_last`](crate::Hints::revisits_last).
+    pub(super) revisits_last: bool,
     pub(super) observer: Option<Observer>,
     pub(super) threads: usize,
 }
@@ -76,6 +78,7 @@ impl Strategy {
                 most.saturating_sub(limits.spent.states) / 16 * 15
             }),
             automata: pass.hints.automata.clone(),
+            revisits_last: pass.hints.revisits_last,
             observer: pass.hints.observer.clone(),
             threads,
         };

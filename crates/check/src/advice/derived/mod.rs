@@ -113,6 +113,8 @@ impl Session {
             query.hints.demand.total_states =
                 (limit.per_check).and_then(|states| limited(users, states).states);
             (query.hints.finishes_levels, query.hints.counts_comparisons) = (true, true);
+            // No report shows the counterexample of a derived check.
+            query.hints.revisits_last = true;
             let found = match &self.backend {
                 Backend::Cluster(..) => self.backend.answer(&query, &limits, self.show_progress),
                 _ => answer(&engine, &query, &limits, self.show_progress),
