@@ -32,7 +32,7 @@ impl Files {
         text.lines().nth(number - 1).expect(file)
     }
 
-    /// The lines of the library's `work-on-storage` have the number of its call.
+    /// In a step's details, the lines of the library's `work-on-storage` have the number of its call.
     fn assert_has(&mut self, file: &str, number: usize, text: &str) {
         let found = self.line(file, number);
         if !found.contains("work-on-storage") {
@@ -45,7 +45,13 @@ impl Files {
         let product = Product::new(&model.program, CheckSet::EMPTY);
         let trace = Trace::replay(&product, &path_of(&product, &[0; 4]), None).unwrap();
         let listing = CodeListing::of(&trace, None, &model.sources);
-        for block in &listing.blocks {
+        for (index, block) in listing.blocks.iter().enumerate() {
+            if let Some(call) = block.file.strip_prefix("built in, and called on line ") {
+                let call = self.line(&listing.blocks[index - 1].file, call.parse().unwrap());
+                assert!(call.contains("work-on-storage"), "{call}");
+                assert!((1..).zip(&block.lines).all(|(at, line)| line.number == at));
+                continue;
+            }
             for line in block.lines.iter().filter(|line| !line.text.is_empty()) {
                 self.assert_has(&block.file, line.number, &line.text);
             }
@@ -69,6 +75,17 @@ fn the_lines_of_the_catalogue_are_those_that_its_commands_print() {
             let model = file.model(Some(&variant.name), &[]).unwrap();
             assert!(!files.check(&model).is_empty(), "{name}, {}", variant.name);
         }
+    }
+}
+
+#[test]
+fn the_procedures_of_a_storage_have_their_own_numbers() {
+    let file = catalogue::get("redis-single").unwrap();
+    for storage in ["sql", "api"] {
+        let model = file.model(None, &[Override::new("resource.storage", storage)]);
+        let files = Files::default().check(&model.unwrap());
+        let built_in = files.iter().filter(|file| file.starts_with("built in, "));
+        assert_eq!(built_in.count(), 1, "{files:?}");
     }
 }
 

@@ -8,7 +8,8 @@ use super::{CodeBlock, CodeLine};
 use crate::narrate::grouped;
 use crate::phrase::plain;
 
-/// A block for each source that has code of a service or client, with the index of the source.
+/// A block for each source that has code of a service or client, with the index of the source. The procedures of a
+/// storage follow the code that calls them, as a second block of that source.
 pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)> {
     let services = program
         .services
@@ -38,21 +39,46 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
         let file = files.iter().position(|it| *it == block.file);
         (file, block.lines.first().map(|it| it.number))
     });
-    blocks
+    let parts = |(index, mut block): (u16, CodeBlock)| {
+        let procedures = split_off_procedures(&mut block, &sources[usize::from(index)]);
+        [Some(block), procedures]
+            .into_iter()
+            .flatten()
+            .map(move |part| (index, part))
+    };
+    blocks.into_iter().flat_map(parts).collect()
+}
+
+/// The loader appends these procedures to the code, and gives all their lines the place of the call.
+fn split_off_procedures(block: &mut CodeBlock, source: &Source) -> Option<CodeBlock> {
+    let is_appended = |start: usize| !source.place(&(start..start)).span().is_empty();
+    let first = lines_with_offsets(source).position(|(start, _)| is_appended(start))?;
+    let mut lines = block.lines.split_off(first);
+    let file = format!("built in, and called on line {}", lines[0].number);
+    for (number, line) in (1..).zip(&mut lines) {
+        line.number = number;
+    }
+    Some(CodeBlock {
+        title: format!("storage procedures of {}", block.title),
+        file,
+        lines,
+    })
 }
 
 /// With escaped line breaks, several lines of code have the same number.
 fn lines(source: &Source) -> Vec<CodeLine> {
-    let mut start = 0;
-    let line = |text: &str| {
-        let number = source.line_and_column(&(start..start)).0;
-        start += text.len();
-        CodeLine {
-            number,
-            text: plain(&text.trim_end().replace('\t', "    ")),
-            marks: Vec::new(),
-        }
+    let line = |(start, text): (usize, &str)| CodeLine {
+        number: source.line_and_column(&(start..start)).0,
+        text: plain(&text.trim_end().replace('\t', "    ")),
+        marks: Vec::new(),
     };
-    let code = source.code().trim_end();
-    code.split_inclusive('\n').map(line).collect()
+    lines_with_offsets(source).map(line).collect()
+}
+
+fn lines_with_offsets(source: &Source) -> impl Iterator<Item = (usize, &str)> {
+    let lines = source.code().trim_end().split_inclusive('\n');
+    lines.scan(0, |end, text| {
+        *end += text.len();
+        Some((*end - text.len(), text))
+    })
 }

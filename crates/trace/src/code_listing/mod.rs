@@ -36,7 +36,7 @@ pub struct CodeListing {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CodeBlock {
-    /// "service lock", "client worker".
+    /// "service lock", "client worker", "storage procedures of client worker".
     pub title: String,
     /// Where the user finds the lines: a path, or "the output of `fencepost models redlock`".
     pub file: String,
@@ -48,7 +48,7 @@ pub struct CodeBlock {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CodeLine {
-    /// Its number in [`CodeBlock::file`], from 1.
+    /// Its number in [`CodeBlock::file`], from 1. The procedures of a storage are in no file, and count from their start.
     pub number: usize,
     /// Its text, with its indentation.
     pub text: String,
@@ -110,8 +110,11 @@ impl CodeListing {
                 if index == 0 {
                     effects.extend(history(trace, step));
                 }
-                let block = blocks.iter_mut().find(|it| it.0 == line.source);
-                if let Some(line) = block.and_then(|it| it.1.lines.get_mut(line.index)) {
+                let parts = blocks
+                    .iter_mut()
+                    .filter(|(source, _)| *source == line.source);
+                let mut lines = parts.flat_map(|(_, block)| &mut block.lines);
+                if let Some(line) = lines.nth(line.index) {
                     line.marks.push(Mark {
                         position,
                         who: who(trace, position),
