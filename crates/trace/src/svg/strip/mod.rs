@@ -375,6 +375,7 @@ impl<'a> Strip<'a> {
     }
 
     /// Names as many times as fit: those of the start and the end, then those of bars, then the others.
+    /// The end of a lease often comes just before the violation, so its time may move left to make room.
     fn draw_axis(&self, canvas: &mut Canvas, y: f64) {
         let (program, text_y) = (self.rows.trace.program(), y + LINE - PADDING);
         canvas.line((self.left, y), (self.right, y), Colour::SERVER, 1.0);
@@ -387,6 +388,8 @@ impl<'a> Strip<'a> {
             extents.entry(at.time).or_insert((x, x)).1 = x;
         }
         let bars = self.story.lines.values().flat_map(|it| &it.bars);
+        let leases = bars.clone().filter(|bar| bar.kind == BarKind::Lease);
+        let lease_ends = Vec::from_iter(leases.filter_map(|bar| bar.to));
         let edges = bars.flat_map(|it| it.to.into_iter().chain([it.from]));
         let instants = [Instant::default(), self.story.end]
             .into_iter()
@@ -398,8 +401,11 @@ impl<'a> Strip<'a> {
             };
             let text = time::short(program, at.time);
             let width = text_width(&text);
-            let left = (f64::midpoint(first, last) - width / 2.0).min(self.right + PADDING - width);
-            if is_free((left - MARGIN, left + width + MARGIN), &taken) {
+            let centred =
+                (f64::midpoint(first, last) - width / 2.0).min(self.right + PADDING - width);
+            let moved = lease_ends.contains(&at).then_some(first - PADDING - width);
+            let fits = |left: &f64| is_free((left - MARGIN, left + width + MARGIN), &taken);
+            if let Some(left) = [centred].into_iter().chain(moved).find(fits) {
                 taken.push((left, left + width));
                 // The events of one time share a bracket.
                 canvas.polyline(

@@ -7,6 +7,7 @@ use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::calls::{self, Stage};
+use crate::losses::MIN_REPEATS;
 use crate::rule::Rule;
 use crate::svg::elements::Actor;
 use crate::svg::rows::Rows;
@@ -31,6 +32,7 @@ pub(super) enum Track {
     Main,
     Thread(ThreadId),
     Network,
+    Losses,
     Repetition,
     Loop,
 }
@@ -45,7 +47,7 @@ pub(super) enum BarKind {
     Minority,
     Holder,
     Paused,
-    /// Down, or cut off.
+    /// Down, cut off, or losing many messages.
     Absent,
     /// A write has been sent, and has not arrived.
     InFlight,
@@ -79,7 +81,7 @@ pub(super) enum MarkKind {
     Fault,
 }
 
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Mark {
     pub kind: MarkKind,
     pub name: String,
@@ -157,7 +159,36 @@ impl<'a> Story<'a> {
             line.marks.sort_by_key(|it| it.at);
             line.marks.dedup();
         }
+        story.fold_losses();
         story
+    }
+
+    /// Draws a long run of lost messages as one bar. Its marks would run together, and take the room of the other events.
+    fn fold_losses(&mut self) {
+        let mut bars = Vec::new();
+        for (&(owner, _), line) in &mut self.lines {
+            let marks = std::mem::take(&mut line.marks);
+            let are_lost = |one: &Mark, next: &Mark| [one.kind, next.kind] == [MarkKind::Lost; 2];
+            for run in marks.chunk_by(are_lost) {
+                if run.len() < MIN_REPEATS {
+                    line.marks.extend_from_slice(run);
+                    continue;
+                }
+                let bar = Bar {
+                    kind: BarKind::Absent,
+                    name: "loses messages".to_owned(),
+                    from: run[0].at,
+                    to: Some(run[run.len() - 1].at),
+                };
+                bars.push((owner, bar));
+            }
+        }
+        for (owner, bar) in bars {
+            let line = self.lines.entry((owner, Track::Losses)).or_default();
+            line.bars.push(bar);
+        }
+        self.lines
+            .retain(|_, line| !line.bars.is_empty() || !line.marks.is_empty());
     }
 
     /// A bar for each period in which a condition holds.
