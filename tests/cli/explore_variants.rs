@@ -63,7 +63,13 @@ fn each_configuration_has_its_own_routes() {
     assert!(
         page("/variant=fenced/path/lost-update").contains("Location: /variant=fenced/#/steps/0/")
     );
-    assert!(page("/fix/path/lost-update").starts_with("HTTP/1.1 404"));
+    let proved = page("/fix/path/lost-update");
+    assert!(proved.starts_with("HTTP/1.1 404"));
+    assert!(
+        proved.contains("lost-update. Its verdict is \"never\""),
+        "{proved}"
+    );
+    assert!(page("/stateright/path/other").contains("no property \"other\""));
     assert!(check(&server, "/fix/fix").unwrap().contains("no fix"));
     assert!(check(&server, "/variant=x").unwrap().contains("no variant"));
 }

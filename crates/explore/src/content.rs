@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::verdict::verdict_words::{TOLERATED, label};
+use fencepost_check::verdict::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
 use fencepost_job::Translation;
@@ -57,8 +57,9 @@ pub(super) struct Content {
     pub sources: Arc<[Source]>,
     #[serde(skip)]
     pub jobs: Option<Arc<Translation>>,
+    /// The properties whose violation does not fail the check.
     #[serde(skip)]
-    pub notes: Vec<PropertyId>,
+    pub tolerated: Vec<PropertyId>,
     pub findings: Vec<Entry>,
     #[serde(skip)]
     pub product: Product,
@@ -79,11 +80,11 @@ pub(super) struct Entry {
     pub property: &'static str,
     pub verdict: &'static str,
     /// The verdict as tables show it.
-    label: &'static str,
+    pub label: &'static str,
     /// Whether a violation is no failure.
     pub is_note: bool,
     pub is_vacuous: bool,
-    meaning: String,
+    pub meaning: String,
     violation: String,
     pub address: Option<String>,
     steps: usize,
@@ -129,7 +130,7 @@ impl Content {
             origin: String::new(),
             sources: Arc::new([]),
             jobs: None,
-            notes: Vec::new(),
+            tolerated: Vec::new(),
             findings: Vec::new(),
             product: product.clone(),
             observers: Vec::new(),
@@ -216,14 +217,18 @@ impl Content {
         content
             .findings
             .order_by(|entry| check.rows().position(|it| it.name() == entry.property));
-        content.notes = notes(check);
+        let notes = notes(check);
+        let tolerated = check
+            .rows()
+            .filter(|row| row.is_tolerated() || notes.contains(&row.id));
+        content.tolerated = tolerated.map(|row| row.id).collect();
         for (rank, row) in check.rows_by_weight().enumerate() {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {
                 let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
                 entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
                 entry.rank = rank;
-                entry.is_note = content.notes.contains(&row.id);
+                entry.is_note = notes.contains(&row.id);
                 entry.label = row.label();
                 entry.is_vacuous = row.vacuity().is_some();
             }
@@ -267,14 +272,9 @@ impl Content {
         PropertyInfo::new(program, PropertyId::from(property).in_program(program))
     }
 
-    pub(super) fn is_note(&self, property: PropertyInfo) -> bool {
-        self.notes.contains(&property.id) || property.has_examples() && !property.is_goal()
-    }
-
-    /// Whether a violation does not fail the check. Unlike [`Content::is_note`], this includes harm to the data.
+    /// Whether a violation, or a goal that is not reached, does not fail the check.
     pub(super) fn is_tolerated(&self, property: PropertyInfo) -> bool {
-        let entry = self.entry(property.name());
-        self.is_note(property) || entry.is_some_and(|entry| entry.label == TOLERATED)
+        self.tolerated.contains(&property.id) || property.has_examples() && !property.is_goal()
     }
 
     pub(super) fn has_bounded_proof(&self) -> bool {

@@ -68,7 +68,7 @@ impl Content {
         let violated = self.violated(at.node.violated, &at.observed).into_iter();
         let mut others = Vec::from_iter(violated.filter(|it| !it.has_examples()).map(|it| it.id));
         others.retain(|id| known.iter().all(|it| it.property != id.name()));
-        others.order_by(|id| (self.notes.contains(id), harm_first(*id)));
+        others.order_by(|id| (self.tolerated.contains(id), harm_first(*id)));
         for id in others {
             let (replay, violation) = self.violation(id, path)?;
             trace.get_or_insert(replay);
@@ -200,7 +200,7 @@ impl Explained<'_> {
             id: first.map_or("path", |it| it.property),
             trace: &self.trace,
             width: WIDTH,
-            notes: &self.content.notes,
+            notes: &self.content.tolerated,
             violated: first.map(|it| it.check),
             sources: &self.content.sources,
             steps: Steps {

@@ -46,7 +46,7 @@ pub(super) fn ok(content_type: &'static str, body: String) -> Response {
     response
 }
 
-/// A response with one line of plain text.
+/// A response with plain text.
 pub(super) fn message(status: StatusCode, text: &str) -> Response {
     let mut response = ok(TEXT, format!("{text}\n"));
     *response.status_mut() = status;

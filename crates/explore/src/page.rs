@@ -50,7 +50,7 @@ pub(super) fn waiting(mount: &Mount, page: &str) -> String {
     fill(include_str!("page/waiting.htm"), &parts)
 }
 
-/// The links of the menu that stay in the configuration.
+/// The links of the menu that stay in the configuration. Every path has the same, so no link moves while one loads.
 pub(super) fn own_links(content: &Content) -> String {
     let link = content.first_failure().and_then(|it| {
         let (address, name) = (it.address.as_ref()?, it.property);

@@ -7,11 +7,12 @@ use hyper::header::{self, HeaderName};
 use hyper::{Method, StatusCode};
 use serde::Serialize;
 
+use crate::content::Entry;
 use crate::http::{self, Request, Response};
 use crate::mount::Mount;
 use crate::page;
 use crate::reload::{Reloadable, Version};
-use crate::stateright::{self, RUN_TO_COMPLETION, Stateright};
+use crate::stateright::{self, PAUSE, RUN_TO_COMPLETION, Stateright};
 
 const CHECK: &str = "/.check";
 const CANCEL: &str = "/.cancel";
@@ -48,7 +49,7 @@ impl Routes {
         // Only a POST starts work, because a GET from another site need not have an `Origin`.
         match (
             request.method(),
-            [RUN_TO_COMPLETION, CHECK, CANCEL].contains(&path),
+            [RUN_TO_COMPLETION, PAUSE, CHECK, CANCEL].contains(&path),
         ) {
             (&Method::GET | &Method::HEAD, false) | (&Method::POST, true) => {}
             (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
@@ -81,8 +82,10 @@ impl Routes {
 
     /// Answers for its own configuration, which is at `mount`.
     fn dispatch(&self, mount: &Mount, path: &str, is_brief: bool) -> Response {
-        if let Some(target) = self.counterexample(path) {
-            return http::redirect(&format!("{mount}{target}"));
+        if let Some((page, name)) = path.split_once(PATH_OF)
+            && PAGES.contains(&page)
+        {
+            return self.counterexample(&format!("{mount}{page}"), name);
         }
         if let Some(Err(refusal)) = path_length(path).map(fencepost_ui::check_length) {
             return http::refusal(refusal);
@@ -101,12 +104,21 @@ impl Routes {
     }
 
     /// Resolves a link that names a property.
-    fn counterexample(&self, path: &str) -> Option<String> {
-        let (page, name) = path
-            .split_once(PATH_OF)
-            .filter(|it| PAGES.contains(&it.0))?;
-        let finding = self.stateright.content.entry(name)?;
-        Some(format!("{page}{}", finding.address.as_ref()?))
+    fn counterexample(&self, page: &str, name: &str) -> Response {
+        let reason = match self.stateright.content.entry(name) {
+            Some(Entry {
+                address: Some(address),
+                ..
+            }) => return http::redirect(&format!("{page}{address}")),
+            Some(Entry { label, meaning, .. }) => {
+                format!(
+                    "There is no path to show for {name}. Its verdict is \"{label}\": {meaning}."
+                )
+            }
+            None => format!("The check has no property \"{name}\"."),
+        };
+        let text = format!("{reason}\nThe page {page} has all verdicts.");
+        http::message(StatusCode::NOT_FOUND, &text)
     }
 
     /// The content type and body of a route that stateright has no part in.

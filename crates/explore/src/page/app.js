@@ -62,7 +62,9 @@ function show(route, whole, here) {
   showPanels({ figure: whole.figure, code: (whole.violations.length ? whole : here).code }, route.at);
   reveal(byId("verdicts"), document.querySelector("[data-shown]"));
   reveal(byId("steps"), byId("steps").querySelector("[aria-current]"));
-  if (isStepping) {
+  if (isStepping || route.at < route.choices.length || history.state?.isStepping) {
+    // The address of the last step is that of the whole path, so a reload could not tell them apart.
+    history.replaceState({ isStepping: true }, "");
     followStep(byId("drawing"));
   } else {
     scrollTo(0, 0);

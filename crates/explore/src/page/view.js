@@ -25,11 +25,11 @@ const counted = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 const prose = (text) => text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? element("code", {}, part) : part));
 
 /**
- * Whether a violation of this property is more than a note.
+ * Whether a violation of this property is not tolerated.
  * @param {string} name
  * @returns {boolean}
  */
-const isFailure = (name) => !listing.findings.some((finding) => finding.property === name && finding.is_note);
+const isFailure = (name) => !listing.findings.some((finding) => finding.property === name && (finding.is_note || finding.label === "tolerated"));
 
 function showListing(listing) {
   byId("world").textContent = listing.world;

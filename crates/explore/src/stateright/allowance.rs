@@ -1,4 +1,5 @@
 //! Limits a search that starts by itself, because the check's count of states only estimates its size.
+//! The user can pause any search in the same way.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -35,6 +36,15 @@ impl Allowance {
     pub(super) fn lift(&self) {
         self.0.store(usize::MAX, Ordering::Relaxed);
     }
+
+    /// Makes the search wait for [`Allowance::lift`].
+    pub(super) fn withdraw(&self) {
+        self.0.store(0, Ordering::Relaxed);
+    }
+
+    pub(super) fn is_spent(&self) -> bool {
+        self.0.load(Ordering::Relaxed) == 0
+    }
 }
 
 #[cfg(test)]
@@ -53,5 +63,7 @@ mod tests {
         );
         allowance.lift();
         assert!(spend().is_ok());
+        allowance.withdraw();
+        assert!(spend().is_err());
     }
 }

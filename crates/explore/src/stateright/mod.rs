@@ -10,6 +10,6 @@ mod state;
 mod view;
 
 pub(crate) use responses::panel;
-pub(crate) use server::RUN_TO_COMPLETION;
 pub use server::Stateright;
+pub(crate) use server::{PAUSE, RUN_TO_COMPLETION};
 pub(crate) use view::STYLE;

@@ -6,9 +6,13 @@
 /**
  * @typedef {object} Step One of the page's states.
  * @property {string} path
+ * @property {string} action
  * @property {() => Step[]} pathSteps
+ * @property {() => Step[]} nextSteps
+ * @property {(offset: number) => string} computeUriWithOffset The address of its path, with an earlier step selected.
+ * @typedef {{ progress: string }} Status
  * @typedef {object} Page What stateright's script defines.
- * @property {{ selectedStep: () => Step, farthestStep: () => Step }} app
+ * @property {{ selectedStep: () => Step, farthestStep: () => Step, status: { subscribe: (listener: (status: Status) => void) => void } }} app
  * @property {() => Promise<void>} onhashchange Loads the states of the address, and selects one.
  * @property {(row: object) => object} getProperty
  * @property {(row: object) => object} getPropertyForState
@@ -31,7 +35,7 @@ const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(se
 const nativeFetch = window.fetch.bind(window);
 const started = new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve));
 
-/** @type {string | undefined} The path in the panel. */
+/** @type {Panel & { path: string } | undefined} What the panel shows. */
 let drawn;
 /** @type {string | undefined} Why the last request has failed. */
 let failure;
@@ -57,28 +61,59 @@ async function request(route, options) {
   }
 }
 
-/** @param {string} path */
+/**
+ * @param {string} path
+ * @returns {Promise<Panel & { path: string }>}
+ */
 async function draw(path) {
   /** @type {Panel} */
-  const { html, numbers, timeline } = await (await request(`/.panel${path}`)).json();
+  const panel = await (await request(`/.panel${path}`)).json();
+  const { html, numbers } = panel;
   find("#panel").innerHTML = html;
-  find(".menu .timeline").setAttribute("href", `../${timeline}`);
   for (const [index, item] of [...find(".path-list").children].entries()) {
     item.setAttribute("data-number", numbers[index - BEFORE_FIRST_ACTION] ?? "");
   }
   document.body.classList.toggle("walking", numbers.length > 0);
+  return { ...panel, path };
+}
+
+/** Keeps the rest of the path if the user takes its next action. Each link has an offset, so that it selects a step. */
+function linkNextActions() {
+  const [selected, farthest] = [page.app.selectedStep(), page.app.farthestStep()];
+  const ahead = farthest.pathSteps().slice(selected.pathSteps().length);
+  const links = document.querySelectorAll(".main-flex-left > ul:last-child a");
+  for (const [index, step] of selected.nextSteps().entries()) {
+    const isOnPath = step === ahead[0];
+    links[index].setAttribute("href", isOnPath ? farthest.computeUriWithOffset(ahead.length - 1) : step.computeUriWithOffset(0));
+    links[index].parentElement?.classList.toggle("on-path", isOnPath);
+  }
+}
+
+/**
+ * Names the selected step above its state, and links to it in the timeline page.
+ * @param {Panel} panel
+ * @param {number} taken
+ */
+function showStep({ numbers, timeline }, taken) {
+  const [path, loop] = timeline.split("?");
+  const options = [taken < numbers.length && `at=${taken}`, loop].filter(Boolean).join("&");
+  find(".menu .timeline").setAttribute("href", `../${path}${options && "?"}${options}`);
+  find("#step").textContent = find("#step").title = taken > 0 ? `after step ${numbers[taken - 1]}: ${page.app.selectedStep().action}` : "";
 }
 
 /** Shows the path and the step that stateright's script has selected. */
 async function show() {
   const path = page.app.farthestStep().path || "/0";
-  const isStepping = path === drawn || path.replace(/\/\d+$/, "") === drawn;
-  if (path !== drawn) {
-    await draw(path);
-    drawn = path;
+  // An address without an offset names a whole path, whose cause comes first.
+  const isStepping = /[?&]offset=/.test(location.hash);
+  linkNextActions();
+  if (path !== drawn?.path) {
+    drawn = await draw(path);
   }
+  const taken = Math.max(0, page.app.selectedStep().pathSteps().length - BEFORE_FIRST_ACTION);
   document.body.classList.toggle("stepping", isStepping);
-  markStep(find("#panel"), page.app.selectedStep().pathSteps().length - BEFORE_FIRST_ACTION);
+  showStep(drawn, taken);
+  markStep(find("#panel"), taken);
   reveal(find(".path-list"), find(".is-selected-state"), 20);
   if (isStepping) {
     followStep(find("#panel"));
@@ -93,13 +128,35 @@ function showFailure() {
   message.role = "alert";
   message.textContent = failure ?? "This address leads nowhere. A link is only valid for the model, variant and settings that it was made for.";
   find("#panel").replaceChildren(message);
+  find("#step").replaceChildren();
   document.body.classList.add("walking");
   drawn = undefined;
+}
+
+/** @param {boolean} isRunning Whether stateright's search is running. */
+function offerPause(isRunning) {
+  const button = find(".main-flex-left button");
+  button.textContent = isRunning ? "Pause" : "Run to completion";
+  button.onclick = async () => {
+    await request(isRunning ? "/.pause" : "/.runtocompletion", { method: "POST" });
+    offerPause(!isRunning);
+  };
+}
+
+/** Puts stateright's heading and its state into one box, which can stay in view. */
+function groupState() {
+  const [box, step] = [document.createElement("div"), document.createElement("span")];
+  [box.id, step.id] = ["state", "step"];
+  find(".main-flex-right h2").after(step);
+  box.append(find(".main-flex-right .heading-with-controls"), find(".font-small"));
+  find(".main-flex-right").append(box);
 }
 
 /** Runs once stateright's script has started, and before it gets a response. */
 function attach() {
   page.getProperty = page.getPropertyForState = (row) => row;
+  offerPause(false);
+  page.app.status.subscribe(({ progress }) => offerPause(progress.startsWith("running")));
   const select = page.onhashchange;
   let opened = Promise.resolve();
   // One address at a time, or a long path could replace a shorter one that was chosen later.
@@ -108,6 +165,7 @@ function attach() {
 }
 
 find(".main-flex-right .hscroll").replaceWith(find(".fencepost"));
+groupState();
 find(".main-flex-left h2").textContent = "Second search";
 find(".main-flex-left h2").title = "stateright's own search. The verdicts below do not need it.";
 // Without a fragment, the page shows no state.

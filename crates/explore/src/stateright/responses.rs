@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
+use super::allowance::Allowance;
 use super::side_bar::{self, Searched};
 use super::state::State;
 use super::view::{self, Panel};
@@ -21,17 +22,25 @@ pub(super) fn complete(state: &State, entry: &mut Value, is_brief: bool) {
     }
 }
 
-/// Puts the check's verdicts into a brief `/.status`.
-pub(super) fn status(content: &Content, mut status: Value, is_brief: bool) -> Value {
+/// Puts the check's verdicts into a brief `/.status`, and whether stateright's search is running.
+pub(super) fn status(
+    content: &Content,
+    mut status: Value,
+    allowance: &Allowance,
+    is_brief: bool,
+) -> Value {
     if is_brief {
         let searched: Vec<Searched> = serde_json::from_value(status["properties"].take())
             .expect("the status lists its properties");
         status["properties"] = json!(side_bar::verdicts(content, &searched));
-        status["recent_path"] = json!(if status["recent_path"].is_null() {
-            "not started; the verdicts do not need it"
+        let progress = if status["recent_path"].is_null() {
+            "not started"
+        } else if allowance.is_spent() {
+            "paused"
         } else {
-            "started; the verdicts do not need it"
-        });
+            "running"
+        };
+        status["recent_path"] = json!(format!("{progress}; the verdicts do not need it"));
     }
     status
 }

@@ -19,6 +19,7 @@ use crate::content::Content;
 use crate::http::{self, Response};
 
 pub(crate) const RUN_TO_COMPLETION: &str = "/.runtocompletion";
+pub(crate) const PAUSE: &str = "/.pause";
 
 /// stateright's Explorer for one configuration, for [`Server::serve`](crate::Server::serve).
 #[derive(Clone, Debug)]
@@ -98,10 +99,15 @@ impl Stateright {
                 self.routes.run_to_completion();
                 http::ok(http::TEXT, String::new())
             }
+            PAUSE => {
+                self.allowance.withdraw();
+                http::ok(http::TEXT, String::new())
+            }
             "/.status" => self.json(|| {
                 Ok(responses::status(
                     &self.content,
                     self.routes.status(),
+                    &self.allowance,
                     is_brief,
                 ))
             }),

@@ -76,7 +76,7 @@ fn with_path(content: &Content, info: PropertyInfo, path: Option<&str>) -> Row {
 fn without_path(content: &Content, info: PropertyInfo, entry: &Entry) -> Row {
     let (icon, summary) = match entry.verdict {
         "unknown" => ("?", "Unknown"),
-        _ if info.is_goal() && content.is_note(info) => ("ℹ️", "Example not found"),
+        _ if info.is_goal() && content.is_tolerated(info) => ("ℹ️", "Example not found"),
         _ if info.is_goal() => ("⚠️", "Example not found"),
         _ if entry.is_vacuous => ("ℹ️", "Holds vacuously"),
         "proved" if entry.check.is_liveness() => ("✓", "Liveness holds"),

@@ -162,7 +162,7 @@ impl State {
         };
         let state = StateDescription::new(&trace, trace.before(start), trace.before(end));
         let state = state
-            .with_notes(&self.content.notes)
+            .with_notes(&self.content.tolerated)
             .after(&self.content.details(&trace, start..end));
         match &self.error {
             Some(error) => format!("{state}error: {error}\n"),

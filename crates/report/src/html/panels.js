@@ -2,6 +2,19 @@
 // What every page does with the markup of `panels.rs`: marks the selected step, and saves a drawing.
 
 /**
+ * How far to scroll until a part lies between two heights of the window. If it is too tall, its top counts.
+ * @param {Element} part
+ * @param {number} start
+ * @param {number} end
+ * @param {number} margin
+ * @returns {number}
+ */
+function distanceTo(part, start, end, margin) {
+  const { top, bottom } = part.getBoundingClientRect();
+  return Math.min(top - margin - start, Math.max(0, bottom + margin - end));
+}
+
+/**
  * Scrolls a box, and nothing else, until a part of it is in sight.
  * @param {Element} box
  * @param {Element | null | undefined} part
@@ -11,11 +24,8 @@ function reveal(box, part, margin = 0) {
   if (!part) {
     return;
   }
-  const { top, bottom } = part.getBoundingClientRect();
   const start = box.getBoundingClientRect().top + box.clientTop;
-  const above = top - margin - start;
-  const below = bottom + margin - start - box.clientHeight;
-  box.scrollTop += Math.min(above, Math.max(0, below));
+  box.scrollTop += distanceTo(part, start, start + box.clientHeight, margin);
 }
 
 /**
@@ -50,9 +60,15 @@ function markStep(root, taken) {
 // oxlint-disable-next-line no-unused-vars -- The script of each page calls it.
 function followStep(root) {
   const row = [...root.querySelectorAll(".overlay [data-current]")].find((it) => it.getClientRects().length);
-  if ((row?.closest(".drawing")?.getBoundingClientRect().bottom ?? 0) > innerHeight / 3) {
-    row?.scrollIntoView({ block: "nearest" });
+  const lanes = row?.closest(".diagram")?.querySelector(".lanes");
+  if (!row || !lanes || (row.closest(".drawing")?.getBoundingClientRect().bottom ?? 0) <= innerHeight / 3) {
+    return;
   }
+  // The names of the lanes cover the top of the window. A page states what covers the bottom as its scroll padding.
+  const start = parseFloat(getComputedStyle(lanes).top) + lanes.clientHeight;
+  const end = innerHeight - (parseFloat(getComputedStyle(document.documentElement).scrollPaddingBottom) || 0);
+  const spare = end - start - row.clientHeight;
+  scrollBy(0, distanceTo(row, start, end, Math.max(0, Math.min(spare / 2, 100))));
 }
 
 // A hidden panel cannot scroll, so that is made up for when it is chosen.

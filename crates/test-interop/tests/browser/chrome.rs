@@ -101,10 +101,21 @@ impl Chrome {
         }
     }
 
-    /// Presses a key.
+    /// Reloads the page, and waits until the condition `shown` holds.
+    pub(crate) fn reload(&self, shown: &str) {
+        self.text("window.isOld = true");
+        self.call("Page.reload", json!({}));
+        self.wait_for(&format!("!window.isOld && ({shown})"));
+    }
+
+    /// Presses a key. stateright's page reads the code of a letter, and not its name.
     pub(crate) fn press(&self, key: &str) {
+        let code = match key.as_bytes() {
+            [letter] => letter.to_ascii_uppercase(),
+            _ => 0,
+        };
         for kind in ["keyDown", "keyUp"] {
-            let key = json!({ "type": kind, "key": key });
+            let key = json!({ "type": kind, "key": key, "windowsVirtualKeyCode": code });
             self.call("Input.dispatchKeyEvent", key);
         }
     }

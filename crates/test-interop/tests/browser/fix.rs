@@ -108,7 +108,7 @@ fn the_default_model_shows_the_refused_write() {
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn the_manuals_screenshot_has_the_bug_and_its_fix() {
     let ((_server, link), chrome) = (browse("--fencing off"), Chrome::start());
-    chrome.resize(1440, 1180);
+    chrome.resize(1440, 1400);
     chrome.visit(
         &link,
         "document.querySelector('.cause') && app.status().progress === 'Done'",
@@ -126,7 +126,7 @@ fn the_manuals_screenshot_has_the_bug_and_its_fix() {
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
-fn a_branch_of_ones_own_says_where_the_fix_is_and_stays_uncovered() {
+fn a_branch_of_ones_own_says_where_the_fix_is_and_ends_above_the_state() {
     let arguments = ["study-guide", "--fencing", "off"];
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
     chrome.resize(1366, 768);
@@ -135,6 +135,7 @@ fn a_branch_of_ones_own_says_where_the_fix_is_and_stays_uncovered() {
         "document.querySelector('#panel > .hint') && !document.querySelector('.compared')",
     );
     chrome.picture("own-branch");
+    chrome.text("scrollTo(0, document.body.scrollHeight)");
     let box_of = |selector: &str| format!("{}.getBoundingClientRect()", select(selector));
     let (state, panel) = (box_of(".font-small"), box_of("#panel"));
     assert!(chrome.holds(&format!("{state}.top >= {panel}.bottom")));

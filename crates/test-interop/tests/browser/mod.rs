@@ -10,6 +10,7 @@ mod geometry;
 mod reload;
 mod report;
 mod stateright;
+mod stepping;
 mod variants;
 
 use fencepost_loader::Fencing;

@@ -30,7 +30,8 @@ fn a_printed_link_steps_to_the_violation() {
     for taken in 1..=indices.len() {
         assert!(!chrome.text(SELECTED).contains("stale-overwrite"));
         let path = indices[..taken].join("/");
-        chrome.click(&format!("ul a[href=\"#/steps/{path}\"]"));
+        chrome.wait_for("document.querySelector('.on-path')");
+        chrome.click(".on-path a");
         chrome.wait_for(&format!("app.selectedStep().path === '/{path}'"));
     }
     assert!(chrome.text(SELECTED).contains("[violates stale-overwrite]"));

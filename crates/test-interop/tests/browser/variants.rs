@@ -53,8 +53,13 @@ fn one_click_opens_the_fix_or_a_variant() {
         // With fenced writes, an update is lost without a stale write.
         let fenced = format!("/variant=fenced{page}");
         follow(&chrome, "fenced", &fenced);
+        // A link that moved while a path loads would make a click miss it.
+        let places = "[...document.querySelectorAll('.menu > a')].map(link => [link.offsetLeft, link.offsetTop])";
+        let before = chrome.text(places);
         follow(&chrome, "Show the counterexample", &fenced);
-        shows(&chrome, "violates lost-update");
+        chrome.wait_for("document.querySelector('.cause')");
+        assert_eq!(chrome.text(places), before);
+        shows(&chrome, "tolerated: lost-update");
         assert!(
             !chrome
                 .text("document.body.innerText")
