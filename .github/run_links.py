@@ -7,8 +7,8 @@ import tomllib
 import zlib
 from pathlib import Path
 
-# In the manual, any other TOML has a tag after `toml`.
-MODEL = re.compile(r"^```toml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+# In the manual, TOML without a tag is a model. A block that is saved as a file may be one.
+BLOCK = re.compile(r"^```toml( file=\S+)?\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 TOML_LINK = re.compile(r"\]\(([^):\s]+\.toml)\)")
 TITLE = re.compile(r"^# .*", re.MULTILINE)
 ENTRY_PAGES = ["docs/README.md", "docs/start/playground.md"]
@@ -20,13 +20,22 @@ def link(playground: str, text: str, variant: str | None = None) -> str:
     return f'<a href="{playground}#1.{fragment}" title="Check this model in the playground">▶&nbsp;Run</a>'
 
 
+def is_model(text: str) -> bool:
+    keys = tomllib.loads(text).keys()
+    return "model" not in keys and bool(keys & {"client", "node", "service", "jobs"})  # A schedule names its model.
+
+
+def block_with_link(playground: str, block: re.Match[str]) -> str:
+    whole, file_tag, text = block[0], block[1], block[2]
+    return f"{whole}\n\n{link(playground, text)}" if not file_tag or is_model(text) else whole
+
+
 def link_to_file(playground: str, path: Path) -> str:
     """Empty unless the file is a model. One of the catalogue opens on its first variant."""
     text = path.read_text(encoding="utf-8")
-    model = tomllib.loads(text)
-    if "model" in model or not model.keys() & {"client", "node", "service", "jobs"}:  # A schedule names its model.
+    if not is_model(text):
         return ""
-    variants = model.get("variant") if "models" in path.parts else None
+    variants = tomllib.loads(text).get("variant") if "models" in path.parts else None
     return " " + link(playground, text, variants[0]["name"] if variants else None)
 
 
@@ -38,7 +47,7 @@ def with_run_links(page: str, file: str, chapter: str) -> str:
     if file in ENTRY_PAGES:
         page = TITLE.sub(rf'\g<0>\n\n<a href="{playground}"><b>▶ Open the playground</b></a>', page, count=1)
     if file.startswith("docs/"):
-        page = MODEL.sub(lambda it: f"{it[0]}\n\n{link(playground, it[1])}", page)
+        page = BLOCK.sub(lambda block: block_with_link(playground, block), page)
     if path.suffix == ".md":
         page = TOML_LINK.sub(lambda it: it[0] + link_to_file(playground, path.parent / it[1]), page)
     return page
