@@ -8,6 +8,13 @@ export const STORAGE = "resource.storage";
 export const RULE = "resource.fencing";
 export const JOBS = "jobs";
 
+/**
+ * Without a storage, the rule has a field like any other setting.
+ * @param {Input["set"]} set
+ * @returns {string[]}
+ */
+export const keysInMenus = (set) => (new Map(set).has(STORAGE) ? [STORAGE, RULE] : []);
+
 /** @type {Record<string, string>} */
 const GROUPS = {
   "models/": "Systems",
@@ -109,8 +116,8 @@ const fields = () => [...byId("fields").querySelectorAll("input")];
  */
 export function showSettings({ settings }, { set, property, accept }) {
   const [own, changed] = [new Map(settings.map((setting) => [setting.key, setting])), new Map(set)];
-  const inMenus = changed.has(STORAGE) ? [JOBS, STORAGE, RULE] : [JOBS];
-  const keys = [...new Set([...own.keys(), ...changed.keys()])].filter((key) => !inMenus.includes(key));
+  const elsewhere = [JOBS, ...keysInMenus(set)];
+  const keys = [...new Set([...own.keys(), ...changed.keys()])].filter((key) => !elsewhere.includes(key));
   // New fields would lose the focus.
   if (JSON.stringify(keys) !== JSON.stringify(fields().map((it) => it.name))) {
     /** @type {(name: string, index: number) => HTMLElement} */
@@ -131,4 +138,17 @@ export function showSettings({ settings }, { set, property, accept }) {
   byId("property").value = property.join(", ");
   byId("accept").value = accept.join(", ");
   byId("changed").textContent = set.filter(([key]) => key !== JOBS).map((setting) => setting.join("=")).join(", ");
+}
+
+/**
+ * Names the values in the editor that the check does not use, because the variant, the storage or a field replaces them.
+ * @param {Model} written The model without a variant and a storage.
+ * @param {Model} model
+ * @param {Input} input
+ */
+export function showReplaced(written, model, { set }) {
+  const checked = new Map([...model.settings.map(({ key, value }) => /** @type {const} */ ([key, value])), ...set]);
+  const replaced = written.settings.filter(({ key, value }) => checked.has(key) && checked.get(key) !== value);
+  const list = replaced.map(({ key, value }) => `${key} ${value} → ${checked.get(key)}`).join(", ");
+  byId("replaced").textContent = list && `This check replaces values of the editor: ${list}. Change them under Settings.`;
 }

@@ -2,8 +2,9 @@
 
 /** @import { Input, Model } from "./protocol.mjs" */
 import { call } from "./checker.mjs";
-import { JOBS, RULE, STORAGE, nameOf, showJobs, showModels, showSettings, showStorages, showVariants, typedJobs } from "./controls.mjs";
+import { JOBS, RULE, STORAGE, nameOf, showJobs, showModels, showReplaced, showSettings, showStorages, showVariants, typedJobs } from "./controls.mjs";
 import { byId, element, messageOf } from "./dom.mjs";
+import * as dropped from "./dropped.mjs";
 import { createEditor } from "./editor.mjs";
 import { decode, encode } from "./link.mjs";
 import * as result from "./result.mjs";
@@ -29,6 +30,8 @@ const NO_MODEL = { variants: [], settings: [], storages: [], takesJobs: false, r
 let input = FIRST;
 /** Of the last text without errors. */
 let model = NO_MODEL;
+/** Likewise, without the variant and the storage. */
+let written = NO_MODEL;
 let fileName = "model.toml";
 let isUnsaved = false;
 let describing = new AbortController();
@@ -47,6 +50,7 @@ function showControls() {
   showStorages(model, input);
   showJobs(input);
   showSettings(model, input);
+  showReplaced(written, model, input);
 }
 
 /**
@@ -56,6 +60,7 @@ function showControls() {
 function change(changes) {
   const before = input;
   input = { ...input, ...changes };
+  dropped.compare(before, input);
   const isEdited = input.text !== before.text;
   // Otherwise a reload would open the link again.
   if (location.hash && JSON.stringify(input) !== JSON.stringify(before)) forgetLink();
@@ -84,15 +89,19 @@ async function describe(delay = 0) {
   await new Promise((resolve) => setTimeout(resolve, delay));
   try {
     signal.throwIfAborted();
-    const description = await call("describe", [input], signal);
+    const plain = await call("describe", [{ ...input, variant: null, set: [] }], signal);
+    // A lock runs a job with the same values as it has with a storage.
+    const storage = new Map(input.set).has(JOBS) && plain.model?.storages[0];
+    const description = await call("describe", [storage ? { ...input, set: [[STORAGE, storage]] } : input], signal);
     const hasVariant = () => model.variants.some((it) => it.name === input.variant);
     const hadVariant = hasVariant();
-    [fileName, model] = [description.fileName, description.model ?? model];
+    [fileName, model, written] = [description.fileName, description.model ?? model, plain.model ?? written];
     if (hadVariant && !hasVariant()) change({ variant: null });
     editor.showErrors(description.errors);
   } catch (error) {
     if (signal.aborted) return false;
-    editor.showErrors([{ from: 0, to: 0, message: `The checker crashed while it read the model (${messageOf(error)}).` }]);
+    editor.showErrors([]);
+    notify(`The checker crashed while it read the model (${messageOf(error)}).`);
   }
   showControls();
   return true;
@@ -116,13 +125,15 @@ function check(changes = {}) {
 async function open(opened, next) {
   if (isUnsaved && !confirm("Your edits are not saved. Replace them?")) return showControls();
   const [storage, jobs] = [byId("storage").value, typedJobs()];
+  dropped.compare(input, opened);
   [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text, isBuiltIn(opened.text)) }, NO_MODEL, false];
-  byId("other").value = byId("about").textContent = "";
+  byId("about").textContent = "";
   if (next === "check") check();
   else change({});
   if (!(await describe()) || next !== "check the first variant") return;
-  if (jobs && model.takesJobs) check({ set: [[JOBS, jobs]] });
-  else chooseStorage(model.storages.includes(storage) ? storage : "");
+  if (!jobs || !model.takesJobs) return chooseStorage(model.storages.includes(storage) ? storage : "");
+  check({ set: [...new Map(input.set).set(JOBS, jobs)] });
+  void describe();
 }
 
 /**
@@ -131,8 +142,8 @@ async function open(opened, next) {
  */
 function chooseStorage(storage) {
   if (!storage) return chooseVariant(model.variants[0]?.name ?? null);
-  const kept = new Map(input.set).has(STORAGE) ? input.set.filter(([key]) => key !== STORAGE && key !== RULE) : [];
-  check({ ...FIRST, text: input.text, variant: null, set: [[STORAGE, storage], ...kept] });
+  const kept = input.set.filter(([key]) => ![STORAGE, RULE, JOBS].includes(key));
+  check({ variant: null, set: [[STORAGE, storage], ...kept], tryFaults: false });
   void describe();
 }
 
@@ -166,6 +177,8 @@ async function openLink() {
  */
 function set(key, value) {
   change({ set: [...new Map(input.set).set(key, value)].filter((it) => it[1].trim()) });
+  dropped.dismiss([key]);
+  showReplaced(written, model, input);
 }
 
 /** Moves the text of `--set` to a field of its own. Returns false, with a message, if it is no setting. */
@@ -206,6 +219,7 @@ byId("jobs").oninput = () => {
   if (!new Map(input.set).has(JOBS)) change({ variant: null, set: input.set.filter(([key]) => key !== STORAGE && key !== RULE) });
   set(JOBS, typedJobs());
   showControls();
+  void describe(TYPING_PAUSE_MS);
 };
 byId("jobs").onkeydown = (event) => {
   if (event.key !== "Enter" || event.shiftKey || event.ctrlKey || event.metaKey) return;
@@ -217,8 +231,21 @@ byId("settings").addEventListener("focusin", ({ target }) => {
 });
 byId("fields").oninput = ({ target }) => target instanceof HTMLInputElement && set(target.name, target.value);
 for (const option of ["property", "accept"]) {
-  byId(option).oninput = () => change({ [option]: byId(option).value.match(/[^\s,]+/g) ?? [] });
+  byId(option).oninput = () => {
+    change({ [option]: byId(option).value.match(/[^\s,]+/g) ?? [] });
+    dropped.dismiss([`--${option}`]);
+  };
 }
+byId("apply-dropped").onclick = () => {
+  byId("state").focus(); // The button is about to be hidden.
+  check(dropped.addedTo(input));
+  dropped.dismiss();
+  void describe();
+};
+byId("dismiss-dropped").onclick = () => {
+  byId("check").focus();
+  dropped.dismiss();
+};
 byId("other").oninput = () => result.compareWith(byId("other").value ? null : input);
 byId("other").onchange = takeOtherSetting;
 byId("edit").onclick = () => byId("source").scrollIntoView();

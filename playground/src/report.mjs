@@ -7,3 +7,4 @@ addEventListener("message", ({ source, origin, data }) => {
     document.close();
   }
 });
+parent.postMessage("ready", location.origin);

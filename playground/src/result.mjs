@@ -78,17 +78,19 @@ export async function check(input, seconds, applyFix) {
       show({ status: "Nothing was checked.", text: reports.error });
     } else {
       const status = reports.reachedLimit
-        ? "A search reached a limit, and what it left open is unknown. To check without limits, run:"
-        : `Checked in ${elapsed()} s. In a terminal:`;
+        ? `A search reached a limit, and what it left open is unknown. To check without limits, ${howToRun(known.command)}`
+        : `Checked in ${elapsed()} s. In a terminal, ${howToRun(known.command)}`;
       show({ ...reports, status, command: known.command });
-      void frame.then((it) => it?.postMessage(reports.html, "*"));
+      // Without a connection, the frame never becomes ready.
+      byId("undrawn").hidden = false;
+      void frame.then((target) => running === own && draw(target, reports.html));
       byId("fix").onclick = () => reports.fixed && applyFix(reports.fixed);
     }
   } catch (error) {
     if (running !== own) return;
     const reason = own.signal.aborted ? messageOf(error) : `The checker crashed, perhaps for lack of memory (${messageOf(error)}).`;
     const result = known.verdicts ? "The verdicts below stand, but fixes and further faults are unknown." : "The result is unknown.";
-    const next = known.command ? "To check on your machine, run:" : "Download the model, and run `fencepost check` on it.";
+    const next = known.command ? `To check on your machine, ${howToRun(known.command)}` : "Download the model, and run `fencepost check` on it.";
     show({ status: `${reason} ${result} ${next}`, command: known.command, text: known.verdicts });
   } finally {
     clearInterval(ticker);
@@ -97,6 +99,13 @@ export async function check(input, seconds, applyFix) {
   }
 }
 
+/**
+ * The command names a file, unless the model is built in.
+ * @param {string} [command]
+ * @returns {string}
+ */
+const howToRun = (command = "") => (/^fencepost check \S+\.toml\b/.test(command) ? "download the model and run:" : "run:");
+
 /** @param {boolean} isBusy */
 function setBusy(isBusy) {
   byId("result").ariaBusy = String(isBusy);
@@ -104,23 +113,35 @@ function setBusy(isBusy) {
   byId("stop").disabled = !isBusy || !running;
 }
 
-/** @param {{ status: string, command?: string, text?: string, html?: string, fixed?: Input | null }} parts */
-function show({ status, command = "", text = "", html, fixed }) {
+/** @param {{ status: string, command?: string, text?: string, fixed?: Input | null }} parts */
+function show({ status, command = "", text = "", fixed }) {
   byId("fix").hidden = !fixed;
   byId("status").textContent = status;
   byId("command").textContent = command;
   byId("text").textContent = text;
-  byId("view").hidden = !html;
-  byId("report").hidden = !html;
+  byId("view").hidden = byId("report").hidden = byId("undrawn").hidden = true;
+}
+
+/**
+ * Puts the drawn report in place of the text.
+ * @param {Window} frame
+ * @param {string} html
+ */
+function draw(frame, html) {
+  byId("view").hidden = byId("report").hidden = false;
+  byId("undrawn").hidden = true;
+  frame.postMessage(html, "*");
 }
 
 /**
  * Loads an empty frame while the search runs. It has no origin, so the report's script cannot reach the page or the drafts.
- * @returns {Promise<Window | null>}
+ * @returns {Promise<Window>} Resolves once its script has run.
  */
 function newFrame() {
   const frame = element("iframe", { title: "Report", src: "report.html" });
   frame.sandbox.add("allow-scripts", "allow-downloads");
   byId("report").replaceChildren(frame);
-  return new Promise((resolve) => frame.addEventListener("load", () => resolve(frame.contentWindow)));
+  return new Promise((resolve) => {
+    window.onmessage = ({ source }) => source && source === frame.contentWindow && resolve(source);
+  });
 }

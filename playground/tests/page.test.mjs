@@ -23,7 +23,7 @@ function pageTest(name, body, viewport = DESKTOP) {
     context.setDefaultTimeout(120_000);
     const problems = [];
     context.on("weberror", (it) => problems.push(it.error().stack));
-    context.on("request", (it) => (it.method() === "GET" && /^[\w.]*$/.test(it.url().replace(url, ""))) || problems.push(it.url()));
+    context.on("request", (it) => (it.method() === "GET" && /^([\w.]*$|blob:)/.test(it.url().replace(url, ""))) || problems.push(it.url()));
     const page = await context.newPage();
     try {
       await body(page);
@@ -112,6 +112,111 @@ pageTest("menus choose the lock, the storage and the rule", async (page) => {
   await shows(page, "#about", "PX of SET");
 });
 
+/** @type {(page: Page, text: string | RegExp) => Promise<void>} */
+const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+pageTest("choosing a storage keeps what is typed", async (page) => {
+  await open(page, builtIn("redis-single", "defaults"));
+  await page.fill("[name=ttl]", "30s");
+  await page.fill("#other", "work=45s");
+  await page.fill("#property", "lost-update");
+  await page.selectOption("#storage", "sql");
+  await sees(page, "fencepost check redis-single --storage sql --set 'ttl=30s' --set 'work=45s' --property lost-update");
+  assert.equal(await page.inputValue("[name=work]"), "45s");
+  assert.ok(await page.isHidden("#dropped"));
+  await page.fill("#property", "");
+  await page.click("#check");
+  assert.match(await report(page), /^No fault +loses an update/m);
+  assert.ok(await page.isHidden("#dropped"), "emptying a field needs no notice");
+});
+
+pageTest("another lock names the settings that it drops, and can take them", async (page) => {
+  await open(page, builtIn("redis-single", null, { "resource.storage": "sql" }));
+  await page.fill("[name=work]", "45s");
+  await page.fill("#accept", "stale-overwrite");
+  await page.selectOption("#model", { label: "redisson" });
+  await sees(page, /fencepost check redisson --storage sql$/);
+  await sees(page, "not applied: work=45s, --accept=stale-overwrite");
+  await page.click("#apply-dropped");
+  await sees(page, "fencepost check redisson --storage sql --set 'work=45s' --accept stale-overwrite");
+  assert.ok(await page.isHidden("#dropped"));
+});
+
+for (const [action, act] of Object.entries({
+  "a variant": (page) => page.selectOption("#variant", "fenced"),
+  "a pasted model": (page) => replaceAll(page, starter),
+  "a link": (page) => open(page, builtIn("no-expiry", "unfenced")),
+  "a job": async (page) => {
+    await page.fill("#jobs", "on schedule: lock; call mail; unlock");
+    await page.press("#jobs", "Enter");
+  },
+})) {
+  pageTest(`${action} names the settings that it drops`, async (page) => {
+    await page.goto(url);
+    await page.fill("[name='lock.ttl']", "7");
+    await act(page);
+    await sees(page, "not applied: lock.ttl=7");
+    await page.click("#dismiss-dropped");
+    assert.ok(await page.isHidden("#dropped"));
+  });
+}
+
+pageTest("it names the values of the editor that a storage or a job replaces", async (page) => {
+  await open(page, builtIn("redis-single", "as-documented"));
+  await page.waitForSelector("[name=ttl][placeholder='8']");
+  assert.ok(await page.isHidden("#replaced"));
+  await page.fill("#jobs", "on schedule: lock; call mail; unlock");
+  await sees(page, "replaces values of the editor: ttl 8 → 30s");
+  await page.selectOption("#storage", "sql");
+  await sees(page, "not applied: the job");
+  await replaceLine(page, "PX of SET", "ttl = 9");
+  await sees(page, "replaces values of the editor: ttl 9 → 30s");
+  await page.click("#apply-dropped");
+  await sees(page, "fencepost check redis-single.toml --job 'on schedule: lock; call mail; unlock'");
+});
+
+pageTest("the last row of the settings is in view", async (page) => {
+  await open(page, builtIn("kubernetes-lease", null, { "resource.storage": "sql" }));
+  await page.waitForSelector("[name=speed]");
+  const { x, y, height } = await page.locator("#seconds").boundingBox();
+  assert.equal(await page.evaluate(`document.elementFromPoint(${x + 9}, ${y + height - 2}).id`), "seconds");
+}, { width: 1280, height: 800 });
+
+pageTest("without a connection, a check shows its report as text", async (page) => {
+  await page.goto(url);
+  await shows(page.frameLocator("iframe"), "body", "Cause");
+  await page.context().route(({ protocol }) => protocol === "http:", (route) => route.abort("internetdisconnected"));
+  await page.click("#fix");
+  await sees(page, /^PASSED/m);
+  await sees(page, "The drawn report has not loaded");
+  assert.equal(await page.textContent("#errors"), "");
+  await page.context().unrouteAll();
+  await page.click("#check");
+  await page.frameLocator("iframe").locator(".closing:visible", { hasText: "PASSED" }).waitFor();
+  assert.ok(await page.isHidden("#undrawn"));
+});
+
+test("a worker's script that does not load is named, and the model is not blamed", async () => {
+  const page = await browser.newPage();
+  await page.route("**/worker.js", (route) => route.fulfill({ status: 404 }));
+  await page.goto(url);
+  await sees(page, "The checker did not load (worker.js: status 404)");
+  assert.equal(await page.textContent("#errors"), "");
+  await page.close();
+});
+
+test("the site's search finds the manual, and Getting started runs its model", async () => {
+  const page = await browser.newPage();
+  await page.goto(`${url}../index.html?search=fencing`);
+  await page.waitForSelector("#mdbook-searchresults a");
+  const hits = await page.$$eval("#mdbook-searchresults a", (links) => links.map((link) => link.pathname));
+  assert.deepEqual(hits.filter((path) => /^\/(repository|internals)\//.test(path)), []);
+  await page.goto(`${url}../start/start.html`);
+  await page.click("pre:has-text('[adversary]') + p a:has-text('Run')");
+  assert.match(await report(page), /^lock: passed/);
+  await page.close();
+});
+
 pageTest("the meaning of a field is in view among many fields", async (page) => {
   await open(page, builtIn("kubernetes-lease", "as-documented"));
   await page.focus("[name=speed]");
@@ -125,6 +230,9 @@ pageTest("it fits a phone", async (page) => {
   await shows(page.frameLocator("iframe"), "body", "Cause");
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
   assert.equal(await page.evaluate("scrollY"), 0);
+  const small = await page.$$eval("button, select, textarea, #settings input, a", (all) =>
+    all.filter((control) => control.checkVisibility() && control.offsetHeight < 40).map((control) => control.outerHTML));
+  assert.deepEqual(small, []);
 }, PHONE);
 
 pageTest("on a phone, Check stays beside the editor and leads to the result", async (page) => {
@@ -169,7 +277,7 @@ for (const viewport of [DESKTOP, PHONE]) {
 pageTest("the menu begins with a starter, whose edits can be discarded", async (page) => {
   await page.goto(url);
   await page.selectOption("#model", { index: 0 });
-  await shows(page, "#command", "fencepost check my-lock.toml --variant fenced");
+  await shows(page, "#state", "download the model and run: fencepost check my-lock.toml --variant fenced");
   assert.match(await report(page), /^PASSED/m);
   await prepend(page, "# mine\n");
   page.on("dialog", (dialog) => dialog.accept());
@@ -268,15 +376,17 @@ pageTest("the time limit gives unknown, and the command", async (page) => {
 });
 
 pageTest("a crash of the worker gives unknown, and loses no edit", async (page) => {
-  await page.goto(url);
-  await prepend(page, "# mine\n");
   await page.route("**/worker.js", async (route) => {
-    const crash = ';fencepostHost.progress = () => { throw new WebAssembly.RuntimeError("unreachable"); };';
+    const crash = `;{ const run = onmessage; onmessage = (event) => {
+      if (event.data[2]?.tryFaults) fencepostHost.progress = () => { throw new WebAssembly.RuntimeError("unreachable"); };
+      run(event);
+    }; }`;
     await route.fulfill({ contentType: "text/javascript", body: (await (await route.fetch()).text()) + crash });
   });
-  await page.click("#check");
-  await shows(page, "#state", /crashed.*unknown.*fencepost check study-guide.toml/);
-  await page.unrouteAll({ behavior: "wait" });
+  await page.goto(url);
+  await prepend(page, "# mine\n");
+  await page.click("#try-faults");
+  await shows(page, "#state", /crashed.*unknown.*download the model.*fencepost check study-guide.toml/);
   await page.click("#check");
   assert.match(await report(page), /^FAILED/m);
   await shows(page, ".cm-line", "# mine");
