@@ -13,7 +13,7 @@ use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
 const VIOLATES: &str = "the last event violates";
 const REACHES: &str = "the last event reaches";
-const NOTE: &str = "a note on the last event:";
+const NOTE: &str = "tolerated in the last event:";
 
 /// A state: its services, clients and messages in flight. As text, `*` marks what has changed.
 #[derive(Clone, Debug, Serialize)]
@@ -98,7 +98,7 @@ impl StateDescription {
         }
     }
 
-    /// Calls the violations of these properties notes.
+    /// Calls the violations of these properties tolerated.
     #[must_use]
     pub fn with_notes(mut self, notes: &[PropertyId]) -> StateDescription {
         for (id, words) in &mut self.verdicts {
