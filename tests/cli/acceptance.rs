@@ -98,3 +98,25 @@ fn an_invalid_acceptance_is_an_error() {
         shows(&output, 2, &[message]);
     }
 }
+
+#[test]
+fn an_idle_leader_behind_a_fence_is_one_line_from_passing() {
+    let (fenced, line) = (named("lazy-fence"), r#"accept = ["belief-without-end"]"#);
+    let result =
+        "FAILED No write is stale and no update is lost. But a client that has lost the lock";
+    let report = shows(&check_text(&fenced, &[]), 1, &[result, line]);
+    assert!(
+        !field(&report, "Fix").unwrap().contains("lease"),
+        "{report}"
+    );
+    assert_check(&format!("{line}\n{fenced}"), 0, &[]);
+
+    let leased = fenced.replace("owner = caller", "owner = caller for 9");
+    assert_check(&leased, 1, &[line, "once a lease has passed"]);
+
+    for rule in ["off", "writes"] {
+        let unsafe_data = fenced.replace("\"reads\"", &format!("\"{rule}\""));
+        let report = shows(&check_text(&unsafe_data, &[]), 1, &["lost-update"]);
+        assert!(!report.contains("accept ="), "{report}");
+    }
+}

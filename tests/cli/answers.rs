@@ -131,7 +131,7 @@ fn a_failure_without_a_fix_has_the_usual_repair_as_not_checked() {
         "{fix}"
     );
     assert!(
-        fix.contains("unlocked-write (not checked): Write only after"),
+        fix.contains("unlocked-write (not checked): Write a value only after"),
         "{fix}"
     );
 }

@@ -1,6 +1,7 @@
 //! Models with one planted bug each. The cause must name it within four rows, and the report must quote its line.
 
-use crate::process::{run, shows, stdout};
+use super::fixtures::named;
+use crate::process::{check_text, field, run, shows, stdout};
 
 fn assert_cause(model: &str, property: &str, line: &str, cause: &str) {
     let file = format!("tests/cli/models/{model}.toml");
@@ -100,5 +101,85 @@ fn a_notice_that_is_taken_for_a_grant_is_named() {
         "C's `children` is refused at tick 2 (line 44). B's `delete` wakes C with the notice `deleted` (line 35). \
          C acts as holder at tick 6 without a grant, after `if not woken` (line 46). Now 2 clients act as holder \
          of the lock: A since tick 2 and C since tick 6.",
+    );
+}
+
+#[test]
+fn a_writer_without_a_grant_is_named() {
+    let once = named("goes-on-unlocked");
+    let again = once
+        .replace("wait any\nwant", "wait any\nagain: want")
+        .replace("      lock.release\n", "      lock.release\ngo to again\n");
+    for model in [once, again] {
+        let output = check_text(
+            &model,
+            &["--set", "reads=true", "--property", "lost-update"],
+        );
+        shows(
+            &output,
+            1,
+            &["`acquire` is refused at", "writes without a grant."],
+        );
+    }
+}
+
+#[test]
+fn a_value_whose_lock_nobody_takes_is_named() {
+    let parts = [
+        "Cause A and B write db.balance[3] without a grant of redis.lock[3]. B reads db.balance[3] at tick 1,",
+        "Write a value only after its lock has been granted.",
+    ];
+    shows(&check_text(&named("transfer"), &[]), 1, &parts);
+}
+
+#[test]
+fn a_folded_row_counts_each_round_once() {
+    let plain = named("poll-count");
+    let with_ids = plain.replace(
+        "  try: if",
+        "  last = attempt\n  attempt = fresh id\n  if attempt is last\n    stop\n  try: if",
+    );
+    for model in [plain, with_ids] {
+        let report = shows(&check_text(&model, &[]), 1, &[]);
+        let counts = report.split('×').skip(1).map(|rest| {
+            let digits = rest.split(|char: char| !char.is_ascii_digit()).next();
+            digits.unwrap().parse::<u32>().unwrap()
+        });
+        // A round takes 100 ms to 160 ms, and the row covers nearly 10 s.
+        let [answers, requests] = Vec::from_iter(counts)[..] else {
+            panic!("{report}");
+        };
+        assert!((58..100).contains(&requests), "{report}");
+        assert!(answers.abs_diff(requests) <= 1, "{report}");
+    }
+}
+
+#[test]
+fn a_margin_is_suggested_only_for_a_duration_that_ends() {
+    let next = |model: &str| field(&stdout(&check_text(model, &[])), "Next").unwrap();
+    let literal = named("poll-count");
+    assert!(!next(&literal).contains("margin"), "{}", next(&literal));
+    for (limit, length) in [("10s", "limit"), ("20s", "limit / 2")] {
+        let model = literal.replace("patience for 10s", &format!("patience for {length}"));
+        let next = next(&format!("{model}[parameter]\nlimit = \"{limit}\"\n"));
+        assert!(next.contains(".toml limit --property"), "{next}");
+    }
+}
+
+#[test]
+fn a_message_is_named_only_if_its_receiver_plays_a_part() {
+    let cause = |options| {
+        let report = stdout(&run(&format!("check redis-failover --variant {options}")));
+        field(&report, "Cause").expect(&report)
+    };
+    let restart = cause("empty-restart --set wait-for=0 --property grant-overlap");
+    assert!(
+        restart.starts_with("Server 1's restart forgets A's lease"),
+        "{restart}"
+    );
+    let failover = cause("cut-off --property double-grant");
+    assert!(
+        failover.contains("The `copy` that redis 1 sends to redis "),
+        "{failover}"
     );
 }

@@ -24,6 +24,7 @@ mod compare;
 mod compatibility;
 mod counterexamples;
 mod coverage;
+mod deadlocks;
 mod derived_checks;
 mod durations;
 mod empty_checks;

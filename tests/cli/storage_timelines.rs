@@ -246,3 +246,49 @@ fn a_slow_storage_is_named_in_the_heading_and_the_cause() {
     let cause = field(&report, "Cause").unwrap();
     assert!(cause.contains(" for the storage."), "{report}");
 }
+
+/// The cause of a check, all of whose times are in its timeline.
+#[track_caller]
+fn cause_with_shown_times(arguments: &str) -> String {
+    let report = stdout(&run(&format!("check {arguments}"))).replace('\u{a0}', " ");
+    let cause = field(&report, "Cause").expect(&report);
+    let (timeline, _) = report.split_once("Browse it").expect(&report);
+    for words in words_of(&cause).windows(3) {
+        if ["at", "from", "to"].contains(&words[0]) && words[1].parse::<f64>().is_ok() {
+            let time = format!("{} {}", words[1], words[2].trim_end_matches([',', '.']));
+            let is_shown = [format!("\n{time} "), format!(" {time}")];
+            assert!(
+                is_shown.iter().any(|text| timeline.contains(text)),
+                "{time}: {report}"
+            );
+        }
+    }
+    cause
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_cause_names_what_does_the_harm_at_the_times_of_the_timeline() {
+    for (arguments, part) in [
+        (
+            "postgres-locks --storage sql --set pooled=true",
+            "a pooler in transaction mode can lend the holder's session to another client. A's `take` replaces B's lease.",
+        ),
+        (
+            "redis-single --storage api --set ttl=30s --set work=45s",
+            "A's job takes ~35 s.",
+        ),
+        ("redis-failover --storage sql", "Server 1 crashes"),
+        (
+            "consul --storage sql --set only-fault=lost-messages",
+            "A's lease expires at",
+        ),
+        (
+            "etcd-mutex --storage sql --set only-fault=lost-messages",
+            "A's lease expires at",
+        ),
+    ] {
+        let cause = cause_with_shown_times(arguments);
+        assert!(cause.contains(part), "{cause}");
+    }
+}

@@ -161,3 +161,25 @@ fn explain_lists_every_repair_of_a_property() {
     let parts = ["Set an expiry", "after subscribing"];
     shows(&run("explain stuck-lock"), 0, &parts);
 }
+
+#[test]
+fn a_lock_without_leases_gets_no_advice_about_them() {
+    let forgets = |grant| {
+        design(
+            grant,
+            &store(FENCE, FENCE),
+            "[adversary.lock]\nrestart = 1\n",
+        )
+        .replace(
+            "operation release",
+            "on restart\n  owner = nobody\noperation release",
+        )
+    };
+    let advice = repair_of(&forgets("owner = caller"), "grant-overlap").unwrap();
+    assert_eq!(advice, "Keep grants on disk.");
+    let advice = repair_of(&forgets(LEASE), "grant-overlap").unwrap();
+    assert!(
+        advice.ends_with("for one lease after a restart."),
+        "{advice}"
+    );
+}

@@ -17,7 +17,7 @@ pub mod plan;
 pub mod run;
 pub mod verdict;
 
-pub use advice::acceptance::{acceptable, examine_acceptance};
+pub use advice::acceptance::{acceptable, examine_acceptance, excluded_harms};
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;

@@ -9,7 +9,7 @@ use std::mem::discriminant;
 use std::ops::Range;
 
 use fencepost_language::program::Program;
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::{Event, Observation, State};
 
 use crate::losses::{LossRuns, MIN_REPEATS};
 use crate::narrate::grouped;
@@ -101,10 +101,9 @@ impl Trace {
         classes
     }
 
-    /// The repeated steps worth naming, each as the last position and the size of its class. Ordinary deliveries are
+    /// The classes of steps worth naming, each as its last position and its size. Ordinary deliveries are
     /// implied by the calls.
-    pub(crate) fn repeated(&self, episode: impl Iterator<Item = usize>) -> Vec<(usize, u64)> {
-        let mut classes = self.similar(episode);
+    pub(crate) fn repeated(&self, mut classes: Vec<Vec<usize>>) -> Vec<(usize, u64)> {
         let is_named = |class: &Vec<usize>| {
             let step = &self.steps[class[0]];
             step.faults > 0
@@ -134,11 +133,26 @@ impl Trace {
     /// If the step at `end` stands for repetitions of a round, the steps of that round.
     pub(crate) fn repeated_round(&self, end: usize) -> Option<Range<usize>> {
         let step = self.steps.get(end)?;
-        step.event.as_repetition()?;
-        let period = |start: usize| (step.tick - self.steps[start].tick).cast_signed();
+        let time = step.event.as_repetition()?;
         let state = |position| &self.before(position).node.state;
-        let start = (0..end).rfind(|it| state(end).is_round_after(state(*it), period(*it)))?;
+        let last = self.normalised_without_timers(end)?;
+        let start = (0..end).rfind(|start| {
+            let period = (step.tick - self.steps[*start].tick).cast_signed();
+            // A part of a round can have the same timers too.
+            state(end).is_round_after(state(*start), period)
+                && time % period == 0
+                && self.normalised_without_timers(*start).as_ref() == Some(&last)
+        })?;
         Some(start..end)
+    }
+
+    /// The state before a step as a search has it, so that a round's new ids and tokens make no difference.
+    fn normalised_without_timers(&self, position: usize) -> Option<State> {
+        let previous = position.checked_sub(1)?;
+        let (node, event) = (&self.before(previous).node, &self.steps[previous].event);
+        let mut state = self.model.step(node, event).ok()?.state;
+        state.timers.clear();
+        Some(state)
     }
 
     /// One of the [`Trace::episodes`] in one line.
@@ -151,7 +165,7 @@ impl Trace {
             self.steps[episode.start].tick,
             self.steps[episode.end - 1].seen_at(),
         );
-        let repeated = self.repeated(episode).into_iter();
+        let repeated = self.repeated(self.similar(episode)).into_iter();
         let texts: Vec<_> =
             grouped(repeated.map(|(last, count)| (describe_event(self, last), count)))
                 .into_iter()

@@ -3,8 +3,7 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
-    Base, ClientId, CodeId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
-    ThreadId,
+    Base, ClientId, CodeId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 
 use super::escape::printable;
@@ -78,10 +77,6 @@ pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) ->
         1 => name,
         _ => format!("{name} {}", u16::from(server) + 1),
     }
-}
-
-pub(super) fn machine(program: &Program, machine: Machine) -> String {
-    printable(&program.machine_name(machine))
 }
 
 /// The prefix "server 2 ", or nothing for a single server.
@@ -169,6 +164,15 @@ pub(super) fn data(program: &Program, id: DataId) -> String {
     match program.data.len() {
         1 => "the value".to_string(),
         _ => printable(&program.data[usize::from(id)].name),
+    }
+}
+
+/// Like [`data`], but the same for each replica of a value.
+pub(super) fn value(program: &Program, id: DataId) -> String {
+    let name = data(program, id);
+    match program.data[usize::from(id)].server {
+        Some(server) => name.replacen(&format!("[{}].", u16::from(server) + 1), ".", 1),
+        None => name,
     }
 }
 

@@ -21,24 +21,41 @@ use crate::advice::results::BlindWrite;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
 use crate::run::session::{SearchError, Session};
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
 use crate::verdict::status::Conclusion;
 
-/// The defects of a check, if they are just those of a correct conditional write. It loses no
-/// update, but an earlier holder can write first, and the current one is then refused.
+/// The harms that have a proof which is not vacuous.
+pub fn excluded_harms(check: &CheckResult) -> Vec<PropertyId> {
+    let harms = check.rows().filter(|row| is_harm(row.id));
+    let proved = harms.filter(|row| row.verdict.is_proof() && row.vacuity().is_none());
+    proved.map(|row| row.id).collect()
+}
+
+/// The defects of a check, if a correct design has them too.
+///
+/// A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
+/// Behind a fence, an idle holder need never learn that it has been replaced.
 pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
+    let excluded = excluded_harms(check);
+    let keeps_updates = excluded.contains(&Property::LostUpdate.into());
+    // A stale write is a defect of its own below, unless the model accepts it.
+    let is_harmless = |row: &PropertyResult| {
+        !is_harm(row.id)
+            || row.verdict.is_proof()
+            || keeps_updates && row.id == Property::StaleOverwrite.into()
+    };
+    let is_safe = !excluded.is_empty() && check.rows().all(is_harmless);
     let is_acceptable = |row: &PropertyResult| match row.id.built_in() {
-        Some(Property::StaleOverwrite) => !has_blind_write(&check.plan.model.program),
-        Some(Property::FalseRejection) => !is_lone_refusal(row),
+        Some(Property::StaleOverwrite) => {
+            keeps_updates && !has_blind_write(&check.plan.model.program)
+        }
+        Some(Property::FalseRejection) => (keeps_updates || is_safe) && !is_lone_refusal(row),
+        Some(Property::BeliefWithoutEnd) => is_safe,
         _ => false,
     };
-    let lost = check
-        .properties
-        .get(&PropertyId::from(Property::LostUpdate));
-    let keeps_updates = lost.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none());
     let is_failure = |row: &&PropertyResult| row.is_defect() && row.plan.model.requires(row.id);
     let defects = check.rows().filter(is_failure);
-    let applies = keeps_updates && !check.plan.asked_by_name && defects.clone().all(is_acceptable);
+    let applies = !check.plan.asked_by_name && defects.clone().all(is_acceptable);
     defects.filter(|_| applies).map(|row| row.id).collect()
 }
 

@@ -28,11 +28,34 @@ fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanatio
     let mut explanation = Explanation::of(trace, property, view);
     explanation.notes.extend(match condition(model, trace) {
         Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
+        // No annotation mends a deadlock.
+        None if explanation.symptoms.contains(&Symptom::Deadlock) => None,
         None => advice(model, trace, property).map(|it| format!("{it}.")),
     });
     explanation.notes.extend(
         fencepost_check::verdict::verdict_words::needed_pace(trace.program()).map(String::from),
     );
+    explanation
+}
+
+/// The explanation of a row's counterexample. It begins with the meaning of each flag that has let a request replace a lease.
+fn of_row(row: &PropertyResult, trace: &Trace) -> Explanation {
+    let mut explanation = of(row.model(), &row.plan.origin, trace, row.check());
+    if !explanation.names_in_test.is_empty() {
+        let mut flags = row.plan.described();
+        flags.retain(|flag| {
+            flag.value == "true"
+                && !flag.summary.is_empty()
+                && explanation.names_in_test.contains(&flag.key)
+        });
+        let sentences = flags.iter().map(|flag| {
+            let meaning = flag.summary.trim_end_matches('.');
+            printable(&format!("`{}` is on: {meaning}. ", flag.key))
+        });
+        explanation
+            .cause
+            .insert_str(0, &String::from_iter(sentences));
+    }
     explanation
 }
 
@@ -43,19 +66,18 @@ pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: CheckI
 
 /// The explanation of the counterexample of a row.
 pub fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
-    explain(row.model(), &row.plan.origin, trace, row.check())
+    of_row(row, trace).paragraph()
 }
 
 /// Why the property is violated, if it has a counterexample.
 pub fn cause(row: &PropertyResult) -> Option<String> {
-    Some(of(row.model(), &row.plan.origin, &row.trace()?, row.check()).cause)
+    Some(of_row(row, &row.trace()?).cause)
 }
 
 /// The defects of the design that the counterexample shows, if there is one.
 pub(crate) fn symptoms(row: &PropertyResult) -> Vec<Symptom> {
-    row.trace().map_or_else(Vec::new, |trace| {
-        of(row.model(), &row.plan.origin, &trace, row.check()).symptoms
-    })
+    row.trace()
+        .map_or_else(Vec::new, |trace| of_row(row, &trace).symptoms)
 }
 
 pub(crate) fn is_split_vote(row: &PropertyResult) -> bool {
@@ -64,7 +86,7 @@ pub(crate) fn is_split_vote(row: &PropertyResult) -> bool {
 
 /// The lines of the model file that the cause names, after a blank line, or nothing.
 pub(crate) fn excerpt(row: &PropertyResult, trace: &Trace) -> String {
-    let lines = of(row.model(), &row.plan.origin, trace, row.check()).lines;
+    let lines = of_row(row, trace).lines;
     let Some((first, last)) = lines.keys().next().zip(lines.keys().next_back()) else {
         return String::new();
     };
@@ -84,7 +106,7 @@ pub(crate) fn excerpt(row: &PropertyResult, trace: &Trace) -> String {
 
 /// What the cause leaves out, as a paragraph after a blank line, or nothing.
 pub(crate) fn notes(row: &PropertyResult, trace: &Trace) -> String {
-    match &of(row.model(), &row.plan.origin, trace, row.check()).notes[..] {
+    match &of_row(row, trace).notes[..] {
         [] => String::new(),
         notes => format!("\n{}\n", wrapped(&notes.join(" "), "", "")),
     }
@@ -92,7 +114,7 @@ pub(crate) fn notes(row: &PropertyResult, trace: &Trace) -> String {
 
 /// The cause above a timeline, and the notes below it.
 pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> String {
-    let explanation = of(row.model(), &row.plan.origin, trace, row.check());
+    let explanation = of_row(row, trace);
     format!(
         "{}\n\n{timeline}{}",
         wrapped(&explanation.cause, "", ""),

@@ -132,8 +132,11 @@ pub(crate) fn commands(
         commands.push(invocation.with_accepted("check", &candidate.plan, &named));
     }
     if let Some(key) = &advice.margin_key {
-        let plan = &check.properties[&advice.violated[0]].plan;
-        commands.push(invocation.margin(plan, key, &advice.violated));
+        let row = &check.properties[&advice.violated[0]];
+        // A deadlock outlasts a lease of any length.
+        if !explanation::symptoms(row).contains(&Symptom::Deadlock) {
+            commands.push(invocation.margin(&row.plan, key, &advice.violated));
+        }
     }
     commands
 }

@@ -23,6 +23,8 @@ const fn repair(
 
 const OVERLAPS: &[&str] = &["grant-overlap", "double-grant"];
 
+const ONE_ORDER: &str = "Let all clients take their locks in one order, such as that of the keys.";
+
 const REPAIRS: &[Repair] = &[
     repair(
         &["grant-overlap"],
@@ -36,8 +38,13 @@ const REPAIRS: &[Repair] = &[
     ),
     repair(
         OVERLAPS,
+        Some(Symptom::ForgottenGrant),
+        "Keep grants on disk.",
+    ),
+    repair(
+        OVERLAPS,
         Some(Symptom::ForgottenLease),
-        "Keep leases on disk, or grant nothing for one lease after a restart.",
+        "Or grant nothing for one lease after a restart.",
     ),
     repair(
         OVERLAPS,
@@ -105,9 +112,9 @@ const REPAIRS: &[Repair] = &[
         "Accept a token equal to the highest, and make tokens rise with each grant. After a failed compare-and-set, read again and retry.",
     ),
     repair(
-        &["unlocked-write"],
+        &["lost-update", "unlocked-write"],
         Some(Symptom::NoGrant),
-        "Write only after the lock has been granted. If the request is refused or fails, skip the work.",
+        "Write a value only after its lock has been granted. If the request is refused or fails, skip the work.",
     ),
     repair(
         &["unlocked-write"],
@@ -123,6 +130,11 @@ const REPAIRS: &[Repair] = &[
         &["stuck-lock", "leaked-lock", "work-done"],
         Some(Symptom::NoExpiry),
         "Set an expiry in the request that takes the lock.",
+    ),
+    repair(
+        &["stuck-lock", "leaked-lock", "work-done"],
+        Some(Symptom::OppositeOrder),
+        ONE_ORDER,
     ),
     repair(
         &["stuck-lock"],
@@ -153,6 +165,10 @@ pub fn usual(property: &str) -> String {
 
 /// The repairs of a property for the symptoms of its counterexample. May be empty.
 pub(crate) fn of_symptoms(property: &str, symptoms: &[Symptom]) -> String {
+    // With leases, a deadlock can lead to any violation.
+    if symptoms.contains(&Symptom::OppositeOrder) {
+        return ONE_ORDER.to_owned();
+    }
     selected(property, |symptom| {
         symptom.is_some_and(|symptom| symptoms.contains(&symptom))
     })

@@ -1,7 +1,9 @@
 //! Why a party acts as holder although it has lost the lock, or has never had it.
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Expr, Instruction, LockId};
+use fencepost_language::program::{DataId, Expr, Instruction, LockId};
+use fencepost_oracle::Action;
 use fencepost_semantics::interpreter::journal::{Location, Scope};
 use fencepost_semantics::interpreter::{Event, Observation, Response, Value};
 
@@ -19,10 +21,11 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
     let until = party.action.map_or(party.until, |it| it.issued);
     if until <= lost {
         let action = party.action.filter(|it| lost < it.step)?;
+        let sent = (context.shows(until)).then(|| format!(", sent at {},", context.time(until)));
         let text = format!(
-            "{}, sent at {}, is still in flight",
+            "{}{} is still in flight",
             context.actor(action.step),
-            context.time(until)
+            sent.unwrap_or_default()
         );
         return Some(Fact::new(Rank::Cause, lost, text).about(Some(Subject::Delay)));
     }
@@ -288,6 +291,46 @@ pub(super) fn without_grant(context: &Context<'_>, party: &Party) -> Option<Vec<
             .chain([Fact::new(Rank::Cause, held, text)])
             .collect(),
     )
+}
+
+/// The lock and the write of a party that has not obtained that lock.
+fn unlocked_write(context: &Context<'_>, party: &Party) -> Option<(LockId, Action)> {
+    let (lock, write) = party.lock.zip(party.action)?;
+    let holds = |position| context.trace.has_quorum(position, party.client, lock);
+    (party.acquired.is_none() && !(write.issued..=write.step + 1).any(holds))
+        .then_some((lock, write))
+}
+
+/// The refusal after which a party goes on without the lock.
+pub(super) fn ignored_refusal(context: &Context<'_>, party: &Party) -> Option<Fact> {
+    let (lock, write) = unlocked_write(context, party)?;
+    let wanted = Observation::Wanted(party.client, lock);
+    let attempt = context.last_observing(0..write.issued, |seen| *seen == wanted)?;
+    refusal(context, party, lock, attempt..write.issued)
+}
+
+/// Which of these writers of a value have not obtained its lock.
+pub(super) fn writes_without_grant(
+    context: &Context<'_>,
+    data: DataId,
+    writers: &[&Party],
+) -> Option<Fact> {
+    let writes = (writers.iter()).filter_map(|party| unlocked_write(context, party));
+    let (lock, last) = writes.clone().max_by_key(|(_, write)| write.step)?;
+    let clients = writes.filter_map(|(of, write)| (of == lock).then_some(write.client));
+    let clients = Vec::from_iter(clients.into_set());
+    let verb = if clients.len() == 1 {
+        "writes"
+    } else {
+        "write"
+    };
+    let text = format!(
+        "{} {verb}{} without a grant{}",
+        phrase::names(context.program, &clients),
+        phrase::prefixed(" ", &context.value_name(data).unwrap_or_default()),
+        phrase::of_lock(context.program, lock)
+    );
+    Some(Fact::new(Rank::Cause, last.step, text).about(Some(Subject::NoGrant)))
 }
 
 /// Who sent the notice that a step takes.

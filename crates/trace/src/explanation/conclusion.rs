@@ -8,7 +8,7 @@ use fencepost_semantics::interpreter::Observation;
 
 use super::context::Context;
 use super::work;
-use crate::phrase::{self, listed, plain};
+use crate::phrase::{self, listed, plain, prefixed};
 use crate::{Step, time, variables};
 
 /// What to write if the model does not say what its author means.
@@ -84,10 +84,11 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             let (call, lease) = (context.action(call, "call"), context.claim(lease, "lease"));
             format!("{call} has ended {lease}, which was still valid.")
         }
-        Witness::StaleOverwrite(_, [newer, stale]) => format!(
-            "{}, under an older grant, overwrites {}'s write.",
+        Witness::StaleOverwrite(data, [newer, stale]) => format!(
+            "{}, under an older grant, overwrites {}'s write{}.",
             context.action(stale, "write"),
-            context.author(newer)
+            context.author(newer),
+            prefixed(" of ", &context.value_name(*data).unwrap_or_default())
         ),
         Witness::LostUpdate(it) => context.lost_update(it),
         Witness::StaleRead(it) => {
@@ -119,9 +120,13 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 "{name}'s write {under} was not applied, although that grant is the newest and still valid."
             )
         }
-        Witness::UnlockedWrite(_, write) => {
+        Witness::UnlockedWrite(data, write) => {
+            let guard = program.data[usize::from(*data)].guard;
+            let of_lock = guard
+                .map(|lock| phrase::of_lock(program, lock))
+                .unwrap_or_default();
             let (write, name) = (context.action(write, "write"), context.name(write.client));
-            format!("{write} was accepted while {name} had no valid grant.")
+            format!("{write} was accepted while {name} had no valid grant{of_lock}.")
         }
         Witness::BeliefWithoutEnd(it) => {
             let (name, lock) = (context.name(it.client), phrase::lock(program, it.lock));
@@ -320,8 +325,9 @@ impl Context<'_> {
             }
             Some((read, missed)) if read.step < missed.step && read.client == it.used.client => {
                 format!(
-                    "{} reads at {}, misses {}, and overwrites it.",
+                    "{} reads{} at {}, misses {}, and overwrites it.",
                     self.author(&it.used),
+                    prefixed(" ", &self.value_name(it.data).unwrap_or_default()),
                     self.time(read.step),
                     self.action(missed, "write")
                 )
@@ -337,11 +343,7 @@ impl Context<'_> {
     /// "a value read at tick 1 that lacks B's write at tick 3".
     fn version(&self, outdated: &OutdatedUse) -> String {
         // The witness names the first replica of a replicated value, whichever was used.
-        let field = &self.program.data[usize::from(outdated.data)];
-        let mut data = phrase::data(self.program, outdated.data);
-        if let Some(server) = field.server {
-            data = data.replacen(&format!("[{}].", u16::from(server) + 1), ".", 1);
-        }
+        let data = phrase::value(self.program, outdated.data);
         let version = match self.read(outdated) {
             Some(read) if self.program.data.len() == 1 => {
                 format!("a value read at {}", self.time(read.step))

@@ -1,22 +1,23 @@
 //! What all parts of an explanation look up: the slice, the calls, and the names of steps and statements.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use fencepost_language::program::{
-    ClientId, CodeId, Instruction, Operation, Pc, Program, ThreadId,
+    ClientId, CodeId, DataId, Instruction, Machine, Operation, Pc, Program, ThreadId,
 };
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::journal::{Entry, Location};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
+use fencepost_semantics::property::CheckId;
 
 use crate::calls::{self, Call, Stage, Tracked};
 use crate::details::source_line;
 use crate::phrase::{self, plain};
 use crate::rule::Rule;
 use crate::slice::Slice;
-use crate::timeline::View;
+use crate::timeline::{View, outline_times};
 use crate::{Trace, changes, time};
 
 /// A longer statement is abbreviated if its line number leads to it.
@@ -31,10 +32,19 @@ pub(super) struct Context<'a> {
     view: View<'a>,
     /// The lines of the model file that any fact has cited, by number.
     cited: RefCell<BTreeMap<usize, String>>,
+    /// The times that have a row, if the timeline is the outline of a storage.
+    shown_times: Option<BTreeSet<u64>>,
+    /// The other times that any fact has named.
+    hidden_times: RefCell<BTreeSet<String>>,
 }
 
 impl<'a> Context<'a> {
-    pub(super) fn new(trace: &'a Trace, view: View<'a>, slice: Slice) -> Context<'a> {
+    pub(super) fn new(
+        trace: &'a Trace,
+        property: CheckId,
+        view: View<'a>,
+        slice: Slice,
+    ) -> Context<'a> {
         let mut calls = calls::tracked(trace);
         calls.retain(|it| it.position < slice.length);
         Context {
@@ -44,6 +54,8 @@ impl<'a> Context<'a> {
             calls,
             view,
             cited: RefCell::default(),
+            shown_times: outline_times(trace, property),
+            hidden_times: RefCell::default(),
         }
     }
 
@@ -56,6 +68,36 @@ impl<'a> Context<'a> {
         phrase::name(self.program, client)
     }
 
+    /// A server has the name that the timeline gives it. That is "redis 2" in a partition, and otherwise "server 2" if
+    /// only one service has several.
+    pub(super) fn machine(&self, machine: Machine) -> String {
+        let program = self.program;
+        let Machine::Server(service, server) = machine else {
+            return plain(&program.machine_name(machine));
+        };
+        let replicated = program.services.iter().filter(|known| known.servers > 1);
+        let mut events = self.trace.steps.iter().map(|step| &step.event);
+        let needs_service =
+            replicated.count() > 1 || events.any(|event| matches!(event, Event::Part { .. }));
+        match phrase::which(program, service, server).trim_end() {
+            which if which.is_empty() || needs_service => phrase::server(program, service, server),
+            which => which.to_owned(),
+        }
+    }
+
+    /// The name of a protected value, unless the timeline shows only one. Replicas count as one.
+    pub(super) fn value_name(&self, data: DataId) -> Option<String> {
+        let name = phrase::value(self.program, data);
+        let mut seen = self.trace.steps.iter().flat_map(|step| &step.seen);
+        let has_others = seen.any(|seen| match *seen {
+            Observation::Read(_, data) | Observation::Wrote { data, .. } => {
+                phrase::value(self.program, data) != name
+            }
+            _ => false,
+        });
+        (has_others && !self.has_storage()).then_some(name)
+    }
+
     pub(super) fn threads(&self, client: ClientId) -> Range<ThreadId> {
         self.program.clients[usize::from(client)].threads.clone()
     }
@@ -65,7 +107,31 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn time(&self, position: usize) -> String {
-        time::instant(self.program, self.tick(position))
+        let time = time::instant(self.program, self.tick(position));
+        if !self.shows(position) {
+            self.hidden_times.borrow_mut().insert(time.clone());
+        }
+        time
+    }
+
+    /// Whether the timeline shows the time of a step.
+    pub(super) fn shows(&self, position: usize) -> bool {
+        (self.shown_times.as_ref()).is_none_or(|times| times.contains(&self.tick(position)))
+    }
+
+    /// " at tick 2", or nothing if the timeline does not show that time.
+    pub(super) fn at(&self, position: usize) -> String {
+        if self.shows(position) {
+            format!(" at {}", self.time(position))
+        } else {
+            String::new()
+        }
+    }
+
+    /// Whether a text names the time of a step that the timeline leaves out.
+    pub(super) fn has_hidden_time(&self, text: &str) -> bool {
+        let text = text.replace(',', " ") + " ";
+        (self.hidden_times.borrow().iter()).any(|time| text.contains(&format!(" {time} ")))
     }
 
     /// "at tick 2", "from tick 2 to 5", or without an end "from tick 2 on".
@@ -182,7 +248,7 @@ impl<'a> Context<'a> {
         let (program, step) = (self.program, &self.trace.steps[position]);
         if let Some(rule) = Rule::of(program, &step.event) {
             let owner = match rule.server {
-                Some(server) => phrase::server(program, rule.service, server),
+                Some(server) => self.machine(Machine::Server(rule.service, server)),
                 None => phrase::service(program, rule.service),
             };
             let kind = rule.kind.keyword();
@@ -193,10 +259,10 @@ impl<'a> Context<'a> {
             (Event::Act { thread, .. }, _) => phrase::thread(program, *thread),
             (Event::Handle { client, .. }, _) => format!("{}'s handler", self.name(*client)),
             (Event::Crash(machine), _) => {
-                format!("{}'s crash", phrase::machine(program, *machine))
+                format!("{}'s crash", self.machine(*machine))
             }
             (Event::Restart { machine, .. } | Event::Recover { machine, .. }, _) => {
-                format!("{}'s restart", phrase::machine(program, *machine))
+                format!("{}'s restart", self.machine(*machine))
             }
             (_, Some(client)) => self.name(client),
             (_, None) => "The environment".to_owned(),
@@ -215,6 +281,16 @@ impl<'a> Context<'a> {
     pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
         let code = &self.program.codes[usize::from(code)];
         self.quote_span(code.source, code.spans.get(usize::from(pc))?)
+    }
+
+    /// The names in a statement.
+    pub(super) fn names_in(&self, (code, pc): (CodeId, Pc)) -> Option<Vec<String>> {
+        let code = &self.program.codes[usize::from(code)];
+        let span = code.spans.get(usize::from(pc))?;
+        let line = source_line(self.view.sources, code.source, span)?;
+        let is_separator = |char: char| !char.is_alphanumeric() && !"-_".contains(char);
+        let words = line.text.split('#').next()?.split(is_separator);
+        Some(words.map(String::from).collect())
     }
 
     /// The last such instruction that a step runs.

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_language::program::Type;
+use fencepost_language::program::{Machine, Type};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::Response;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
@@ -14,7 +14,7 @@ use super::parties::Party;
 use crate::calls::Stage;
 use crate::changes;
 use crate::narrate::grouped;
-use crate::phrase::{self, plain};
+use crate::phrase::plain;
 use crate::slice::{Race, is_plain};
 
 /// Further assignments are rarely related to the violation.
@@ -121,8 +121,12 @@ pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
     Some(Fact::new(Rank::Reason, race.read, text))
 }
 
-/// The last message between servers that is refused or has not arrived.
-pub(super) fn unreplicated(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
+/// The last message between servers that is refused or has not arrived, if its receiver later serves a client.
+pub(super) fn unreplicated(
+    context: &Context<'_>,
+    witness: &Witness,
+    parties: &[Party],
+) -> Option<Fact> {
     let program = context.program;
     // With a storage, the servers replicate only the lock, so a message cannot matter once that is lost.
     let losses = parties.iter().filter_map(|party| party.lost);
@@ -134,20 +138,33 @@ pub(super) fn unreplicated(context: &Context<'_>, parties: &[Party]) -> Option<F
         .filter(|it| it.call.stage == Stage::Sent && it.position < end);
     sent.rev().find_map(|sent| {
         let (service, server) = program.sent_by(sent.call.thread).server?;
+        let receiver = (sent.call.service, sent.call.server);
+        let is_asked = context.calls.iter().any(|later| {
+            later.position > sent.position
+                && program.sent_by(later.call.thread).server.is_none()
+                && (later.call.service, later.call.server) == receiver
+                && matches!(
+                    later.call.stage,
+                    Stage::Executed(Response::Yes | Response::No | Response::Later)
+                )
+        });
+        // A user's property can read the receiver's state, and a loop can wait for it.
+        let is_watched = *witness == Witness::UserProperty || context.trace.loop_from.is_some();
+        (is_asked || is_watched).then_some(())?;
         let last = context.calls.iter().rfind(|it| it.id == sent.id)?;
         let fate = match last.call.stage {
             Stage::Sent => "has not arrived".to_owned(),
             Stage::Executed(Response::No) => {
-                format!("is refused at {}", context.time(last.position))
+                format!("is refused{}", context.at(last.position))
             }
             _ => return None,
         };
         let text = format!(
-            "The `{}` that {} sends to {} at {} {fate}",
+            "The `{}` that {} sends to {}{} {fate}",
             plain(&sent.call.callee(program).name),
-            phrase::server(program, service, server),
-            phrase::server(program, sent.call.service, sent.call.server),
-            context.time(sent.position)
+            context.machine(Machine::Server(service, server)),
+            context.machine(Machine::Server(sent.call.service, sent.call.server)),
+            context.at(sent.position)
         );
         Some(Fact::new(Rank::Reason, sent.position, text))
     })

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ServiceId;
 
+use crate::phrase::capital;
+
 /// How much a fact explains, the most first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
@@ -36,6 +38,9 @@ pub(super) enum Subject {
     LongWork,
     SameToken,
     SplitVote,
+    Deadlock,
+    /// A write by a client that has not obtained the lock.
+    NoGrant,
     /// The assignment that violates a user property.
     HarmfulWrite,
 }
@@ -64,6 +69,15 @@ impl Fact {
         Fact { subject, ..self }
     }
 
+    pub(super) fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Whether an explanation would be incomplete without it.
+    pub(super) fn is_essential(&self) -> bool {
+        self.subject.is_some() || self.rank == Rank::Cause
+    }
+
     pub(super) fn is_about(&self, subject: Subject) -> bool {
         self.subject == Some(subject)
     }
@@ -76,7 +90,7 @@ pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
     by_rank.order_by(|(_, it)| it.rank);
     let (mut chosen, mut named) = (BTreeMap::new(), Vec::new());
     for (index, fact) in by_rank {
-        let sentence = format!("{}. ", fact.text);
+        let sentence = format!("{}. ", sentence_case(&fact.text));
         let length = sentence.chars().count();
         let is_needed = chosen.is_empty() || fact.subject.is_some_and(|it| !named.contains(&it));
         named.extend(fact.subject);
@@ -86,4 +100,14 @@ pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
         }
     }
     chosen.into_values().collect()
+}
+
+/// Capitalises an article or the "server" of "server 2", but no name from the model.
+fn sentence_case(text: &str) -> String {
+    let number = text.strip_prefix("server ");
+    if text.starts_with("the ") || number.is_some_and(|rest| rest.starts_with(char::is_numeric)) {
+        capital(text)
+    } else {
+        text.to_owned()
+    }
 }

@@ -9,7 +9,7 @@ use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::calls::{self, Stage, Tracked};
 use crate::narrate::{Narration, grouped};
-use crate::phrase::{self, capital, plain, prefixed};
+use crate::phrase::{self, plain, prefixed};
 use crate::{changes, clocks, describe_event, time};
 
 pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
@@ -77,7 +77,7 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
 /// A fault other than a loss, or a recovery, without its time.
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
-    let name = |machine| phrase::machine(context.program, machine);
+    let name = |machine| context.machine(machine);
     match step.event {
         Event::Recover { machine, .. } => Some(format!("{} comes back", name(machine))),
         _ if step.faults == 0 => None,
@@ -99,22 +99,13 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
         Event::Part { .. } | Event::Jump { .. } => describe_event(context.trace, position)
             .split("; ")
             .next()
-            .map(sentence_case),
+            .map(String::from),
         Event::Fault { .. } => Some(format!("{} occurs", context.initiator(position))),
         _ if step.observes(|it| matches!(it, Observation::Doubled { .. })) => Some(format!(
             "The network duplicates {}",
             context.actor(position)
         )),
         _ => None,
-    }
-}
-
-/// Capitalises an article, but no name from the model.
-fn sentence_case(text: &str) -> String {
-    if text.starts_with("the ") {
-        capital(text)
-    } else {
-        text.to_owned()
     }
 }
 
@@ -135,6 +126,10 @@ fn end(context: &Context<'_>, position: usize) -> Option<usize> {
 /// ", which leaves bar = 0".
 fn effects(context: &Context<'_>, position: usize) -> String {
     const MAX_CHANGES: usize = 2;
+    // The timeline of a storage shows no variables.
+    if context.has_storage() {
+        return String::new();
+    }
     let services = (0..).take(context.program.services.len());
     let changes = services.flat_map(|it| changes::of_service(context.trace, position, it));
     let changes = changes.filter(|it| !matches!(it.ty, Type::Grant(_)));
@@ -239,6 +234,6 @@ fn skew(context: &Context<'_>) -> Option<Fact> {
         1 => Rank::Reason,
         _ => Rank::Background,
     };
-    let text = sentence_case(&clauses.join(", and "));
+    let text = clauses.join(", and ");
     Some(Fact::new(rank, 0, text).about(Some(Subject::ClockSkew)))
 }

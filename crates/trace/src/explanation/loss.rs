@@ -3,6 +3,7 @@
 use fencepost_language::program::ServerId;
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
+use super::conditions::Test;
 use super::context::Context;
 use super::facts::{Fact, Rank, Subject};
 use super::faults;
@@ -17,7 +18,7 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let (program, actor, at) = (
         context.program,
         context.actor(position),
-        context.time(position),
+        context.at(position),
     );
     let lease = format!(
         "{}'s lease{}",
@@ -39,14 +40,15 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
                 String::new()
             };
             let renewed = last_renewal(context, party, server)
+                .filter(|renewal| context.shows(*renewal))
                 .map(|it| format!(", last renewed at {},", context.time(it)))
                 .unwrap_or_default();
-            Some(format!("{lease}{on}{renewed} expires at {at}"))
+            Some(format!("{lease}{on}{renewed} expires{at}"))
         }
         Observation::Cleared { .. }
             if context.has_storage() && Rule::is_timeout(program, &step.event) =>
         {
-            Some(format!("{lease} expires at {at}"))
+            Some(format!("{lease} expires{at}"))
         }
         Observation::Cleared { by, .. } => {
             let issued = context
@@ -54,21 +56,24 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
                 .first()
                 .map(|it| context.issued(it));
             Some(match issued.filter(|it| Some(*it) < party.acquired) {
+                Some(issued) if !context.shows(issued) || !context.shows(party.acquired?) => {
+                    format!("{actor}, sent before {lease} began, ends it{at}")
+                }
                 Some(issued) => format!(
-                    "{actor}, sent at {}, ends {lease} from {} at {at}",
+                    "{actor}, sent at {}, ends {lease} from {}{at}",
                     context.time(issued),
                     context.time(party.acquired?)
                 ),
                 None if by == ClearedBy::Client(client) => {
-                    format!("{actor} releases {} at {at}", phrase::lock(program, lock))
+                    format!("{actor} releases {}{at}", phrase::lock(program, lock))
                 }
-                None if by == ClearedBy::Nobody => format!("{actor} forgets {lease} at {at}"),
-                None => format!("{actor} ends {lease} at {at}"),
+                None if by == ClearedBy::Nobody => format!("{actor} forgets {lease}{at}"),
+                None => format!("{actor} ends {lease}{at}"),
             })
         }
         _ => None,
     });
-    let text = text.unwrap_or_else(|| format!("{actor} replaces {lease} at {at}"));
+    let text = text.unwrap_or_else(|| format!("{actor} replaces {lease}{at}"));
     let is_release = step.client(program) == Some(client);
     let rank = if is_release {
         Rank::Reason
@@ -86,4 +91,27 @@ fn last_renewal(context: &Context<'_>, party: &Party, server: ServerId) -> Optio
     let granted = context.last_observing(0..party.lost?, |it| grants(it, lease))?;
     let before = context.trace.before(granted);
     before.records(context.program, lease).then_some(granted)
+}
+
+/// Whether time ends a lease in a step, by itself or through a rule.
+pub(super) fn is_expiry(context: &Context<'_>, position: usize) -> bool {
+    let step = &context.trace.steps[position];
+    step.observes(|seen| match seen {
+        Observation::Expired { .. } => true,
+        Observation::Cleared { .. } => Rule::is_timeout(context.program, &step.event),
+        _ => false,
+    })
+}
+
+/// The names in the test after which another client's request replaces a party's lease.
+pub(super) fn names_in_test(context: &Context<'_>, party: &Party) -> Option<Vec<String>> {
+    let (lock, position) = (party.lock?, party.lost?);
+    let ends = |seen: &Observation| {
+        lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
+    };
+    let test = Test::of_request(context, position);
+    context.names_in(
+        test.filter(|_| !context.trace.steps[position].observes(ends))?
+            .at,
+    )
 }

@@ -3,7 +3,7 @@
 //! The last sentence is the harm, which restates the oracle's witness (`conclusion`) or a user property's condition
 //! (`user`). The sentences before it are facts that the trace shows: the `faults`; the `loss` of the lock by one of the
 //! `parties`, where its `threads` were and why it went on (`beliefs`); the `checks` that let it; the `data` that
-//! decided; and who is `waiting` in a loop. `facts` keeps the most important ones.
+//! decided; a `deadlock`; and who is `waiting` in a loop. `facts` keeps the most important ones.
 
 mod assignment;
 mod beliefs;
@@ -12,6 +12,7 @@ mod conclusion;
 mod conditions;
 mod context;
 mod data;
+mod deadlock;
 mod facts;
 mod faults;
 mod loss;
@@ -35,6 +36,7 @@ use crate::slice::{Criteria, Slice};
 use crate::timeline::View;
 use crate::witness::witness;
 use context::Context;
+use deadlock::Deadlock;
 use facts::Fact;
 use parties::Party;
 pub use symptoms::Symptom;
@@ -56,6 +58,8 @@ pub struct Explanation {
     pub notes: Vec<String>,
     /// The defects of the design that the trace shows.
     pub symptoms: Vec<Symptom>,
+    /// The names in the test that has let a request replace another client's lease. A parameter among them has a part in that.
+    pub names_in_test: Vec<String>,
 }
 
 impl Explanation {
@@ -67,6 +71,7 @@ impl Explanation {
             lines: BTreeMap::new(),
             notes: Vec::new(),
             symptoms: Vec::new(),
+            names_in_test: Vec::new(),
         }
     }
 
@@ -94,7 +99,7 @@ impl Explanation {
             },
         };
         let variables = criteria.variables.clone();
-        let context = Context::new(trace, view, Slice::from(trace, criteria));
+        let context = Context::new(trace, property, view, Slice::from(trace, criteria));
         let mut notes = conclusion::notes(&context, &witness);
         let mut harm = match &evidence {
             Some(evidence) => user::conclusion(&context, evidence),
@@ -107,20 +112,31 @@ impl Explanation {
             );
         }
         let parties = parties::of(&context, &witness);
-        let mut facts = facts_of(&context, &witness, &parties);
+        let deadlock = Deadlock::of(&context, &witness, &parties);
+        let mut facts = Vec::from_iter(deadlock.iter().map(|cycle| cycle.fact(&context)));
+        facts.extend(facts_of(&context, &witness, &parties));
         let pending = evidence.and_then(|it| it.since);
         if trace.violation(property).is_none() || pending.is_some() {
-            facts.extend(waiting::facts(&context, &witness, pending));
+            if !deadlock.as_ref().is_some_and(Deadlock::is_endless) {
+                facts.extend(waiting::facts(&context, &witness, pending));
+            }
         } else {
             facts.extend(data::harmful_write(&context, &variables));
         }
+        facts.retain(|fact| fact.is_essential() || !context.has_hidden_time(fact.text()));
         let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
         let cause = facts::paragraph(&facts, room) + &harm;
         Explanation {
             lines: context.lines_in(&cause),
             cause,
             notes,
-            symptoms: symptoms::of(&context, &witness, &parties, &facts),
+            symptoms: match &deadlock {
+                Some(cycle) => symptoms::of_deadlock(&context, cycle),
+                None => symptoms::of(&context, &witness, &parties, &facts),
+            },
+            names_in_test: (parties.iter())
+                .find_map(|party| loss::names_in_test(&context, party))
+                .unwrap_or_default(),
         }
     }
 
@@ -138,6 +154,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<
     facts.extend(tokens::shared(context, witness));
     // Then the servers have done what they were asked, and their state explains nothing.
     let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
+    let mut unexplained = Vec::new();
     for party in parties {
         facts.extend(threads::late_storage(context, party));
         facts.extend(loss::fact(context, party));
@@ -154,13 +171,25 @@ fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<
         } else if let Some(hold) = beliefs::without_grant(context, party) {
             facts.extend(hold);
             is_clients_mistake = true;
-        } else if has_loss || party.lock.is_none() {
-            facts.extend(threads::before_hold(context, party));
-            facts.extend(beliefs::running_timer(context, party));
+        } else {
+            unexplained.push(party);
+            facts.extend(beliefs::ignored_refusal(context, party));
+            if has_loss || party.lock.is_none() {
+                facts.extend(threads::before_hold(context, party));
+                facts.extend(beliefs::running_timer(context, party));
+            }
         }
     }
+    // The conclusion of `unlocked-write` says so itself.
+    if let Witness::LostUpdate(outdated) = witness {
+        facts.extend(beliefs::writes_without_grant(
+            context,
+            outdated.data,
+            &unexplained,
+        ));
+    }
     if !is_clients_mistake {
-        facts.extend(data::unreplicated(context, parties));
+        facts.extend(data::unreplicated(context, witness, parties));
         facts.splice(0..0, data::race(context, parties));
         facts.extend(checks::facts(context, witness, parties));
         facts.extend(data::origins(context, witness, parties));

@@ -1,6 +1,6 @@
 //! The clients of a witness, each with the steps in which it got and lost the lock.
 
-use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, ServerId, ThreadId};
 use fencepost_oracle::{Action, Claim, Witness};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Agent;
@@ -53,12 +53,13 @@ impl Party {
             && !(end + 1..=until).any(holds)
             && let Some(wanted) =
                 context.first_observing(end..until, |it| *it == Observation::Wanted(client, lock))
-            && context
-                .first_observing(
-                    wanted..until,
-                    |it| matches!(*it, Observation::Held { client: it, .. } if it == client),
-                )
-                .is_some()
+            && (wanted < from && context.threads(client).len() == 1
+                || context
+                    .first_observing(
+                        wanted..until,
+                        |it| matches!(*it, Observation::Held { client: it, .. } if it == client),
+                    )
+                    .is_some())
         {
             (acquired, lost) = (None, None);
         }
@@ -114,16 +115,36 @@ fn tenure(
     )
 }
 
+/// The value of a witness in which a write does the harm.
+fn written_value(witness: &Witness) -> Option<DataId> {
+    match witness {
+        Witness::LostUpdate(outdated) => Some(outdated.data),
+        Witness::StaleOverwrite(data, _) | Witness::UnlockedWrite(data, _) => Some(*data),
+        _ => None,
+    }
+}
+
+/// A witness dates an effect by the step that performs it, even if a request has asked for it earlier.
+fn with_request(context: &Context<'_>, mut effect: Action) -> Action {
+    if let Some(request) = context.executed(effect.step).first() {
+        effect.issued = effect.issued.min(context.issued(request));
+    }
+    effect
+}
+
 /// The parties of a witness, beginning with the one that overwrites a value.
 /// If it names none, they are the clients whose last lease ended while they acted as holder.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
+    let guard =
+        written_value(witness).and_then(|data| context.program.data[usize::from(data)].guard);
     let of_claim = |it: &Claim| Party {
         at_work: it.at_work,
         ..Party::new(context, it.client, Some(it.lock), it.step, end)
     };
     let during = |it: &Action, from: usize, until: usize| {
-        let up_to = |end| Party::new(context, it.client, it.grant.map(|it| it.lock), from, end);
+        let lock = it.grant.map(|grant| grant.lock).or(guard);
+        let up_to = |end| Party::new(context, it.client, lock, from, end);
         // A request that is sent after a loss does not belong to a grant that begins while it is in flight.
         let sender =
             Some(up_to(it.issued)).filter(|party| party.lost.is_some() && it.issued < it.step);
@@ -159,8 +180,12 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
                 .chain(it.missed.first().map(of_action))
                 .collect()
         }
-        Witness::DuplicateEffect(_, [first, second]) => {
-            vec![during(first, first.issued, second.step), of_action(second)]
+        Witness::DuplicateEffect(_, both) => {
+            let [first, second] = both.map(|effect| with_request(context, effect));
+            vec![
+                during(&first, first.issued, second.step),
+                of_action(&second),
+            ]
         }
         Witness::ForeignRelease(call, lease) | Witness::RivalRelease(_, call, lease) => {
             vec![

@@ -6,10 +6,12 @@ use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::conditions::Test;
 use super::context::Context;
+use super::deadlock::Deadlock;
 use super::facts::{Fact, Subject};
 use super::parties::Party;
 use super::tokens;
 use crate::leases::lease_of;
+use crate::rule::timers;
 
 /// A defect that has one usual repair.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +30,9 @@ pub enum Symptom {
     UncheckedEffect,
     /// A server grants a lock that it records as held.
     ReplacedLease,
-    /// A restart makes a server forget a lease.
+    /// A restart makes a server forget a grant.
+    ForgottenGrant,
+    /// That grant would have expired.
     ForgottenLease,
     /// A lease expires early on a wrong clock.
     EarlyExpiry,
@@ -40,16 +44,26 @@ pub enum Symptom {
     LongPause,
     /// A holder outlasts its lease, without a pause or a wrong clock.
     LongHold,
-    /// A holder without a quorum never stops.
+    /// A holder without a quorum never stops, although the lock has leases.
     EndlessHold,
     /// A grant that never ends has no expiry.
     NoExpiry,
     /// A grant that never ends is renewed again and again.
     EndlessRenewal,
+    /// Each client of a cycle waits for a lock that the next one holds.
+    Deadlock,
+    /// The clients of that cycle take the locks in different orders.
+    OppositeOrder,
     /// Attempts keep splitting the servers.
     SplitVote,
     /// A client polls, and others always come first.
     Polling,
+}
+
+/// A deadlock has no other symptom. Its grants never end or outlast their leases, but an expiry or a fence does not remove it.
+pub(super) fn of_deadlock(context: &Context<'_>, deadlock: &Deadlock) -> Vec<Symptom> {
+    let order = (deadlock.is_about_order(context.program)).then_some(Symptom::OppositeOrder);
+    [Symptom::Deadlock].into_iter().chain(order).collect()
 }
 
 /// `facts` are the candidates for the explanation of the witness.
@@ -72,6 +86,7 @@ pub(super) fn of(
             Some(Symptom::EarlyRelease)
         }
         Witness::UnlockedWrite(..) if !has_loss => Some(Symptom::NoGrant),
+        Witness::LostUpdate(_) if shows(facts, Subject::NoGrant) => Some(Symptom::NoGrant),
         Witness::StaleOverwrite(_, [_, write]) | Witness::UnlockedWrite(_, write) => {
             (has_loss && is_unchecked(context, write)).then_some(Symptom::UncheckedWrite)
         }
@@ -98,7 +113,9 @@ pub(super) fn of(
             (step.observes(is_cleared) && !step.observes(is_granted))
                 .then_some(Symptom::ForeignRelease)
         }
-        Witness::BeliefWithoutEnd(_) => Some(Symptom::EndlessHold),
+        Witness::BeliefWithoutEnd(claim) => {
+            has_leases(context, claim.lock).then_some(Symptom::EndlessHold)
+        }
         _ if shows(facts, Subject::SplitVote) => Some(Symptom::SplitVote),
         Witness::LeakedLock(leak) if is_renewed_in_loop(context, leak) => {
             Some(Symptom::EndlessRenewal)
@@ -118,7 +135,21 @@ pub(super) fn of(
         }
         _ => None,
     });
+    let mut locks = parties.iter().filter_map(|party| party.lock);
+    if symptoms.contains(&Symptom::ForgottenGrant) && locks.any(|lock| has_leases(context, lock)) {
+        symptoms.push(Symptom::ForgottenLease);
+    }
     symptoms
+}
+
+/// Whether time can end a grant: the trace has one with an expiry, or the service has a rule that waits for a timer.
+fn has_leases(context: &Context<'_>, of: LockId) -> bool {
+    let program = context.program;
+    let service = &program.services[usize::from(program.locks[usize::from(of)].service)];
+    let mut seen = context.trace.steps.iter().flat_map(|step| &step.seen);
+    seen.any(
+        |seen| matches!(*seen, Observation::Granted { lock, lease: Some(_), .. } if lock == of),
+    ) || (service.acts.iter()).any(|rule| timers(&rule.condition).next().is_some())
 }
 
 fn shows(facts: &[Fact], subject: Subject) -> bool {
@@ -175,7 +206,7 @@ fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Sympt
         Some(Observation::Cleared { by, .. }) => {
             let has_restarted =
                 shows(facts, Subject::Crash(service)) || shows(facts, Subject::Restart(service));
-            (*by == ClearedBy::Nobody && has_restarted).then_some(Symptom::ForgottenLease)
+            (*by == ClearedBy::Nobody && has_restarted).then_some(Symptom::ForgottenGrant)
         }
         Some(_) => None,
         None => Test::of_request(context, party.lost?)

@@ -177,6 +177,16 @@ impl View<'_> {
     }
 }
 
+/// The times of the rows, if the timeline is the outline of a storage, which has no row for most steps.
+pub(crate) fn outline_times(trace: &Trace, property: CheckId) -> Option<BTreeSet<u64>> {
+    let lines = outline::lines(trace, property)?.into_iter();
+    let times = lines.filter_map(|line| match line {
+        Line::Row(row) if row.is_step => Some(row.tick),
+        _ => None,
+    });
+    Some(times.into_set())
+}
+
 /// The lines of the table of all steps, with the violations of `marked` marked.
 pub(crate) fn lines(trace: &Trace, marked: CheckSet) -> Vec<Line> {
     selected_lines(&Selection::all(trace, marked))

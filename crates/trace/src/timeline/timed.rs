@@ -85,7 +85,10 @@ fn repetition(selection: &Selection<'_>, episode: Range<usize>) -> Row {
     );
     row.is_repetition = true;
     row.folded = Some(trace.time_before(episode.end) - start).filter(|it| *it > 0);
-    for (last, count) in trace.repeated(episode.filter(|it| selection.shows(*it))) {
+    // A count covers the whole span, although only some of those steps may lead to the violation.
+    let mut classes = trace.similar(episode.filter(|position| !selection.losses.covers(*position)));
+    classes.retain(|class| class.iter().any(|position| selection.shows(*position)));
+    for (last, count) in trace.repeated(classes) {
         let one = Narration::of(trace, last).row;
         let counted = |text: &str| format!("{}{NBSP}×{count}", text.replace("; ", ", "));
         for (client, text, style) in &one.actions {

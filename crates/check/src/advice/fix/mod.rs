@@ -2,18 +2,19 @@
 //! configuration.
 //!
 //! `candidates` and `switches` say what to try, `assessor` checks it,
-//! `effect` compares the verdicts, and `selection` chooses.
+//! `effect` compares the verdicts, and `selection` chooses. If nothing helps, `margin` names a duration to vary.
 //! The catalogue's pages run no search, and use `expected` alone.
 
 mod assessor;
 mod candidates;
 mod effect;
 mod expected;
+mod margin;
 mod pause;
 mod selection;
 mod switches;
 
-use fencepost_loader::{Override, Tunable};
+use fencepost_loader::Override;
 use fencepost_search::Verdict;
 use fencepost_search::meter::Meter;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -149,7 +150,7 @@ fn advice(
         None => Advice {
             fix: None,
             unchecked: selection.unchecked,
-            margin_key: margin_key(check, violated[0]),
+            margin_key: margin::key(check, violated[0]),
             violated,
         },
     }
@@ -160,31 +161,4 @@ fn without_stale_writes(violated: &[PropertyId]) -> Option<Vec<PropertyId>> {
     let [stale, lost] = [Property::StaleOverwrite, Property::LostUpdate].map(PropertyId::from);
     let rest = violated.iter().copied().filter(|it| *it != stale);
     (violated.contains(&stale) && violated.contains(&lost)).then(|| rest.collect())
-}
-
-/// The pause if the counterexample has one, or else the system's longest duration.
-fn margin_key(check: &CheckResult, violated: PropertyId) -> Option<String> {
-    let row = &check.properties[&violated];
-    let (plan, file) = (&row.plan, check.plan.file.as_ref()?);
-    if row.status != Status::Violated || plan.model.program.timing.is_none() {
-        return None;
-    }
-    let (variant, overrides) = (plan.variant.as_deref(), &plan.overrides);
-    let valid = |key: &str| {
-        let tunable = Tunable::new(file, variant, overrides, key);
-        tunable.is_ok().then(|| key.to_owned())
-    };
-    let longest = || {
-        let settings = file.settings(variant, overrides).ok()?;
-        let durations = Tunable::durations(file, variant, overrides).ok()?;
-        let of_system = durations
-            .into_iter()
-            .filter(|it| candidates::is_of_system(&it.key, &settings));
-        Some(of_system.max_by_key(|it| it.configured)?.key)
-    };
-    let pause = valid("pause").filter(|_| !plan.model.program.clients.is_empty());
-    match row.trace()?.faults().pauses {
-        0 => longest().or(pause),
-        _ => pause.or_else(longest),
-    }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_loader::{Change, Override};
+use fencepost_semantics::property::Property;
 
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
@@ -215,7 +216,8 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     } else if effect
         .failing
         .iter()
-        .all(|id| after.acceptable.contains(id))
+        // A fix brings only the acceptance that belongs to a conditional write.
+        .all(|id| after.acceptable.contains(id) && *id != Property::BeliefWithoutEnd.into())
     {
         Arc::make_mut(&mut candidate.plan).accept(&std::mem::take(&mut effect.failing));
     }
