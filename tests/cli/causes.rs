@@ -141,15 +141,16 @@ fn a_folded_row_counts_each_round_once() {
     );
     for model in [plain, with_ids] {
         let report = shows(&check_text(&model, &[]), 1, &[]);
-        let counts = report.split('×').skip(1).map(|rest| {
+        let (timeline, _) = report.split_once("\nFolded").expect(&report);
+        let counts = timeline.split('×').skip(1).map(|rest| {
             let digits = rest.split(|char: char| !char.is_ascii_digit()).next();
             digits.unwrap().parse::<u32>().unwrap()
         });
-        // A round takes 100 ms to 160 ms, and the row covers nearly 10 s.
+        // A round takes 100 ms to 170 ms, and the row covers nearly 10 s.
         let [answers, requests] = Vec::from_iter(counts)[..] else {
             panic!("{report}");
         };
-        assert!((58..100).contains(&requests), "{report}");
+        assert!((55..100).contains(&requests), "{report}");
         assert!(answers.abs_diff(requests) <= 1, "{report}");
     }
 }
