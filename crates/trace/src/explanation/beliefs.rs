@@ -296,9 +296,13 @@ pub(super) fn without_grant(context: &Context<'_>, party: &Party) -> Option<Vec<
 /// The lock and the write of a party that has not obtained that lock.
 fn unlocked_write(context: &Context<'_>, party: &Party) -> Option<(LockId, Action)> {
     let (lock, write) = party.lock.zip(party.action)?;
-    let holds = |position| context.trace.has_quorum(position, party.client, lock);
-    (party.acquired.is_none() && !(write.issued..=write.step + 1).any(holds))
-        .then_some((lock, write))
+    // One step can take the lock, write and release it.
+    let holds = |position: usize| {
+        let is_grant = |seen: &Observation| matches!(*seen, Observation::Granted { lock: of, client, .. } if (of, client) == (lock, party.client));
+        context.trace.has_quorum(position, party.client, lock)
+            || context.trace.steps[position].observes(is_grant)
+    };
+    (party.acquired.is_none() && !(write.issued..=write.step).any(holds)).then_some((lock, write))
 }
 
 /// The refusal after which a party goes on without the lock.

@@ -109,9 +109,8 @@ pub(super) fn names_in_test(context: &Context<'_>, party: &Party) -> Option<Vec<
     let ends = |seen: &Observation| {
         lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
     };
-    let test = Test::of_request(context, position);
-    context.names_in(
-        test.filter(|_| !context.trace.steps[position].observes(ends))?
-            .at,
-    )
+    if context.trace.steps[position].observes(ends) {
+        return None;
+    }
+    context.names_in(Test::of_request(context, position)?.at)
 }
