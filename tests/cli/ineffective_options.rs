@@ -102,3 +102,14 @@ fn a_fix_that_makes_a_flag_irrelevant_causes_no_warning() {
     let fixed = format!("{line} --set locking=transaction --fencing cas");
     shows(&run(&fixed), 0, &["PASSED"]);
 }
+
+#[test]
+fn another_spelling_of_a_value_only_repeats_it() {
+    for ttl in ["30000ms", "0.5m", "0m30s"] {
+        let output = run(&format!(
+            "check redis-single --variant defaults --property grant-overlap --deny-warnings --set ttl={ttl}"
+        ));
+        let text = shows(&output, 0, &[]);
+        assert!(!text.contains("NO EFFECT"), "{text}");
+    }
+}

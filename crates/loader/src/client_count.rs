@@ -2,6 +2,9 @@
 //!
 //! A number resizes the list of clients. `any` only doubles a single client; the check then asks for other numbers.
 
+use std::collections::BTreeMap;
+
+use fencepost_document::collections::IntoTree;
 use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::quoted;
@@ -11,6 +14,7 @@ use fencepost_language::settings::client::MAX_CLIENTS;
 use super::common_keys::CLIENT_COUNT;
 use super::short;
 use crate::Source;
+use crate::meaning::Meaning;
 use crate::settings::derived;
 
 pub(super) fn is_key(root: &Node, key: &str) -> bool {
@@ -122,13 +126,11 @@ fn name(client: &mut Node) -> Option<&mut Node> {
 }
 
 /// Everything but the name, in no order of the file.
-fn settings(client: &Node) -> Vec<(&str, String)> {
+fn settings(client: &Node) -> BTreeMap<&str, Meaning> {
     let others = client.entries().iter().filter(|it| it.key != "name");
-    let mut settings: Vec<_> = others
-        .map(|it| (it.key.as_str(), it.node.value.written()))
-        .collect();
-    settings.sort();
-    settings
+    others
+        .map(|entry| (&*entry.key, Meaning::of(&entry.node)))
+        .into_map()
 }
 
 fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {

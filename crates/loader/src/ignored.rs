@@ -4,6 +4,7 @@ use fencepost_document::SpecError;
 use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::listed;
 
+use crate::meaning::Meaning;
 use crate::settings::{is_fault, leaves};
 use crate::{Model, ModelFile, Override, Settings, SingleFault, Variant, Warning, storage};
 
@@ -237,13 +238,13 @@ fn rival_keys(root: &Node, key: &str) -> Vec<String> {
     let own = all
         .iter()
         .find(|(other, _)| other == key)
-        .map(|(_, node)| node.value.written());
+        .map(|(_, node)| Meaning::of(node));
     let is_type = |name: &str| {
         root.entries_of("client")
             .iter()
             .any(|kind| kind.key == name)
     };
-    let rival = |name: &String, value: String| {
+    let rival = |name: &String, node: &Node| {
         let other = Vec::from_iter(name.split('.'));
         let shared = parts
             .iter()
@@ -251,9 +252,10 @@ fn rival_keys(root: &Node, key: &str) -> Vec<String> {
             .take_while(|(own, other)| own == other)
             .count();
         let next = *parts.get(shared)?;
-        if shared == 0 || Some(&value) == own.as_ref() {
-            let is_exempt =
-                parts.contains(&"pauses") && name.ends_with(".pausable") && value == "false";
+        if shared == 0 || Some(Meaning::of(node)) == own {
+            let is_exempt = parts.contains(&"pauses")
+                && name.ends_with(".pausable")
+                && matches!(node.value, Value::Flag(false));
             return is_exempt.then(|| name.clone());
         }
         let is_same = |part: &&str| part.ends_with(next) || (next, *part) == ("drift", "rate");
@@ -268,10 +270,7 @@ fn rival_keys(root: &Node, key: &str) -> Vec<String> {
             .then_some(at);
         Some(other[..=narrower.or(broader)?].join("."))
     };
-    let mut keys = Vec::from_iter(
-        all.iter()
-            .filter_map(|(name, node)| rival(name, node.value.written())),
-    );
+    let mut keys = Vec::from_iter(all.iter().filter_map(|(name, node)| rival(name, node)));
     keys.dedup();
     keys
 }

@@ -32,6 +32,7 @@ mod key;
 mod keys;
 mod library;
 mod long;
+mod meaning;
 mod model;
 mod model_file;
 mod narrower_keys;

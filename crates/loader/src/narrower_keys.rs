@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use fencepost_document::node::Node;
 use fencepost_document::wording::{joined, listed};
 
+use crate::meaning::Meaning;
 use crate::settings::{is_fault, leaves};
 use crate::{ModelFile, Override, SingleFault};
 
@@ -138,7 +139,7 @@ impl<'a> FaultKey<'a> {
 /// The keys that replace this one, each with its target. Unless the key `is_varied`, they need another value.
 pub(super) fn narrower_keys(root: &Node, key: &str, is_varied: bool) -> BTreeMap<String, String> {
     let all = leaves(root).into_iter();
-    let all = BTreeMap::from_iter(all.map(|(key, node)| (key, node.value.written())));
+    let all = BTreeMap::from_iter(all.map(|(key, node)| (key, Meaning::of(node))));
     match FaultKey::parse(key) {
         Some(fault) => of_fault(&all, &fault, is_varied),
         None => of_parameter(&all, key, is_varied),
@@ -147,11 +148,11 @@ pub(super) fn narrower_keys(root: &Node, key: &str, is_varied: bool) -> BTreeMap
 
 /// The copies of a client that have their own value.
 fn of_parameter(
-    all: &BTreeMap<String, String>,
+    all: &BTreeMap<String, Meaning>,
     key: &str,
     is_varied: bool,
 ) -> BTreeMap<String, String> {
-    let winner = |(other, value): (&String, &String)| {
+    let winner = |(other, value): (&String, &Meaning)| {
         let ["client", _, "copies", copy, name] = Vec::from_iter(other.split('.'))[..] else {
             return None;
         };
@@ -162,21 +163,22 @@ fn of_parameter(
 }
 
 fn of_fault(
-    all: &BTreeMap<String, String>,
+    all: &BTreeMap<String, Meaning>,
     option: &FaultKey<'_>,
     is_varied: bool,
 ) -> BTreeMap<String, String> {
     let rules = all
         .iter()
-        .filter_map(|(key, value)| Some((FaultKey::parse(key)?, value.as_str())));
+        .filter_map(|(key, value)| Some((FaultKey::parse(key)?, value)));
     let rules = Vec::from_iter(rules.filter(|(key, _)| key.is_same_fault(option)));
     let values = |target: &[&str]| {
         let own = rules
             .iter()
             .filter(|(key, _)| key.target == target && key.field.starts_with(&option.field));
-        let value = |(key, value): &(FaultKey<'_>, &str)| match *value {
-            "0" | "\"none\"" => None,
-            value => Some(format!("{} {:?} {value}", key.rule, key.field)),
+        let value = |(key, value): &(FaultKey<'_>, &Meaning)| match value {
+            Meaning::Zero => None,
+            Meaning::Written(word) if word == "\"none\"" => None,
+            value => Some(format!("{} {:?} {value:?}", key.rule, key.field)),
         };
         Vec::from_iter(own.filter_map(value))
     };
@@ -199,7 +201,9 @@ fn of_fault(
         }
     }
     if option.rule == "pauses" && (is_varied || !own.is_empty()) {
-        let exempt = all.iter().filter(|(_, value)| *value == "false");
+        let exempt = all
+            .iter()
+            .filter(|(_, value)| matches!(value, Meaning::Written(flag) if flag == "false"));
         winners.extend(exempt.filter_map(|(key, _)| {
             let client = key.strip_prefix("client.")?.strip_suffix(".pausable")?;
             Some((key.clone(), client.to_owned()))

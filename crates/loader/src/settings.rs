@@ -7,6 +7,7 @@ use fencepost_document::collections::IntoTree;
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_language::settings::Override;
 
+use crate::meaning::Meaning;
 use crate::storage::unlock;
 
 /// Variants override the model, and the command line overrides variants.
@@ -19,7 +20,20 @@ const IMPLICIT_TABLES: [&str; 2] = ["parameter", "service"];
 
 /// The values of a model by their keys, both as `--set` takes them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Settings(BTreeMap<String, String>);
+pub struct Settings(BTreeMap<String, Setting>);
+
+/// A value, which equals its other spellings.
+#[derive(Clone, Debug, Eq)]
+struct Setting {
+    written: String,
+    meaning: Meaning,
+}
+
+impl PartialEq for Setting {
+    fn eq(&self, other: &Setting) -> bool {
+        self.meaning == other.meaning
+    }
+}
 
 /// A difference in one setting.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,12 +97,15 @@ impl Settings {
     #[must_use]
     pub fn is_configurable(&self, key: &str) -> bool {
         let stated = self.0.get(&format!("{key}.configurable"));
-        stated.is_none_or(|it| it != "false")
+        stated.is_none_or(|setting| setting.written != "false")
     }
 
     pub(super) fn of(root: &Node) -> Settings {
-        let written = |(key, node): (String, &Node)| (key, node.value.written());
-        Settings(leaves(root).into_iter().map(written).into_map())
+        let setting = |(key, node): (String, &Node)| {
+            let (written, meaning) = (node.value.written(), Meaning::of(node));
+            (key, Setting { written, meaning })
+        };
+        Settings(leaves(root).into_iter().map(setting).into_map())
     }
 
     /// Overrides that each make the model smaller: half of a number, one client or server less, or no pauses. The
@@ -113,7 +130,7 @@ impl Settings {
 
     /// Every key with its value as TOML.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(key, value)| (&**key, &**value))
+        self.0.iter().map(|(key, value)| (&**key, &*value.written))
     }
 
     /// The fault settings.
@@ -128,9 +145,9 @@ impl Settings {
             key: key.clone(),
             value,
         };
-        let differs = |(key, value): &(&String, &String)| self.0.get(*key) != Some(*value);
+        let differs = |(key, value): &(&String, &Setting)| self.0.get(*key) != Some(*value);
         let put = other.0.iter().filter(differs);
-        let put = put.map(|(key, value)| change(key, Some(value.clone())));
+        let put = put.map(|(key, value)| change(key, Some(value.written.clone())));
         let removed = self.0.keys().filter(|key| !other.0.contains_key(*key));
         put.chain(removed.map(|key| change(key, None))).collect()
     }
@@ -175,6 +192,27 @@ mod tests {
         let settings = |variant| file.settings(Some(variant), &[]).unwrap();
         let changes = settings(from).changes_to(&settings(to));
         changes.iter().map(ToString::to_string).collect()
+    }
+
+    #[test]
+    fn values_differ_only_by_their_meaning() {
+        let file = crate::ModelFile::parse("lease", catalogue::text("lease")).unwrap();
+        let settings = |key, value| {
+            file.settings(None, &[crate::Override::new(key, value)])
+                .unwrap()
+        };
+        for (key, one, other, is_same) in [
+            ("ttl", "90s", "1m30s", true),
+            ("ttl", "90s", "90001ms", false),
+            ("ttl", "90s", "90000000000", false),
+            ("work", "0", "0s", true),
+            ("clock.drift", "25%", "0.25", true),
+            ("network.delay", "['1s', '2s']", "['1000ms', '2 s']", true),
+        ] {
+            let (one, other) = (settings(key, one), settings(key, other));
+            assert_eq!(one.changes_to(&other).is_empty(), is_same, "{key}");
+            assert_eq!(one == other, is_same, "{key}");
+        }
     }
 
     #[test]

@@ -5,6 +5,7 @@ use fencepost_document::duration;
 use fencepost_document::node::Node;
 
 use super::table;
+use crate::meaning::Meaning;
 
 /// A setting that decides whether the work stops when its lock is in doubt.
 #[derive(Clone, Debug)]
@@ -33,10 +34,10 @@ pub(crate) fn longest(root: &Node) -> Option<String> {
 pub(crate) fn stopping(root: &Node) -> Option<Stopping> {
     let wanted = table::settings(root, "stops").ok()?;
     let all = wanted.iter().filter_map(|wanted| {
-        let value = word(table::parameter(root, &wanted.key)?);
+        let value = table::parameter(root, &wanted.key)?;
         Some(Stopping {
-            setting: format!("{}={value}", wanted.key),
-            stops: value == word(&wanted.node),
+            setting: format!("{}={}", wanted.key, word(value)),
+            stops: Meaning::of(value) == Meaning::of(&wanted.node),
         })
     });
     all.min_by_key(|stopping| !stopping.stops)

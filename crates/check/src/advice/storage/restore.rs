@@ -26,8 +26,10 @@ pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
         others.retain(|option| option.key() != own.key);
         (others.len() < plan.overrides.len() && !own.is_rule).then_some(())?;
         let mut all = file.described(variant, &others).into_iter();
-        let known = all.find(|known| known.key == own.key && known.value != own.value)?;
+        let known = all.find(|known| known.key == own.key)?;
         let settings = file.settings(variant, &others).ok()?;
+        let changes = settings.changes_to(&file.settings(variant, &plan.overrides).ok()?);
+        changes.iter().find(|change| change.key == own.key)?;
         (settings.is_configurable(&known.key) || known.instruction().is_some()).then(|| Original {
             setting: format!("{}={}", known.key, known.value),
             is_number: known.choices.is_empty(),
