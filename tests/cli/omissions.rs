@@ -184,3 +184,46 @@ fn save_expect_removes_an_expectation_and_refuses_every_other_omission() {
         }
     }
 }
+
+#[test]
+fn one_configuration_does_not_depend_on_what_its_variant_expects() {
+    for (expectation, error) in [
+        (
+            "expect.lost-update = 'proved'",
+            "does not apply to this variant",
+        ),
+        (
+            "expect.grant-overlap = 'proved'\nset.bounds = ['a bound']",
+            "this variant has bounds",
+        ),
+    ] {
+        let model = format!("{LOCK}[[variant]]\nname = 'v'\n{expectation}");
+        let (code, text) = crate::process::outcome(&check_text(&model, &[]));
+        assert!(code != 0 && text.contains(error), "{text}");
+        for option in ["--variant=v", "--clients=2"] {
+            shows(&check_text(&model, &[option]), 0, &["passed"]);
+        }
+    }
+}
+
+#[test]
+fn a_change_of_any_parameter_of_the_template_gives_a_verdict() {
+    let template = fencepost_loader::template::text("t");
+    for (old, new, verdict) in [
+        (
+            "fenced = true ",
+            "fenced = false",
+            "lost-update is violated",
+        ),
+        ("ttl    = 5", "ttl = 1", "work-done is violated"),
+    ] {
+        let model = template.replace(old, new);
+        for (options, part) in [
+            (&[][..], verdict),
+            (&["--variant=fenced"], "FAILED (violated:"),
+        ] {
+            let text = shows(&check_text(&model, options), 1, &[part]);
+            assert!(!text.contains("error"), "{text}");
+        }
+    }
+}

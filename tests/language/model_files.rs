@@ -51,9 +51,14 @@ fn load(variant: Option<&str>, overrides: &[&str]) -> Result<Model, SpecError> {
 
 /// All errors for each edit, concatenated.
 fn reports(changes: &[(&str, &str)]) -> String {
-    let reports = changes
-        .iter()
-        .flat_map(|(from, to)| ModelFile::parse("model.toml", &changed(from, to)).expect_err(to));
+    let reports = changes.iter().flat_map(|(from, to)| {
+        let errors = match ModelFile::parse("model.toml", &changed(from, to)) {
+            Ok(file) => file.variants[0].impossible_expectations.clone(),
+            Err(errors) => errors,
+        };
+        assert!(!errors.is_empty(), "{to}");
+        errors
+    });
     joined(reports)
 }
 

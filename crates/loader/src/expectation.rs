@@ -56,14 +56,15 @@ pub(super) struct Bounds<'a> {
     pub complete: bool,
 }
 
-/// `model` is absent if the variant has errors, or is not validated. An expectation that does not apply is added to `omissions`.
+/// `model` is absent if the variant has errors, or is not validated. An expectation that does not apply, or
+/// does not fit the bounds, gets an error in `impossible`.
 pub(super) fn read(
     field: &Field<'_>,
     root: &Node,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
     errors: &mut Errors,
-    omissions: &mut Vec<SpecError>,
+    impossible: &mut Vec<SpecError>,
 ) -> BTreeMap<PropertyId, Expectation> {
     let Some(table) = field.node.table() else {
         errors.push(field.must_be("a table of properties and their verdicts"));
@@ -84,14 +85,15 @@ pub(super) fn read(
         }
         if let Some(reason) = model.and_then(|model| model.why_inapplicable(id)) {
             let title = format!("`{id}` does not apply to this variant");
-            omissions.push(
+            impossible.push(
                 SpecError::at(&entry.key_place, title, "nothing to expect")
                     .note(reason)
                     .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]),
             );
             return None;
         }
-        Some((id, errors.take(expectation(id, entry, model, bounds))?))
+        let expectation = expectation(id, entry, model, bounds, impossible);
+        Some((id, errors.take(expectation)?))
     };
     table.entries.iter().filter_map(read).into_map()
 }
@@ -101,6 +103,7 @@ fn expectation(
     entry: &Entry,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
+    impossible: &mut Vec<SpecError>,
 ) -> Result<Expectation, SpecError> {
     let info = model.map(|model| PropertyInfo::new(&model.program, id));
     let is_goal = info.is_some_and(PropertyInfo::is_goal);
@@ -118,7 +121,7 @@ fn expectation(
     let verdict = vacuous
         .or(unknown)
         .map_or_else(|| verdict(id, is_goal, entry, word), Ok)?;
-    within_bounds(verdict, entry, bounds, word)?;
+    impossible.extend(within_bounds(verdict, entry, bounds, word).err());
     let (line, column) = entry.node.place.line_and_column();
     Ok(Expectation {
         word: word(verdict),

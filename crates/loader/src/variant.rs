@@ -29,6 +29,8 @@ pub struct Variant {
     pub kind: Option<VariantKind>,
     /// Every entry of the `expect` table.
     pub expectations: BTreeMap<PropertyId, Expectation>,
+    /// An error for each expectation that no search of this variant can meet. Only a check of the expectations reports them.
+    pub impossible_expectations: Vec<SpecError>,
     /// The 1-based line of its declaration.
     pub line: usize,
     /// The column of its first character in that line, from 1.
@@ -46,25 +48,23 @@ impl Variant {
         settings.try_for_each(|entry| form::apply(root, entry, VARIANT_LAYER))
     }
 
-    /// Returns the omissions among them.
     fn read_expectations(
         &mut self,
         expect: Option<&Field<'_>>,
         root: &Node,
         model: Option<&Model>,
         errors: &mut Errors,
-    ) -> Vec<SpecError> {
+    ) {
         let Some(expect) = expect else {
-            return Vec::new();
+            return;
         };
         let known = model.map_or_else(Vec::new, Model::bounds);
         let bounds = Bounds {
             known: &known,
             complete: model.is_some() && !short::is_long(root),
         };
-        let mut omissions = Vec::new();
-        self.expectations = expectation::read(expect, root, model, &bounds, errors, &mut omissions);
-        omissions
+        let impossible = &mut self.impossible_expectations;
+        self.expectations = expectation::read(expect, root, model, &bounds, errors, impossible);
     }
 }
 
@@ -134,6 +134,7 @@ fn read<'a>(
         summary: None,
         kind: None,
         expectations: BTreeMap::new(),
+        impossible_expectations: Vec::new(),
         line,
         column,
         settings: Vec::new(),
@@ -162,11 +163,10 @@ fn read<'a>(
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
     let found = model(&changed).map_err(|failures| errors.extend(failures));
     // Expectations cannot be validated if the overrides failed to apply.
-    let mut found = found.ok().filter(|_| is_applied);
-    let omissions = variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
-    match &mut found {
-        Some(model) if validation != Validation::Strict => model.omissions.extend(omissions),
-        _ => errors.extend(omissions),
+    let found = found.ok().filter(|_| is_applied);
+    variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
+    if validation == Validation::Strict {
+        errors.extend(variant.impossible_expectations.clone());
     }
     variant.model = found.into();
     Some((variant, field.node))

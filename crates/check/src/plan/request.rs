@@ -65,10 +65,14 @@ impl<'a> Request<'a> {
         for (variant, model) in variants.zip(&models) {
             let expectations = variant.expectations.iter();
             let expectations = expectations.map(|(id, expectation)| (*id, expectation.expected));
+            let mut model = model.clone();
+            model
+                .omissions
+                .extend_from_slice(&variant.impossible_expectations);
             plans.push(self.with_any_clients(CheckPlan {
                 settings: self.file.settings(Some(&variant.name), &[])?,
                 expectations: Some(expectations.collect()),
-                ..self.plan_for(Some(variant), model.clone())
+                ..self.plan_for(Some(variant), model)
             }));
         }
         plans.extend(self.own_settings(&plans)?);
