@@ -23,6 +23,7 @@ mod outputs;
 mod overwrite;
 mod progress;
 mod property_arg;
+mod report_directory;
 mod result;
 mod run;
 mod save_expect;

@@ -215,7 +215,7 @@ impl Destinations {
         }
         if let Some(directory) = &self.report {
             let files = files::everything(checks, conclusion, invocation);
-            write::into_directory(
+            super::report_directory::replace(
                 directory,
                 files.map(|file| Ok(self.itf_dialect.apply(file?))),
             )?;

@@ -229,3 +229,54 @@ fn symlinks_and_devices_are_kept_and_files_are_readable_by_others() {
     );
     assert!(!fs::metadata("/dev/null").expect("a device").is_file());
 }
+
+#[test]
+fn a_report_removes_only_the_unchanged_files_of_the_earlier_one() {
+    let directory = empty();
+    let report = directory.path().join("report");
+    let write = |fencing| {
+        check(
+            directory.path(),
+            &["--fencing", fencing, "--report", "report"],
+        )
+    };
+    assert_eq!(write("off").status.code(), Some(1));
+    assert!(report.join("stale-overwrite.svg").exists());
+    // The first is the user's edit of a counterexample, and the second only has the name of one.
+    let own = ["stale-overwrite.txt", "stuck-lock.txt"];
+    for name in own {
+        fs::write(report.join(name), "my notes").unwrap();
+    }
+    assert_eq!(write("reads").status.code(), Some(0));
+    let mut left = names(&report);
+    left.retain(|name| {
+        ["stale-overwrite", "lost-update", "stuck-lock"]
+            .iter()
+            .any(|proved| name.starts_with(proved))
+    });
+    assert_eq!(left, own);
+    assert!(report.join("belief-overlap.svg").exists());
+}
+
+#[test]
+fn the_list_of_a_report_cannot_name_a_file_outside_its_directory() {
+    let directory = empty();
+    let path = |name| directory.path().join(name);
+    let write = |fencing| {
+        check(
+            directory.path(),
+            &["--fencing", fencing, "--report", "report"],
+        )
+    };
+    write("off");
+    fs::rename(path("report/lost-update.svg"), path("kept.svg")).unwrap();
+    let list = fs::read_to_string(path("report/.fencepost.json")).unwrap();
+    assert!(list.contains("\"lost-update.svg\""));
+    fs::write(
+        path("report/.fencepost.json"),
+        list.replace("lost-update.svg", "../kept.svg"),
+    )
+    .unwrap();
+    assert_eq!(write("reads").status.code(), Some(0));
+    assert!(path("kept.svg").exists());
+}
