@@ -3,6 +3,7 @@
 
 mod faults;
 mod lock;
+mod roles;
 mod storage;
 mod waits;
 
@@ -78,6 +79,7 @@ pub(super) fn lines(trace: &Trace, property: CheckId) -> Option<Vec<Line>> {
         program,
     };
     outline.add_faults();
+    outline.add_changes_of_role();
     outline.add_accesses();
     outline.add_losses_of_locks();
     outline.add_early_expiries();

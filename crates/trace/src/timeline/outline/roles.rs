@@ -1,0 +1,31 @@
+//! The rows in which a role, such as that of the primary, passes from one server to another.
+
+use fencepost_language::program::Type;
+use fencepost_language::program::initial_state::VariableOwner;
+
+use super::{Column, Moment, Outline};
+use crate::changes;
+
+/// How a variable that names no server is shown.
+const NONE: &str = "none";
+
+impl Outline<'_> {
+    /// A role is a shared variable that names a server. The first choice of one gets no row.
+    pub(super) fn add_changes_of_role(&mut self) {
+        let (trace, program) = (self.trace, self.program);
+        for position in 0..trace.steps.len() {
+            for service in (0..).take(program.services.len()) {
+                for change in changes::of_service(trace, position, service) {
+                    if change.owner == VariableOwner::Service(service)
+                        && matches!(change.ty, Type::Server(_))
+                        && change.old != NONE
+                        && change.value != NONE
+                    {
+                        let text = format!("{} becomes the {}", change.value, change.name);
+                        self.add(Moment::start(position), Column::Service(service), text);
+                    }
+                }
+            }
+        }
+    }
+}
