@@ -87,6 +87,16 @@ fn words_of(line: &str) -> Vec<&str> {
 }
 
 #[test]
+fn a_failover_promotes_a_replica() {
+    let story = assert_one_story("redis-failover --storage sql");
+    let (_, after_crash) = story.split_once("server 1 crashes").unwrap();
+    assert!(
+        after_crash.contains("server 2 becomes the primary"),
+        "{story}"
+    );
+}
+
+#[test]
 fn a_pause_clearly_outlasts_the_lease_and_its_client_writes_last() {
     assert_eq!(
         timeline("lease --storage sql").join("\n"),
