@@ -64,6 +64,7 @@ mod readme;
 mod real_clients;
 mod reload;
 mod returned_values;
+mod same_content;
 mod sanitise;
 mod save_expect;
 mod saved_schedules;

@@ -314,7 +314,7 @@ fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
         &output,
         1,
         &[
-            "FAILED (it pays twice if the holder crashes)",
+            "FAILED (it sends twice if the holder crashes)",
             "--set 'only-fault=crash'",
             "An idempotency key is assumed not to have expired.",
         ],
@@ -326,7 +326,7 @@ fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
         &["::error", "--fencing idempotency-key"],
     );
     let junit = run(&format!("{command} --format junit"));
-    shows(&junit, 1, &["It pays twice if the holder crashes"]);
+    shows(&junit, 1, &["It sends twice if the holder crashes"]);
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,

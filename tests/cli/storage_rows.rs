@@ -55,9 +55,9 @@ fn column(output: &Output) -> String {
         match cells.nth(1).unwrap().trim() {
             "safe" => '.',
             "loses an update" => 'L',
-            "writes twice" | "pays twice" => '2',
+            "writes twice" | "sends twice" => '2',
             "undecided" => '?',
-            "not modelled" => '-',
+            "forgets nothing" => '-',
             "error" => 'E',
             other => panic!("{other}"),
         }
@@ -175,7 +175,7 @@ fn a_setting_that_breaks_the_lock_is_its_fix() {
 fn unlocking_before_the_commit_needs_no_fault() {
     let early = "check redisson --set unlock=before-commit --set pause=0 --storage";
     let fix = "Commit before you unlock: `--set unlock=after-commit` (checked";
-    for (storage, harm) in [("sql", "loses an update"), ("api", "pays twice")] {
+    for (storage, harm) in [("sql", "loses an update"), ("api", "sends twice")] {
         let row = format!("No fault {harm} safe");
         shows(&run(&format!("{early} {storage}")), 1, &[&row, fix]);
     }
@@ -341,4 +341,55 @@ fn a_job_that_is_sent_under_two_keys_pays_twice_in_either_order() {
             &[],
         );
     }
+}
+
+#[test]
+fn a_harm_without_a_fault_is_not_repeated_for_each_fault() {
+    let long_job = "check lease --storage sql --set work=45s";
+    let hint = "To see which faults remain after the lock's own fix, use `--set ttl=90s`.";
+    for (forgetful, rest) in [
+        (true, "Any single fault"),
+        (
+            false,
+            "The lock service restarts forgets nothing safe Any other fault",
+        ),
+    ] {
+        let rows = format!("No fault loses an update safe {rest} loses an update safe {hint}");
+        shows(
+            &run(&format!("{long_job} --set forgetful={forgetful}")),
+            1,
+            &[&rows],
+        );
+    }
+}
+
+#[test]
+fn a_pass_without_faults_says_so() {
+    let output = run("check lease --storage sql --set only-fault=none");
+    shows(
+        &output,
+        0,
+        &["The data is safe only while nothing fails: it loses an update if"],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_fenced_design_is_headed_by_its_rule_and_explains_its_harm() {
+    let parts = [
+        "With the lock's token With a version column No fault safe safe",
+        "Cause The rule needs tokens that never repeat, but the lock can repeat one if the lock service restarts.",
+    ];
+    shows(
+        &run("check redis-single --storage sql --fencing reads"),
+        1,
+        &parts,
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_fault_of_all_operations_names_only_their_service() {
+    let scope = "faults: pauses, lost requests (consul), lost answers (consul) (--verbose";
+    shows(&run("check consul --storage sql"), 1, &[scope]);
 }

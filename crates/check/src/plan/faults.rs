@@ -161,7 +161,7 @@ fn machines(program: &Program, is_on: impl Fn(Machine) -> bool) -> Vec<Target> {
     services.chain(nodes).collect()
 }
 
-/// The operations of each service that has this message fault, and the other services as a whole.
+/// Each service as a whole, or its operations if only some of them have this message fault.
 fn operations(program: &Program, fault: LossKind) -> Vec<Target> {
     let mut targets = Vec::new();
     for (id, service) in (0..).zip(&program.services) {
@@ -169,15 +169,20 @@ fn operations(program: &Program, fault: LossKind) -> Vec<Target> {
         let rules: Vec<_> = rules
             .filter(|rule| rule.service == id && rule.what == fault && rule.budget != Some(0))
             .collect();
-        if rules.is_empty() {
-            targets.push((service.name.clone(), false));
-            continue;
-        }
-        for (index, operation) in service.operations.iter().enumerate() {
-            let is_on = rules
-                .iter()
-                .any(|rule| rule.operation.is_none_or(|only| usize::from(only) == index));
-            targets.push((format!("{}.{}", service.name, operation.name), is_on));
+        let own = service
+            .operations
+            .iter()
+            .enumerate()
+            .map(|(index, operation)| {
+                let is_on = rules
+                    .iter()
+                    .any(|rule| rule.operation.is_none_or(|only| usize::from(only) == index));
+                (format!("{}.{}", service.name, operation.name), is_on)
+            });
+        if rules.is_empty() || own.clone().all(|(_, is_on)| is_on) {
+            targets.push((service.name.clone(), !rules.is_empty()));
+        } else {
+            targets.extend(own);
         }
     }
     targets

@@ -13,15 +13,13 @@ use crate::job;
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::{assumptions, pace, semantic_rules};
+use crate::tables::harm_table::HarmTable;
 use crate::tables::property_table::violation_in_brief;
+use crate::tables::storage_table;
 
-/// Where the block of a configuration is shown.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Medium {
-    Text,
-    VerboseText,
-    /// It has all assumptions elsewhere, and no options to refer to.
-    Page,
+/// The table of faults that goes with the block. Only a storage and jobs have one.
+pub(crate) fn table(check: &CheckResult) -> Option<HarmTable> {
+    storage_table::of(check).or_else(|| job::table::of(check))
 }
 
 pub(crate) fn of_configuration(
@@ -29,12 +27,7 @@ pub(crate) fn of_configuration(
     invocation: &Invocation,
     verbose: bool,
 ) -> Block {
-    let medium = if verbose {
-        Medium::VerboseText
-    } else {
-        Medium::Text
-    };
-    let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
+    let mut block = without_commands(check, verbose, |row| Comparison::of_row(check, row));
     if check.model_error().is_none() {
         block.next = job::closing::commands(check, invocation)
             .or_else(|| crate::closing::storage::commands(check, invocation))
@@ -43,23 +36,16 @@ pub(crate) fn of_configuration(
     block
 }
 
-/// The block for a page, which shows no commands. `compare` gives the comparison of the counterexample that it explains.
-pub(crate) fn on_page(
+/// A page shows the `verbose` block. `compare` gives the comparison of the counterexample that the block explains.
+pub(crate) fn without_commands(
     check: &CheckResult,
-    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
-) -> Block {
-    without_commands(check, Medium::Page, compare)
-}
-
-fn without_commands(
-    check: &CheckResult,
-    medium: Medium,
+    verbose: bool,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> Block {
     if let Some(block) = job::closing::block(check) {
         return block;
     }
-    let is_brief = medium == Medium::Text && !finding::draws_by_default(check);
+    let is_brief = !verbose && !finding::draws_by_default(check);
     let (result, acceptance) =
         accept::proposal(check).unwrap_or_else(|| (result(check, is_brief), Vec::new()));
     let mut block = Block::new(check.conclusion(), result);
@@ -68,7 +54,7 @@ fn without_commands(
     }
     block.tone = outcome::tone_of_result(check);
     block.warnings = warning::in_brief(std::slice::from_ref(check));
-    block.scope = scope(check, medium);
+    block.scope = scope(check, verbose);
     block.fix = acceptance;
     block.fix.extend(verdict::way_out_of_vacuity(check));
     if !is_brief {
@@ -91,7 +77,7 @@ fn without_commands(
     {
         *cause += " `bar` is the highest token that the store has seen.";
     }
-    crate::closing::storage::rewrite(&mut block, check, medium != Medium::Text);
+    crate::closing::storage::rewrite(&mut block, check, verbose);
     for sentence in [
         omissions::sentence(std::slice::from_ref(check)),
         accept::blind_values(check),
@@ -103,27 +89,16 @@ fn without_commands(
             .trim_start()
             .to_owned();
     }
-    if medium == Medium::Page {
-        let rows = crate::tables::storage_table::cells(check)
-            .into_iter()
-            .skip(1);
-        block
-            .scope
-            .extend(crate::scope::storage_assumptions::text(check));
-        block
-            .scope
-            .extend(rows.map(|[fault, own, _]| format!("{fault}: {own}.")));
-    }
     block
 }
 
-fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
+fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
     let mut scope = Vec::new();
     let mut assumed = vec![assumptions::in_brief(check)];
     if has_bounds(check) {
         scope.extend(pass::conditions(check));
         scope.extend(pass::durations(check));
-        scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
+        scope.push(covered(check) + ".");
         assumed.extend(semantic_rules::annotated(&check.plan.model));
     } else if let Some(limit) = check.cut_off() {
         scope.push(format!("Other properties may fail too, beyond {limit}."));
@@ -136,9 +111,10 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         scope.push(format!("Checked only {}.", names.join(", ")));
     }
     scope.extend(harm::why_required(check));
-    let hint = match medium {
-        Medium::Text => " (--verbose lists all assumptions)",
-        Medium::VerboseText | Medium::Page => "",
+    let hint = if verbose {
+        ""
+    } else {
+        " (--verbose lists all assumptions)"
     };
     let paces = pace::assumed(check).join("; ");
     if has_bounds(check) && !paces.is_empty() {

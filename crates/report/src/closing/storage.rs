@@ -1,5 +1,6 @@
 //! The closing block answers two questions: is the data safe, and does the lock work?
 
+use fencepost_check::plan::faults;
 use fencepost_check::{
     Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, StorageRow, WithoutLock,
 };
@@ -13,7 +14,7 @@ use crate::closing::{harm, pass};
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::assumptions;
-use crate::tables::storage_table::{self, deciding_row, is_harmful, rule_in_words};
+use crate::tables::storage_table::{self, deciding_row, is_harmful, own_rule, rule_in_words};
 
 /// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
 pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
@@ -40,17 +41,30 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
     let fixes = Vec::from_iter(restored.chain(others).flatten());
     // The cause would be that of a tolerated violation.
     block.cause.retain(|_| deciding_row(check).is_none());
+    if block.cause.is_empty() {
+        block.cause.extend(repeated_token(answer));
+    }
     if !fixes.is_empty() {
         block.fix = fixes;
     }
-    if !is_detailed {
+    if is_detailed {
+        block.scope.extend(cut_off(check));
+        block.scope.push(storage_bounds(check));
+    } else {
         block.replay.retain(|_| check.plan.compare.is_some());
         let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
         block.scope = needs.into_iter().chain([scope(check)]).collect();
     }
-    block
-        .scope
-        .extend(is_detailed.then(|| format!("{}.", capital(&storage_bounds(check)))));
+}
+
+/// Why a rule that is proved for unique tokens fails in the table.
+fn repeated_token(answer: &StorageAnswer) -> Option<String> {
+    let mut single = answer.rows.iter().filter(|row| row.fault.is_some());
+    let row = single.find(|row| answer.needs_only_tokens && is_harmful(row))?;
+    Some(format!(
+        "The rule needs tokens that never repeat, but the lock can repeat one {}.",
+        storage_table::condition(row)
+    ))
 }
 
 fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
@@ -84,11 +98,18 @@ fn data(check: &CheckResult) -> String {
         .filter(is_open)
         .min_by_key(|row| row.conclusion == Conclusion::Holds);
     let gap = gap.map_or_else(String::new, |row| format!(" {}.", capital(&finding(row))));
+    let is_single = |fault: &SingleFault| *fault != SingleFault::None;
+    let has_faults =
+        !faults::on(&model.program).is_empty() || model.storage_faults.named.iter().any(is_single);
     match harm {
         Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
             format!("The data is not safe: {}.", finding(row))
         }
         None if !is_proved => "Whether the data is safe is not decided.".to_owned(),
+        Some(row) if !has_faults && !rows().next().is_some_and(is_harmful) => format!(
+            "The data is safe only while nothing fails: {}.{gap}",
+            finding(row)
+        ),
         Some(row) => format!(
             "The data is safe only in what you have asked for: {}.{gap}",
             finding(row)
@@ -99,7 +120,8 @@ fn data(check: &CheckResult) -> String {
                 whatever_the_lock(check.without_lock)
             )
         }
-        None => format!("The data is safe with the configured faults.{gap}"),
+        None if has_faults => format!("The data is safe with the configured faults.{gap}"),
+        None => format!("The data is safe while nothing fails.{gap}"),
     }
 }
 
@@ -120,7 +142,7 @@ fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
         Cell::Violates(_) => "The lock lets two clients in without any fault.",
         _ if stalls => "The work can stop for ever.",
         Cell::Holds => "The lock works while there is no fault.",
-        Cell::Undecided | Cell::NotModelled | Cell::Error => {
+        Cell::Undecided | Cell::ForgetsNothing | Cell::Error => {
             "Whether the lock works is not decided."
         }
     }
@@ -200,7 +222,7 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
         text += &match fix.effect.failing.first() {
             Some(id) => format!(", but {id} still fails."),
             None if fix.effect.worse.iter().any(is_open) => {
-                "; run it to check progress.".to_owned()
+                ". To see whether the work still finishes, check again with that option.".to_owned()
             }
             None => {
                 let open = fix.effect.open.first().copied().or(at_bound(check));
@@ -275,14 +297,19 @@ fn storage_bounds(check: &CheckResult) -> String {
     work.unwrap_or_default() + "in the table, at most 2 late messages per client"
 }
 
-fn scope(check: &CheckResult) -> String {
+/// The limit that has ended the check, or else its table or advice.
+fn cut_off(check: &CheckResult) -> Option<String> {
     let of_table = check
         .storage_answer
         .as_ref()
         .and_then(|answer| answer.cut_off);
     let of_table = of_table.map(|limit| format!("further checks were CUT OFF by {limit}"));
     let own = check.cut_off().map(|limit| format!("CUT OFF by {limit}"));
-    let mut parts = Vec::from_iter(own.or(of_table));
+    own.or(of_table)
+}
+
+fn scope(check: &CheckResult) -> String {
+    let mut parts = Vec::from_iter(cut_off(check));
     parts.push(assumptions::in_brief(check));
     if check.conclusion() != Conclusion::Fails {
         parts.extend(check.bounds());
@@ -304,15 +331,8 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<V
         .into_iter()
         .chain(open);
     let rows = rows.map(|row| storage_table::command(row, invocation));
-    let own = check
-        .plan
-        .model
-        .work
-        .as_ref()
-        .map(|work| &*work.rule)
-        .filter(|rule| *rule != "off");
     let recipe = advised(check, answer)
-        .or(own)
+        .or(own_rule(check))
         .map(|rule| format!("{} explain {rule}", invocation.program));
     Some(rows.chain(recipe).collect())
 }

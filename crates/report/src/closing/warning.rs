@@ -93,11 +93,16 @@ pub(crate) fn section(check: &CheckResult, options: &ReportOptions) -> String {
     for rounded in check.plan.model.rounded() {
         text += &(wrapped(&printable(&format!("note: {rounded}")), "    ", "    ") + "\n");
     }
-    if let Some(row) = check.lone_refusal.as_deref() {
+    text + &lone_refusal(check, options)
+}
+
+/// [`section`] without its notes.
+pub(crate) fn lone_refusal(check: &CheckResult, options: &ReportOptions) -> String {
+    let warning = check.lone_refusal.as_deref().map(|row| {
         let (plan, message) = (&check.plan, printable(&message(Warning::LoneRefusal(row))));
-        text += &paragraph(&plan.origin, plan.line, &message, options);
-    }
-    text
+        paragraph(&plan.origin, plan.line, &message, options)
+    });
+    warning.unwrap_or_default()
 }
 
 /// A warning about the code, unwrapped.

@@ -10,6 +10,7 @@ use crate::closing::answer::Answer;
 use crate::closing::outcome::VariantOutcome;
 use crate::closing::{configuration, omissions, pass, verdict, warning};
 use crate::tables::fault_table::{TITLES, Table};
+use crate::tables::harm_table::HarmTable;
 use crate::tables::variant_table;
 use crate::{Replayed, ReportOptions};
 
@@ -17,7 +18,7 @@ use crate::{Replayed, ReportOptions};
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     let block = match checks {
         [only] if !only.plan.checks_expectations() => {
-            configuration::of_configuration(only, &options.invocation, false).text(false, false)
+            configuration::of_configuration(only, &options.invocation, false).text(false, true)
         }
         _ => text::summary(checks, options, false),
     };
@@ -46,13 +47,8 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
             .iter()
             .filter_map(|it| Table::of(it, &options.invocation));
         page.extend(tables.map(|it| tried_faults(&it)));
-        let single = model
-            .iter()
-            .map(|check| {
-                crate::tables::storage_table::text(check) + &crate::job::table::text(check)
-            })
-            .filter(|table| !table.is_empty());
-        page.extend(single.map(|table| format!("\n```text\n{}\n```\n", table.trim_end())));
+        let tables = model.iter().filter_map(configuration::table);
+        page.extend(tables.map(|table| harm_table(&table)));
         page.extend(model.iter().map(|it| problems(it, options)));
     }
     page
@@ -94,19 +90,31 @@ fn verdicts(model: &[CheckResult]) -> String {
     table
 }
 
-fn tried_faults(table: &Table<'_>) -> String {
-    let mut text = format!("\n{}\n", escaped(&table.heading));
-    if !table.rows.is_empty() {
-        let _ = writeln!(text, "\n| {} |\n|---|---|---|---|", TITLES.join(" | "));
-    }
-    for row in &table.rows {
-        let _ = writeln!(
-            text,
-            "| {} |",
-            row.cells().map(|it| escaped(&it)).join(" | ")
-        );
+fn tried_faults(faults: &Table<'_>) -> String {
+    let mut text = format!("\n{}\n", escaped(&faults.heading));
+    if !faults.rows.is_empty() {
+        let mut lines = vec![TITLES.map(String::from).to_vec()];
+        lines.extend(faults.rows.iter().map(|row| row.cells().to_vec()));
+        text += &table(&lines);
     }
     text
+}
+
+fn harm_table(harms: &HarmTable) -> String {
+    let paragraph = |text: &Option<String>| {
+        String::from_iter(text.iter().map(|text| format!("\n{}\n", prose(text))))
+    };
+    paragraph(&harms.assumptions) + &table(&harms.lines()) + &paragraph(&harms.hint)
+}
+
+/// The first line has the headings.
+fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
+    let mut rows = Vec::from_iter(lines.iter().map(|line| {
+        let cells = Vec::from_iter(line.iter().map(|cell| escaped(cell.as_ref())));
+        format!("| {} |\n", cells.join(" | "))
+    }));
+    rows.insert(1, "|---".repeat(lines[0].len()) + "|\n");
+    format!("\n{}", rows.concat())
 }
 
 /// Each verdict that does not pass with its cause, and a diagram of the first counterexample.

@@ -102,7 +102,7 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
-    tables += &crate::tables::storage_table::text(&model[0]);
+    tables.extend(configuration::table(&model[0]).map(|table| table.text()));
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan.checks_expectations() {
         return tables;
@@ -378,7 +378,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     let verbose = detail == Detail::Verbose || check.empty_check().is_some();
     if !verbose && check.storage_answer.is_some() {
         text.pop();
-        text += &(warning::about_code(&[check], options) + &warning::section(check, options));
+        text += &(warning::about_code(&[check], options) + &warning::lone_refusal(check, options));
         return text + &findings(check, |_| true, options, detail);
     }
     text += &property_table::render(check, options.paint(), verbose);
@@ -388,9 +388,9 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     }
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
-    let is_in_block = detail == Detail::BeforeBlock && configuration::has_bounds(check);
+    let is_in_block = detail != Detail::Standalone && configuration::has_bounds(check);
     let mut summary = Vec::new();
-    if verbose || !(is_in_block || configuration::is_exhaustive(check)) {
+    if !is_in_block && (verbose || !configuration::is_exhaustive(check)) {
         summary.push(covered(check) + ".");
     }
     summary.extend(verbose.then(|| search_summary(check)));

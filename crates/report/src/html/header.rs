@@ -1,4 +1,4 @@
-//! What every page opens with: the name of the model, and the closing block with the verdict, cause and fix.
+//! What every page opens with: the name of the model, the closing block with the verdict, cause and fix, and the table of faults.
 
 use std::fmt::Write as _;
 
@@ -6,6 +6,7 @@ use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
 use fencepost_trace::escape::markup;
 
+use super::harm_table;
 use super::parts::prose;
 use super::severity::class_of_tone;
 use crate::closing::answer::Answer;
@@ -18,7 +19,10 @@ pub fn of_check(
     check: &CheckResult,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
-    let (plan, block) = (&check.plan, configuration::on_page(check, compare));
+    let (plan, block) = (
+        &check.plan,
+        configuration::without_commands(check, true, compare),
+    );
     let jobs = plan
         .model
         .jobs
@@ -27,8 +31,12 @@ pub fn of_check(
     html(
         &plan.configuration_name(),
         jobs.as_deref().unwrap_or(&plan.summary).trim_start(),
-        &fields(&block, None),
-    ) + &crate::job::table::html(check)
+        &(fields(&block, None) + &table(check).unwrap_or_default()),
+    )
+}
+
+fn table(check: &CheckResult) -> Option<String> {
+    configuration::table(check).as_ref().map(harm_table::html)
 }
 
 /// The header of a report, which may have several configurations.
@@ -39,7 +47,15 @@ pub(super) fn of_report(
     invocation: &Invocation,
 ) -> String {
     match summary::block(checks, &ReportOptions::plain(invocation.clone()), true) {
-        Some(block) => html(&models(checks), "", &fields(&block, answer)),
+        Some(block) => {
+            let tables = checks.iter().filter_map(|check| {
+                let (name, table) = (markup(&check.plan.configuration_name()), table(check)?);
+                Some(format!(
+                    "<section class=\"faults\"><h2>{name}</h2>{table}</section>\n"
+                ))
+            });
+            html(&models(checks), "", &fields(&block, answer)) + &String::from_iter(tables)
+        }
         None => checks
             .first()
             .map(|it| of_check(it, |_| comparison))
@@ -86,26 +102,14 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
         html.extend(answer.details().map(|it| format!("<dd>{}</dd>", prose(it))));
     }
     // The answer names one fix.
-    let fixes = if answer.is_some() {
-        &[][..]
-    } else {
-        &block.fix
-    };
-    for (label, items) in [
-        (block.label, std::slice::from_ref(&block.result)),
-        ("Cause", &block.cause),
-        ("Lock", &block.lock),
-        ("Fix", fixes),
-        ("Replay", &block.replay),
-        ("Warning", &block.warnings),
-        ("Scope", &block.scope),
-    ] {
-        if !items.is_empty() {
+    let folds_fixes = answer.is_some() && !block.fix.is_empty();
+    for (label, items) in block.fields() {
+        if !(items.is_empty() || folds_fixes && label == "Fix") {
             let _ = write!(html, "<dt>{}</dt>", markup(label));
             html.extend(items.iter().map(|it| format!("<dd>{}</dd>", prose(it))));
         }
     }
-    if fixes.len() < block.fix.len() {
+    if folds_fixes {
         let all = String::from_iter(block.fix.iter().map(|it| format!("<p>{}</p>", prose(it))));
         let _ = write!(
             html,

@@ -4,6 +4,7 @@ mod case;
 mod code;
 pub mod figure;
 pub mod findings;
+mod harm_table;
 pub mod header;
 mod moves;
 pub mod overview;

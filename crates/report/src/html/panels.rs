@@ -19,7 +19,11 @@ use super::parts::prose;
 
 /// The colours and fonts of all pages.
 pub const BASE_STYLE: &str = include_str!("base.css");
-pub const STYLE: &str = concat!(include_str!("diagram.css"), include_str!("panels.css"));
+pub const STYLE: &str = concat!(
+    include_str!("diagram.css"),
+    include_str!("panels.css"),
+    include_str!("harm_table.css")
+);
 pub const SCRIPT: &str = include_str!("panels.js");
 
 pub struct Panels<'a> {

@@ -13,47 +13,83 @@ use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::jobs;
 
-/// One of the three verdicts, or what stands in their place: "safe only while nothing fails".
+/// What the checked faults do to the jobs.
+#[derive(Clone, Copy)]
+enum Verdict {
+    BrokenWhileLockHolds,
+    BrokenWhileNothingFails,
+    /// The row without a fault is undecided.
+    NotSafe,
+    /// A fault does harm, and the named lock needs none to be lost.
+    LockTooShort,
+    SafeOnlyWhileNothingFails,
+    SafeWhileNothingFails,
+    Safe,
+    NothingToCheck,
+    Undecided,
+}
+
+impl Verdict {
+    fn of(check: &CheckResult, design: &Design, answer: &JobAnswer) -> Verdict {
+        let without_fault = &answer.rows[0];
+        let fails_without_fault =
+            (check.job_failures().iter()).any(|row| without_fault.has(row.name()));
+        // That is no fault of the job, but its user would not expect it.
+        let is_lock_short = (answer.lock.as_ref())
+            .is_some_and(|lost| matches!(lost.rows[0].as_it_is, Cell::Violates(_)));
+        let needs_lock = (answer.rows.iter())
+            .any(|row| row.faults == [Fault::LostLock] && !row.violations.is_empty());
+        match check.conclusion() {
+            Conclusion::Fails if fails_without_fault && design.jobs.iter().any(Job::takes_lock) => {
+                Verdict::BrokenWhileLockHolds
+            }
+            Conclusion::Fails if fails_without_fault => Verdict::BrokenWhileNothingFails,
+            Conclusion::Fails if without_fault.is_undecided => Verdict::NotSafe,
+            Conclusion::Fails if is_lock_short && needs_lock => Verdict::LockTooShort,
+            Conclusion::Fails => Verdict::SafeOnlyWhileNothingFails,
+            Conclusion::Holds if design.faults.is_empty() => Verdict::SafeWhileNothingFails,
+            Conclusion::Holds => Verdict::Safe,
+            Conclusion::Unknown | Conclusion::Mistaken if check.empty_check().is_some() => {
+                Verdict::NothingToCheck
+            }
+            Conclusion::Unknown | Conclusion::Mistaken => Verdict::Undecided,
+        }
+    }
+
+    /// The `exception` qualifies a claim of safety.
+    fn words(self, exception: &str) -> String {
+        match self {
+            Verdict::BrokenWhileLockHolds => "broken even while the lock holds".to_owned(),
+            Verdict::BrokenWhileNothingFails => "broken even while nothing fails".to_owned(),
+            Verdict::NotSafe => "not safe".to_owned(),
+            Verdict::LockTooShort => {
+                "safe only while nothing fails, and your lock fails at these durations".to_owned()
+            }
+            Verdict::SafeOnlyWhileNothingFails => {
+                format!("safe only while nothing fails{exception}")
+            }
+            Verdict::SafeWhileNothingFails => format!("safe while nothing fails{exception}"),
+            Verdict::Safe => format!("safe under all these faults{exception}"),
+            Verdict::NothingToCheck => "nothing to check".to_owned(),
+            Verdict::Undecided => "not decided".to_owned(),
+        }
+    }
+}
+
+/// "safe only while nothing fails". `None` if warnings or omissions decide the check.
 pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
     let (design, answer) = design_and_answer(check)?;
-    let without_fault = &answer.rows[0];
-    let fails_without_fault =
-        (check.job_failures().iter()).any(|row| without_fault.has(row.name()));
-    let is_tolerant = check.rows().any(PropertyResult::is_tolerated);
-    let verdict = match check.conclusion() {
-        _ if check.fails_by_warnings() || !check.plan.model.omissions.is_empty() => return None,
-        Conclusion::Fails if fails_without_fault && design.jobs.iter().any(Job::takes_lock) => {
-            "broken even while the lock holds"
-        }
-        Conclusion::Fails if fails_without_fault => "broken even while nothing fails",
-        Conclusion::Fails if without_fault.is_undecided => "not safe",
-        Conclusion::Fails => "safe only while nothing fails",
-        Conclusion::Holds if design.faults.is_empty() => "safe while nothing fails",
-        Conclusion::Holds => "safe under all these faults",
-        Conclusion::Unknown | Conclusion::Mistaken if check.empty_check().is_some() => {
-            "nothing to check"
-        }
-        Conclusion::Unknown | Conclusion::Mistaken => "not decided",
-    };
+    if check.fails_by_warnings() || !check.plan.model.omissions.is_empty() {
+        return None;
+    }
     let exception = if check.plan.asked_by_name {
         ", for the named properties"
-    } else if is_tolerant {
+    } else if check.rows().any(PropertyResult::is_tolerated) {
         ", apart from what you accept"
     } else {
         ""
     };
-    // That is no fault of the job, but its user would not expect it.
-    let is_lock_short = (answer.lock.as_ref())
-        .is_some_and(|lost| matches!(lost.rows[0].as_it_is, Cell::Violates(_)));
-    let needs_lock = answer
-        .rows
-        .iter()
-        .any(|row| row.faults == [Fault::LostLock] && !row.violations.is_empty());
-    if verdict == "safe only while nothing fails" && is_lock_short && needs_lock {
-        return Some(format!("{verdict}, and your lock fails at these durations"));
-    }
-    let is_claim = verdict.starts_with("safe");
-    Some(verdict.to_owned() + if is_claim { exception } else { "" })
+    Some(Verdict::of(check, design, answer).words(exception))
 }
 
 /// Without commands.

@@ -1,4 +1,4 @@
-//! The field `Fix` of a check of jobs: the corrected lines, what they need of the real system, and what no edit can do.
+//! The field `Fix` of a check of jobs: the corrected lines, what they need of the real system, and the usual cure if no edit is enough.
 
 use fencepost_check::{CheckResult, JobFix};
 use fencepost_document::wording::joined;
@@ -105,7 +105,7 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
         let edits = IndexSet::<_>::from_iter(fix.edits.iter().copied());
         let instructions = Vec::from_iter(edits.into_iter().map(instruction));
         sentences.push(format!("That is checked. {}", instructions.join(" ")));
-        sentences.extend(without_key(design, fix, &answer.without_key, &written));
+        sentences.extend(without_key(design, &answer.without_key, &written));
     }
     let remaining = answer.fix.as_ref().map_or(Some(worst), |fix| fix.remaining);
     sentences.extend(remaining.map(|harm| {
@@ -121,10 +121,12 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
 /// What is possible if the receiver takes no key.
 fn without_key(
     design: &Design,
-    fix: &JobFix,
     choices: &[JobFix],
     written: &dyn Fn(&Job) -> String,
 ) -> Vec<String> {
+    if choices.is_empty() {
+        return Vec::new();
+    }
     let unkeyed = design
         .jobs
         .iter()
@@ -138,13 +140,9 @@ fn without_key(
         } => Some(receiver.clone()),
         _ => None,
     }));
-    if fix.remaining.is_some() || !fix.edits.contains(&Edit::AddKey) {
-        return Vec::new();
-    }
     let opening = format!(
-        "If {} takes no key, no edit sends exactly once{}",
-        joined(receivers.into_iter().collect(), "or"),
-        if choices.is_empty() { "." } else { ". Choose:" }
+        "If {} takes no key, this is checked too:",
+        joined(receivers.into_iter().collect(), "or")
     );
     let choice = |choice: &JobFix| {
         let harm = choice.remaining?;

@@ -23,7 +23,7 @@ pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
             "harms": Vec::from_iter(row.violations.iter().map(PropertyResult::name)),
             "undecided": row.is_undecided,
             "as_it_is": table::words(row),
-            "with_fix": table::with_fix(check, index),
+            "with_fix": answer.fix.as_ref().map(|fix| table::words(&fix.rows[index])),
         })
     });
     let fix = |fix: &JobFix| json!({ "jobs": lines(&fix.jobs), "remaining": fix.remaining.map(Harm::name) });

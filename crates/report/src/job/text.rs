@@ -29,13 +29,18 @@ pub(crate) fn report(
         let heading = wrapped(&printable(heading), "", "  ");
         options.paint().by_result(tone_of_result(check), &heading) + "\n\n"
     };
+    let table = || {
+        table::of(check)
+            .map(|table| table.text())
+            .unwrap_or_default()
+    };
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
-    let room = MAX_LINES.saturating_sub(height(&|| opening() + &table::text(check)) + MIN_TIMELINE);
+    let room = MAX_LINES.saturating_sub(height(&|| opening() + &table()) + MIN_TIMELINE);
     let mut block = block.clone();
     // The commands go before any word of the cause or the fix does.
     while !verbose && height(&|| block.text(false, true)) > room && block.next.pop().is_some() {}
     let is_cut = !verbose && height(&|| block.text(false, true)) > room;
-    let closing = || table::text(check) + &block.text_within(options.color, is_cut.then_some(room));
+    let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
     let timeline = |timeline: Timeline, height| {
         format!(
             "{}\n{}\n",

@@ -12,6 +12,7 @@ use crate::output::test_suite::{Outcome, Problem};
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";
 
+const WARNING: &str = "Warning";
 const MAX_ROWS: usize = 18;
 /// The position of `Fix` among the fields.
 const FIX: usize = 3;
@@ -65,6 +66,19 @@ impl Block {
         }
     }
 
+    /// The label and the items of each field of prose, in the order in which every format shows them.
+    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 7] {
+        [
+            (self.label, std::slice::from_ref(&self.result)),
+            ("Cause", &self.cause),
+            ("Lock", &self.lock),
+            ("Fix", &self.fix),
+            ("Replay", &self.replay),
+            (WARNING, &self.warnings),
+            ("Scope", &self.scope),
+        ]
+    }
+
     /// Unless `verbose`, the longest fields are cut until the block has 18 rows in a pipe. A narrow terminal
     /// gets the same words in more rows.
     pub fn text(&self, color: bool, verbose: bool) -> String {
@@ -74,16 +88,7 @@ impl Block {
     /// Likewise, for another number of rows.
     pub(crate) fn text_within(&self, color: bool, max_rows: Option<usize>) -> String {
         let paint = Paint { color };
-        let mut fields = [
-            std::slice::from_ref(&self.result),
-            &self.cause,
-            &self.lock,
-            &self.fix,
-            &self.replay,
-            &self.warnings,
-            &self.scope,
-        ]
-        .map(<[String]>::to_vec);
+        let mut fields = self.fields().map(|(_, items)| items.to_vec());
         let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
         if let Some(max_rows) = max_rows {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
@@ -94,10 +99,8 @@ impl Block {
         }
         let fields = fields.map(|it| rows(&it));
         let mut text = String::new();
-        let labels = [
-            self.label, "Cause", "Lock", "Fix", "Replay", "Warning", "Scope", "Next",
-        ];
-        for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
+        let labels = self.fields().map(|(label, _)| label).into_iter();
+        for (label, rows) in labels.chain(["Next"]).zip(fields.into_iter().chain([next])) {
             if rows.is_empty() {
                 continue;
             }
@@ -124,7 +127,7 @@ impl Block {
         match self.conclusion {
             Conclusion::Holds => {
                 let next = self.next.join("\n");
-                Outcome::Passed(paragraphs([&self.result, &self.fields(), evidence, &next]) + "\n")
+                Outcome::Passed(paragraphs([&self.result, &self.details(), evidence, &next]) + "\n")
             }
             Conclusion::Fails => Outcome::Failure(problem()),
             Conclusion::Unknown | Conclusion::Mistaken => Outcome::Error(problem()),
@@ -145,22 +148,16 @@ impl Block {
             },
             place,
             title,
-            message: paragraphs([&self.result, &self.fields(), evidence]),
+            message: paragraphs([&self.result, &self.details(), evidence]),
             command: self.next.first().cloned(),
         }
     }
 
-    /// One unwrapped line for each field of prose.
-    fn fields(&self) -> String {
-        let fields = [
-            ("Cause", &self.cause),
-            ("Lock", &self.lock),
-            ("Fix", &self.fix),
-            ("Replay", &self.replay),
-            ("Scope", &self.scope),
-        ];
-        let filled = fields.into_iter().filter(|(_, items)| !items.is_empty());
-        filled
+    /// One unwrapped line for each field after the result. In CI, each warning has an entry of its own.
+    fn details(&self) -> String {
+        let fields = self.fields().into_iter().skip(1);
+        fields
+            .filter(|(label, items)| *label != WARNING && !items.is_empty())
             .map(|(label, items)| format!("{label}: {}\n", items.join(" ")))
             .collect()
     }

@@ -60,7 +60,9 @@ fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = S
         (SingleFault::CutOff, Cell::Holds) => longest_delay(&row.plan.model.program)
             .map(|time| format!("a message of the lock is at most {time} late")),
         (SingleFault::Restart, Cell::Holds) => model.storage_faults.restart_bound.clone(),
-        (_, Cell::NotModelled) => Some("the lock service is assumed to forget nothing".to_owned()),
+        (_, Cell::ForgetsNothing) => {
+            Some("the lock service is assumed to forget nothing".to_owned())
+        }
         _ => None,
     };
     let count = model.program.clients.len();

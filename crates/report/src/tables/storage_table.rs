@@ -3,12 +3,13 @@
 use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::{counted, listed};
-use fencepost_loader::{SingleFault, Storage};
+use fencepost_loader::{Override, SingleFault, Storage};
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
+use super::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
+use crate::output::colour::Tone;
 use crate::output::command::Invocation;
-use crate::output::options::wrapped;
 use crate::scope::storage_assumptions;
 
 /// "a version column".
@@ -64,58 +65,69 @@ fn cell(check: &CheckResult, cell: Cell) -> &'static str {
     match cell {
         Cell::Holds => "safe",
         Cell::Undecided => "undecided",
-        Cell::NotModelled => "not modelled",
+        Cell::ForgetsNothing => "forgets nothing",
         Cell::Error => "error",
         Cell::Violates(id) if id == Property::LostUpdate.into() => "loses an update",
-        Cell::Violates(_) if check.plan.model.storage == Some(Storage::Api) => "pays twice",
+        Cell::Violates(_) if check.plan.model.storage == Some(Storage::Api) => "sends twice",
         Cell::Violates(_) => "writes twice",
     }
 }
 
-/// The heading and the rows. Empty without a storage.
-pub(crate) fn cells(check: &CheckResult) -> Vec<[String; 3]> {
-    let Some(answer) = check.storage_answer.as_ref() else {
-        return Vec::new();
+/// `None` without a storage.
+pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
+    let answer = check.storage_answer.as_ref()?;
+    let with = |rule| format!("With {}", rule_in_words(rule));
+    let own = own_rule(check).map_or(AS_IT_IS.to_owned(), with);
+    let worded = |result| HarmCell {
+        text: cell(check, result).to_owned(),
+        tone: match result {
+            Cell::Holds | Cell::ForgetsNothing => Tone::Good,
+            Cell::Undecided | Cell::Error => Tone::Caution,
+            Cell::Violates(_) => Tone::Bad,
+        },
     };
-    let with = answer
-        .rule
-        .map(|rule| format!("With {}", rule_in_words(rule)));
-    let rows = answer.rows.iter().map(|row| {
-        let fixed = row.with_rule.map_or("", |fixed| cell(check, fixed));
-        [
-            label(row),
-            cell(check, row.as_it_is).to_owned(),
-            fixed.to_owned(),
-        ]
+    let mut rows = Vec::from_iter(answer.rows.iter().map(|row| HarmRow {
+        fault: label(row),
+        cells: Vec::from_iter([row.as_it_is].into_iter().chain(row.with_rule).map(worded)),
+    }));
+    let needs_no_fault = answer.rows.first().is_some_and(is_harmful);
+    if needs_no_fault {
+        fold_repeats(&mut rows);
+    }
+    let after_repair = (needs_no_fault && !answer.repair.is_empty()).then(|| {
+        let options = Vec::from_iter(answer.repair.iter().map(Override::argument));
+        format!(
+            "To see which faults remain after the lock's own fix, use `--set {}`.",
+            options.join(" --set ")
+        )
     });
-    [[
-        String::new(),
-        "As it is".to_owned(),
-        with.unwrap_or_default(),
-    ]]
-    .into_iter()
-    .chain(rows)
-    .collect()
+    Some(HarmTable {
+        assumptions: storage_assumptions::text(check),
+        headings: [own].into_iter().chain(answer.rule.map(with)).collect(),
+        rows,
+        hint: after_repair.or_else(|| counterexamples(check)),
+    })
 }
 
-/// With its assumptions before it, and an empty line after it.
-pub(crate) fn text(check: &CheckResult) -> String {
-    let rows = cells(check);
-    let Some(width) = rows.iter().map(|[fault, ..]| fault.len()).max() else {
-        return String::new();
-    };
-    let line = |[fault, own, fixed]: &[String; 3]| {
-        format!("{fault:width$}  {own:15}  {fixed}")
-            .trim_end()
-            .to_owned()
-            + "\n"
-    };
-    let assumed = storage_assumptions::text(check).map(|text| wrapped(&text, "", "") + "\n\n");
-    let lines = assumed.into_iter().chain(rows.iter().map(line));
-    String::from_iter(lines.chain(counterexamples(check))) + "\n"
+/// Replaces the rows that repeat the first by a single one, at the end.
+fn fold_repeats(rows: &mut Vec<HarmRow>) {
+    let later = rows.split_off(1).into_iter();
+    let (mut repeats, others): (Vec<_>, Vec<_>) = later.partition(|row| row.cells == rows[0].cells);
+    if repeats.len() > 1 {
+        repeats.truncate(1);
+        let which = if others.is_empty() { "single" } else { "other" };
+        repeats[0].fault = format!("Any {which} fault");
+    }
+    rows.extend(others.into_iter().chain(repeats));
 }
 
-/// The line that says how to see each harm of the table, after an empty one.
+/// The configured rule, if there is one.
+pub(crate) fn own_rule(check: &CheckResult) -> Option<&str> {
+    let work = check.plan.model.work.as_ref()?;
+    Some(&*work.rule).filter(|rule| *rule != "off")
+}
+
+/// How to see each harm of the table.
 fn counterexamples(check: &CheckResult) -> Option<String> {
     let harmful = rows(check).filter(|row| row.fault.is_some() && is_harmful(row));
     let words = harmful.filter_map(|row| Some(row.plan.model.storage_faults.only?.word()));
@@ -123,10 +135,7 @@ fn counterexamples(check: &CheckResult) -> Option<String> {
     let (first, others) = words.split_first()?;
     let first = format!("--set {}={first}", SingleFault::KEY);
     let all = listed([&*first].into_iter().chain(others.iter().copied()), "or");
-    Some(format!(
-        "\n{}\n",
-        wrapped(&format!("To see a harm, add {all}."), "", "")
-    ))
+    Some(format!("To see a harm, add {all}."))
 }
 
 pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value> {
@@ -168,7 +177,7 @@ pub(crate) fn deciding_row(check: &CheckResult) -> Option<&StorageRow> {
     rows(check).find(|row| is_worse && row.conclusion == worst && worst != Conclusion::Holds)
 }
 
-/// "it pays twice if the holder crashes", or "not decided: what happens if a write arrives late".
+/// "it sends twice if the holder crashes", or "not decided: what happens if a write arrives late".
 pub(crate) fn finding(check: &CheckResult, row: &StorageRow) -> String {
     match row.as_it_is {
         Cell::Violates(_) => format!("it {} {}", cell(check, row.as_it_is), condition(row)),

@@ -11,7 +11,7 @@ use crate::verdict::property_result::PropertyResult;
 
 #[derive(Debug, Default)]
 pub struct JobAnswer {
-    /// No fault, each fault alone, and all together if that adds a harm.
+    /// No fault, each fault alone, and all together if that adds a harm here or with the fix.
     pub rows: Vec<JobRow>,
     /// It ends every harm, or else as much as an edit can.
     pub fix: Option<JobFix>,
@@ -43,7 +43,7 @@ pub struct JobFix {
     pub edits: Vec<Edit>,
     /// The harm that is left, though only after a fault.
     pub remaining: Option<Harm>,
-    /// Its column of the table.
+    /// Its column of the table, with the rows of [`JobAnswer::rows`].
     pub rows: Vec<JobRow>,
 }
 

@@ -134,6 +134,8 @@ impl<'a> Assessor<'a> {
         check.ok()?.rows().next().map(Finding::of)
     }
 
+    /// A row for no fault, for each fault, and for all together.
+    ///
     /// More faults only add executions. So a harm without any fault is in every row, and one that all faults together
     /// cannot do is in none.
     pub(super) fn table(&mut self, design: &Design, harms: &[Harm]) -> Vec<JobRow> {
@@ -169,11 +171,14 @@ impl<'a> Assessor<'a> {
                 .chain(design.faults.chunks(1))
                 .map(&mut row),
         );
-        let together = row(&design.faults);
-        let is_new = |violation: &PropertyResult| rows.iter().all(|row| !row.has(violation.name()));
-        if design.faults.len() > 1
-            && (together.is_undecided || together.violations.iter().any(is_new))
-        {
+        if design.faults.len() > 1 {
+            let mut together = row(&design.faults);
+            // A limit can hide a harm here that a single fault has shown.
+            for violation in rows.iter().flat_map(|row| &row.violations) {
+                if !together.has(violation.name()) {
+                    together.violations.push(violation.clone());
+                }
+            }
             rows.push(together);
         }
         rows

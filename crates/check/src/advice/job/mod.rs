@@ -27,7 +27,7 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
             .harms()
             .filter(|harm| check.rows().any(|row| row.name() == harm.name())),
     );
-    let rows = assessor.table(design, &harms);
+    let mut rows = assessor.table(design, &harms);
     let mut answer = JobAnswer::default();
     if wants_fix && check.conclusion_without_warnings() == Conclusion::Fails {
         assessor.renew_limit();
@@ -41,6 +41,13 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
         assessor.renew_limit();
         fix.rows = assessor.table(&fixed, &harms);
     }
+    let fixed = answer.fix.as_mut().map(|fix| &mut fix.rows);
+    let mut columns = Vec::from_iter([&mut rows].into_iter().chain(fixed));
+    if design.faults.len() > 1 && columns.iter().all(|column| repeats_last(column)) {
+        for column in &mut columns {
+            column.pop();
+        }
+    }
     answer.lock = (check.plan.named_lock.as_ref()).map(|lock| lost_lock::of(lock, session));
     let first_row = |name: &str| {
         rows.iter()
@@ -51,4 +58,12 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
         .properties
         .sort_by_cached_key(|id, _| first_row(id.name()));
     check.job_answer = Some(JobAnswer { rows, ..answer });
+}
+
+/// Whether the last row, that of all faults together, only repeats the harms of the others.
+fn repeats_last(rows: &[JobRow]) -> bool {
+    rows.split_last().is_some_and(|(together, others)| {
+        let mut harms = together.violations.iter();
+        !together.is_undecided && harms.all(|harm| others.iter().any(|row| row.has(harm.name())))
+    })
 }

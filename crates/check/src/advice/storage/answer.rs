@@ -14,6 +14,8 @@ pub struct StorageAnswer {
     pub rows: Vec<StorageRow>,
     /// Whether the configured rule is proved on the work alone, which decides every row.
     pub needs_no_lock: bool,
+    /// Whether it is proved for every lock whose tokens are unique, so that a harm implies a repeated token.
+    pub needs_only_tokens: bool,
     /// The rule of the second column, if the first has a harm or a gap.
     pub rule: Option<&'static str>,
     /// Whether the lock excludes others and stays available, without any fault.
@@ -54,7 +56,7 @@ pub enum Cell {
     Undecided,
     /// The model's lock service forgets nothing in a restart. That is an assumption of the model and no gap of the
     /// search, and the row for being cut off covers the outage.
-    NotModelled,
+    ForgetsNothing,
     /// The model does not load with the fault, or fails in the search.
     Error,
 }
@@ -63,7 +65,7 @@ impl Cell {
     /// For a cell about required harms.
     pub(super) fn conclusion(self) -> Conclusion {
         match self {
-            Cell::Holds | Cell::NotModelled => Conclusion::Holds,
+            Cell::Holds | Cell::ForgetsNothing => Conclusion::Holds,
             Cell::Undecided | Cell::Error => Conclusion::Unknown,
             Cell::Violates(_) => Conclusion::Fails,
         }

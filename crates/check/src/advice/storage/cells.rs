@@ -200,7 +200,7 @@ impl<'a> Cells<'a> {
         let mut cell = |harms: &[PropertyId]| match known {
             _ if harms.is_empty() => Cell::Holds,
             _ if fault == SingleFault::Restart && !base.model.storage_faults.has_restart => {
-                Cell::NotModelled
+                Cell::ForgetsNothing
             }
             _ if !is_loaded => Cell::Error,
             Some(harm) => Cell::Violates(harm),

@@ -123,6 +123,7 @@ fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) 
     }
     rows.extend(configured::row(check, &rows));
     (answer.rows, answer.needs_no_lock) = (rows, needs_no_lock);
+    answer.needs_only_tokens = kind.needs_only_tokens;
     answer.cut_off = session.budget.end();
 }
 

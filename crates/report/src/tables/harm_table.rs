@@ -1,0 +1,65 @@
+//! [`HarmTable`]: what each fault does to a storage or to jobs, as they are and with the fix. Every format draws this one type.
+
+use fencepost_trace::escape::printable;
+
+use crate::output::colour::Tone;
+use crate::output::options::wrapped;
+
+/// The heading of the column for a design without a rule or an edit.
+pub(crate) const AS_IT_IS: &str = "As it is";
+
+/// Its texts are not escaped.
+pub(crate) struct HarmTable {
+    /// The sentences above the table.
+    pub assumptions: Option<String>,
+    /// Of the checked design, and of the fix if there is one.
+    pub headings: Vec<String>,
+    pub rows: Vec<HarmRow>,
+    /// The sentence below the table.
+    pub hint: Option<String>,
+}
+
+pub(crate) struct HarmRow {
+    pub fault: String,
+    /// One for each heading.
+    pub cells: Vec<HarmCell>,
+}
+
+#[derive(PartialEq)]
+pub(crate) struct HarmCell {
+    pub text: String,
+    pub tone: Tone,
+}
+
+impl HarmTable {
+    /// The headings, after an empty one for the faults, and then each row.
+    pub(crate) fn lines(&self) -> Vec<Vec<&str>> {
+        let headings = self.headings.iter().map(String::as_str);
+        let mut lines = vec![Vec::from_iter([""].into_iter().chain(headings))];
+        for row in &self.rows {
+            let cells = row.cells.iter().map(|cell| &*cell.text);
+            lines.push([&*row.fault].into_iter().chain(cells).collect());
+        }
+        lines
+    }
+
+    /// For a terminal, with an empty line after each part.
+    pub(crate) fn text(&self) -> String {
+        let lines = self.lines();
+        let width = |column: usize| lines.iter().map(|line| line[column].len()).max();
+        let padded = |line: &Vec<&str>| {
+            let cells = line.iter().enumerate();
+            let cells =
+                cells.map(|(column, text)| format!("{text:0$}  ", width(column).unwrap_or(0)));
+            String::from_iter(cells).trim_end().to_owned() + "\n"
+        };
+        let paragraph = |text: &Option<String>| {
+            String::from_iter(
+                text.iter()
+                    .map(|text| wrapped(&printable(text), "", "") + "\n\n"),
+            )
+        };
+        let table = String::from_iter(lines.iter().map(padded));
+        paragraph(&self.assumptions) + &table + "\n" + &paragraph(&self.hint)
+    }
+}
