@@ -43,11 +43,11 @@ const OWN_MODEL: &str = "format = 9\nname = 'm'\n[storage]\n\
     [client.app]\ncopies = 2\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \
     hold\n  work-on-storage\n  free: drop\n  lock.release\n'''\n";
 
-/// A letter for each cell of "As it is".
+/// A letter for each cell of the first column.
 fn column(output: &Output) -> String {
     let text = stdout(output);
-    let rows = text.lines().skip_while(|line| !line.contains("As it is"));
-    let rows = rows.skip(1).take_while(|line| !line.is_empty());
+    let rows = text.lines().skip_while(|line| !line.starts_with(LABELS[0]));
+    let rows = rows.take_while(|line| !line.is_empty());
     let labels = LABELS.into_iter().chain(["The configured faults"]);
     let letter = |(row, label): (&str, &str)| {
         assert!(row.starts_with(label), "{text}");

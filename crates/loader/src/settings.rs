@@ -198,8 +198,11 @@ mod tests {
     fn values_differ_only_by_their_meaning() {
         let file = crate::ModelFile::parse("lease", catalogue::text("lease")).unwrap();
         let settings = |key, value| {
-            file.settings(None, &[crate::Override::new(key, value)])
-                .unwrap()
+            file.settings(
+                None,
+                &[crate::Override::parse(&format!("{key}={value}")).unwrap()],
+            )
+            .unwrap()
         };
         for (key, one, other, is_same) in [
             ("ttl", "90s", "1m30s", true),
