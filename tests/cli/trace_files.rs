@@ -178,8 +178,8 @@ fn a_report_directory_has_all_formats_and_keeps_other_files() {
     let written = names(&report);
     assert_eq!(
         written.len(),
-        17,
-        "a page, the report, three findings in five forms: {written:?}"
+        18,
+        "a page, the report, their list, three findings in five forms: {written:?}"
     );
     fs::write(report.join("notes.md"), "mine").expect("written");
     fs::write(report.join("index.html"), "old").expect("written");
@@ -194,7 +194,7 @@ fn a_report_directory_has_all_formats_and_keeps_other_files() {
         fs::read_to_string(report.join("notes.md")).expect("notes"),
         "mine"
     );
-    assert_eq!(names(&report).len(), 18, "nothing else is left behind");
+    assert_eq!(names(&report).len(), 19, "nothing else is left behind");
 }
 
 #[test]
