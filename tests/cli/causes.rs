@@ -126,10 +126,21 @@ fn a_writer_without_a_grant_is_named() {
 #[test]
 fn a_value_whose_lock_nobody_takes_is_named() {
     let parts = [
+        "FAILED The data is not safe: lost updates can happen.",
         "Cause A and B write db.balance[3] without a grant of redis.lock[3]. B reads db.balance[3] at tick 1,",
         "Write a value only after its lock has been granted.",
     ];
     shows(&check_text(&named("transfer"), &[]), 1, &parts);
+}
+
+#[test]
+fn a_table_of_values_is_offered_the_table_of_locks() {
+    let model = named("transfer").replace(" guarded by redis.lock", "");
+    shows(
+        &check_text(&model, &[]),
+        2,
+        &["`data guarded by redis.lock`"],
+    );
 }
 
 #[test]

@@ -588,10 +588,10 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                 continue;
             };
             let first = usize::from(*first);
-            let Some((lock, locks)) = guard(env, service, field, report) else {
-                continue;
-            };
-            let Some(shape) = env.shapes.get(&to_id(first)).copied() else {
+            let shape = env.shapes.get(&to_id(first)).copied();
+            let is_table = shape.is_some_and(|shape| shape.count > 1);
+            let guard = guard(env, service, field, is_table, report);
+            let Some(((lock, locks), shape)) = guard.zip(shape) else {
                 continue;
             };
             let total = shape.total(env.services[service].servers);
@@ -618,6 +618,7 @@ fn guard(
     env: &Env<'_>,
     service: usize,
     field: &ast::Declaration,
+    is_table: bool,
     report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
     let Some(guarded_by) = &field.guarded_by else {
@@ -629,12 +630,16 @@ fn guard(
             _ => {
                 let title = format!("which lock guards {}?", quoted(&field.name.node));
                 let names = env.locks.iter().map(|lock| lock.name.as_str());
+                // A table of values usually has a table of locks, and not one lock of that table.
+                let example = match env.locks[0].name.split_once('[') {
+                    Some((table, _)) if is_table => table,
+                    _ => &env.locks[0].name,
+                };
                 report
                     .error(&field.name.span, title)
                     .note(format!("there are several: {}", listed(names, "and")))
                     .help(format!(
-                        "name it after the type, as in `data guarded by {}`",
-                        env.locks[0].name
+                        "name it after the type, as in `data guarded by {example}`"
                     ));
                 None
             }

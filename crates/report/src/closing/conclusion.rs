@@ -96,7 +96,9 @@ fn lock(check: &CheckResult) -> Option<Clause> {
         let violation = violation_in_brief(row);
         return Some(Clause::bad(format!("the lock {verb}: {violation}")));
     }
-    let exclusion = exclusion?;
+    // If the check fails although no two clients compete for a lock, the lock is beside the point.
+    let has_failed = check.conclusion() == Conclusion::Fails;
+    let exclusion = exclusion.filter(|row| !has_failed || row.vacuity().is_none())?;
     let is_proved = |row: &&PropertyResult| row.verdict.is_proof() && !row.is_vacuous_gap();
     let is_complete = !check.plan.asked_by_name && rows.iter().all(is_proved);
     let excludes = |row: &&PropertyResult| {
