@@ -169,15 +169,16 @@ fn write_time(root: &Node, origin: &Entry) -> Option<Entry> {
         .then(|| derived(origin, super::DELAY, step.value.clone()))
 }
 
-/// For `crash`, the nanoseconds that a process needs to come back: longer than its write takes, unless that is
-/// a second or more. No real process is quick enough to take the lock again and overtake a prompt write.
+/// For `crash`, the nanoseconds that a process needs to come back, if its write takes less than a second. No real process
+/// is quick enough to overtake such a write. The work spends its first attempt on that time, which would hide a race
+/// with a slower write.
 pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
     const SECOND: i64 = 1_000_000_000;
     root.get("time")?;
     let delay = storage_delay(root).filter(|_| chosen(root).starts_with(&[SingleFault::Crash]))?;
     let longest = delay.list().and_then(<[Node]>::last).unwrap_or(delay);
-    let longest = longest.text().and_then(|text| duration::parse(text).ok());
-    Some(longest.map_or(SECOND, |time| time.saturating_mul(2).min(SECOND)))
+    let longest = duration::parse(longest.text()?).ok()?;
+    (longest < SECOND).then(|| (2 * longest).min(SECOND))
 }
 
 /// Removes the faults, and returns the settings of the chosen one. Bounded delays stay, and so do
