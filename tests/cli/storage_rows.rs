@@ -393,3 +393,67 @@ fn a_fault_of_all_operations_names_only_their_service() {
     let scope = "faults: pauses, lost requests (consul), lost answers (consul) (--verbose";
     shows(&run("check consul --storage sql"), 1, &[scope]);
 }
+
+/// A timed lock. If it `reenters`, its owner gets the same token again. If it `forgets`, a restart resets it.
+const REENTRANT: &str = "name = 'm'\n[time]\nstep = '10ms'\n[storage]\nrestart = 'lock.restart'\n\
+    [parameter]\nforgets = false\nreenters = true\n\
+    [service.lock]\ncode = '''\nstate\n  owner: grant\n  last: counter\n\
+    operation acquire\n  if reenters and owner is caller\n    return last\n  refuse unless owner is nobody\n  \
+    owner = caller for 30s\n  raise last\n  return last\n\
+    operation release\n  if owner is caller\n    owner = nobody\n\
+    on restart\n  if forgets\n    owner = nobody\n    last = none\n'''\n\
+    [service.store]\nuse = 'library/sql'\nfencing = 'off'\n\
+    [client.app]\ncopies = 2\ncode = '''\nloop\n  wait any\n  take: want\n        retry token = lock.acquire\n        \
+    hold with token\n  work-on-storage(token)\n  free: drop\n        lock.release\n'''\n";
+
+fn check_reentrant(settings: &str) -> Output {
+    let arguments = format!("--storage sql --fencing reads {settings}");
+    check_text(REENTRANT, &Vec::from_iter(arguments.split(' ')))
+}
+
+/// The process comes back, gets its token again, and reads before its old write lands.
+#[test]
+#[ignore = "slow"]
+fn a_crashed_process_can_overtake_its_slow_write() {
+    let has_passed = |delay: &str| {
+        let settings = format!("--set storage-delay={delay} --set only-fault=crash");
+        let output = check_reentrant(&settings);
+        assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+        output.status.success()
+    };
+    assert_eq!(["50ms", "1s", "5s"].map(has_passed), [true, false, false]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_parameter_that_changes_only_a_row_has_an_effect() {
+    let output = check_reentrant("--set reenters=false --set forgets=true");
+    let report = shows(&output, 1, &["The lock service restarts loses an update"]);
+    assert!(!report.contains("NO EFFECT"), "{report}");
+}
+
+/// Two threads of a client do the work under one grant.
+#[test]
+#[ignore = "slow"]
+fn a_rule_is_not_called_safe_if_its_column_has_a_harm() {
+    let model = REENTRANT
+        .replace(
+            "loop\n  wait any\n",
+            "state\n  token: counter\nthread main\n  wait any\n",
+        )
+        .replace(
+            "hold with token\n",
+            "hold with token\n        start helper\n",
+        )
+        .replace(
+            "  free: drop",
+            "  join: wait until helper is stopped\n  free: drop",
+        )
+        .replace(
+            "lock.release\n",
+            "lock.release\nthread helper, stopped\n  work-on-storage(token)\n",
+        );
+    let output = check_text(&model, &["--storage", "sql", "--fencing", "reads"]);
+    let fix = "`--fencing cas` (checked). It ends this harm, but the table does not call it safe in every row.";
+    shows(&output, 1, &[fix]);
+}

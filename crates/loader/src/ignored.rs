@@ -129,12 +129,6 @@ impl IgnoredOption {
             file.changed(variant, options).ok()?,
             file.changed(variant, &others).ok()?,
         );
-        // The flag of `restart-if` has its effect in a row of the storage's table.
-        if storage::chosen(&with).and(storage::table::text(&with, "restart-if"))
-            == Some(option.key())
-        {
-            return None;
-        }
         let settings = Settings::of(&with);
         let changes = Settings::of(&without).changes_to(&settings);
         if changes.is_empty() {
@@ -176,7 +170,17 @@ impl IgnoredOption {
         let is_flag = parameter
             .is_some_and(|node| matches!(node.get("value").unwrap_or(node).value, Value::Flag(_)));
         let is_cured = || is_flag && winners.is_empty() && !agree(&options[index..=index], &[]);
-        let has_no_effect = agree(options, baseline.unwrap_or(&others)) && !is_cured();
+        let others = baseline.unwrap_or(&others);
+        // A parameter can matter only in a row of the storage's table, such as that for a restart.
+        let changes_row = |(word, _): &(&str, SingleFault)| {
+            let row = [Override::new(SingleFault::KEY, word)];
+            let [one, other] = [options, others].map(|own| [own, &row].concat());
+            file.model(variant, &one).is_ok() && !agree(&one, &other)
+        };
+        let has_table = winners.is_empty() && storage::chosen(&with).is_some();
+        let has_no_effect = agree(options, others)
+            && !is_cured()
+            && !(has_table && SingleFault::ROWS.iter().any(changes_row));
         ignored(winners).filter(|_| has_no_effect)
     }
 

@@ -214,7 +214,12 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
         "Use {}: `--fencing {rule}` (checked{faults}).",
         rule_in_words(rule)
     );
-    if let Some(fix) = &check.advice.fix {
+    let mut column = answer.rows.iter().filter_map(|row| row.with_rule);
+    let has_gap = answer.rule == Some(rule)
+        && column.any(|cell| !matches!(cell, Cell::Holds | Cell::ForgetsNothing));
+    if has_gap {
+        text += " It ends this harm, but the table does not call it safe in every row.";
+    } else if let Some(fix) = &check.advice.fix {
         let is_open = |(_, now): &(_, Assessment)| {
             matches!(now, Assessment::Unfinished | Assessment::Undecided)
         };

@@ -249,9 +249,10 @@ pub(super) fn never_asks(context: &Context<'_>, party: &Party, all: &[Party]) ->
         .iter()
         .any(|it| it.client == party.client && it.thread != party.thread);
     let text = format!(
-        "{} never asks for {}",
+        "{} never asks for {}{}",
         phrase::thread(program, thread),
-        phrase::lock(program, lock)
+        phrase::lock(program, lock),
+        if has_sibling { " itself" } else { "" }
     );
     (!asks && (has_sibling || party.acquired.is_none()))
         .then(|| Fact::new(Rank::Cause, party.until, text))
