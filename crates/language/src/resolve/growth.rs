@@ -1,34 +1,32 @@
-//! The error for a range that grows in every pass of inference, and the choice of the line that it shows.
+//! The error for a range that grows in every pass of inference.
 
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::quoted;
 
 use super::diagnostics::Diagnostics;
-use super::env::Variable;
-use super::lower::{Lower, ResolvedPlace};
 use super::types::{can_be_none, how_to_avoid_none};
-use crate::program::{Expr, Type};
+use crate::program::Type;
 use crate::syntax::ast::Span;
 
 /// A line that has widened a range in the current pass.
 #[derive(Default)]
 pub(super) struct Growth {
-    source: Option<u16>,
-    span: Span,
+    pub source: Option<u16>,
+    pub span: Span,
     /// `None` for the length of a timer or a lease.
-    local: Option<GrowingLocal>,
+    pub local: Option<GrowingLocal>,
 }
 
-struct GrowingLocal {
-    name: String,
-    ty: Type,
+pub(super) struct GrowingLocal {
+    pub name: String,
+    pub ty: Type,
     /// The text of the assigned value, if it is computed from this local.
-    recurrence: Option<String>,
+    pub recurrence: Option<String>,
 }
 
 impl Growth {
     /// Whether the line computes a local from itself. Other ranges may only grow with that one.
-    fn is_recurrence(&self) -> bool {
+    pub(super) fn is_recurrence(&self) -> bool {
         let local = self.local.as_ref();
         local.is_some_and(|local| local.recurrence.is_some())
     }
@@ -59,48 +57,6 @@ impl Growth {
         error = error.help(Help::new(Change::Declare, &declare, &[&declaration]));
         if let Some(help) = how_to_avoid_none(&ty).filter(|_| can_be_none(&ty)) {
             error.help(help);
-        }
-    }
-}
-
-impl Lower<'_, '_> {
-    /// Records that a timer or a lease may have become longer.
-    pub(super) fn duration_grows(&mut self, span: &Span) {
-        if !self.env.growing.as_ref().is_some_and(Growth::is_recurrence) {
-            self.env.growing = Some(Growth {
-                source: self.report.source,
-                span: span.clone(),
-                local: None,
-            });
-        }
-    }
-
-    /// Records that an assignment of a number has widened the type of its target.
-    pub(super) fn number_grows(
-        &mut self,
-        found: &ResolvedPlace,
-        target_span: &Span,
-        value: &Expr,
-        value_span: &Span,
-    ) {
-        let (Some(Variable::Local(_, name)), Some(ty)) = (&found.variable, found.ty.known()) else {
-            return;
-        };
-        let is_recurrence = value
-            .subexpressions()
-            .any(|part| matches!(part, Expr::Load(place) if place.base == found.place.base));
-        let earlier = self.env.growing.as_ref();
-        if earlier.is_none_or(|earlier| is_recurrence && !earlier.is_recurrence()) {
-            self.env.growing = Some(Growth {
-                source: self.report.source,
-                span: target_span.clone(),
-                local: Some(GrowingLocal {
-                    name: name.clone(),
-                    ty: ty.clone(),
-                    recurrence: (is_recurrence && found.parts.is_empty())
-                        .then(|| self.written(value_span).to_string()),
-                }),
-            });
         }
     }
 }

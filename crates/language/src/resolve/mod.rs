@@ -46,6 +46,7 @@ mod time_stamps;
 mod type_exprs;
 mod types;
 mod unused;
+mod widening;
 
 #[cfg(test)]
 mod tests;

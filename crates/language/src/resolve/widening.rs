@@ -1,0 +1,49 @@
+//! Chooses the line to blame if a range grows in every pass of inference.
+
+use super::env::Variable;
+use super::growth::{GrowingLocal, Growth};
+use super::lower::{Lower, ResolvedPlace};
+use crate::program::Expr;
+use crate::syntax::ast::Span;
+
+impl Lower<'_, '_> {
+    /// Records that a timer or a lease may have become longer.
+    pub(super) fn duration_grows(&mut self, span: &Span) {
+        if !self.env.growing.as_ref().is_some_and(Growth::is_recurrence) {
+            self.env.growing = Some(Growth {
+                source: self.report.source,
+                span: span.clone(),
+                local: None,
+            });
+        }
+    }
+
+    /// Records that an assignment of a number has widened the type of its target.
+    pub(super) fn number_grows(
+        &mut self,
+        found: &ResolvedPlace,
+        target_span: &Span,
+        value: &Expr,
+        value_span: &Span,
+    ) {
+        let (Some(Variable::Local(_, name)), Some(ty)) = (&found.variable, found.ty.known()) else {
+            return;
+        };
+        let is_recurrence = value
+            .subexpressions()
+            .any(|part| matches!(part, Expr::Load(place) if place.base == found.place.base));
+        let earlier = self.env.growing.as_ref();
+        if earlier.is_none_or(|earlier| is_recurrence && !earlier.is_recurrence()) {
+            self.env.growing = Some(Growth {
+                source: self.report.source,
+                span: target_span.clone(),
+                local: Some(GrowingLocal {
+                    name: name.clone(),
+                    ty: ty.clone(),
+                    recurrence: (is_recurrence && found.parts.is_empty())
+                        .then(|| self.written(value_span).to_string()),
+                }),
+            });
+        }
+    }
+}
