@@ -202,7 +202,7 @@ fn every_format_names_the_property_even_for_an_empty_path() {
         .unwrap()
         .map(|it| it.unwrap().path())
         .collect();
-    assert_eq!(files.len(), 2 + 6 * 5);
+    assert_eq!(files.len(), 3 + 6 * 5);
     for file in files {
         let text = fs::read_to_string(&file)
             .unwrap()
