@@ -86,7 +86,7 @@ fn dotted_keys_mean_the_same_with_and_without_quotes() {
         ("adversary.pauses.length", "2"),
         ("adversary.pauses", "{ count = 2, length = 3 }"),
         ("client.worker.copies", "3"),
-        ("lock.servers", "1"),
+        ("lock.servers", "'ttl - 4'"),
         ("parameter.ttl", "7"),
         ("fencing.value", "'on'"),
         ("property.soon.within", "5"),
