@@ -3,8 +3,9 @@
 use super::chrome::Chrome;
 use crate::server::{Server, browse, command};
 
-const IS_LOADED: &str =
-    "document.querySelector('#loading:empty') && document.querySelector('.answer')";
+/// Until its style sheets have loaded, a page has its links in other places.
+const IS_LOADED: &str = "document.readyState === 'complete' \
+    && document.querySelector('#loading:empty') && document.querySelector('.answer')";
 
 /// Clicks a link of the menu, and waits for the page at this path.
 fn follow(chrome: &Chrome, link: &str, path: &str) {
