@@ -1,4 +1,4 @@
-//! The error for a range that grows in every pass of inference.
+//! The error for a variable or duration that has no bound, because its range grows in every pass of type inference.
 
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::quoted;

@@ -24,6 +24,7 @@ mod env;
 mod expr;
 mod first_member;
 mod growth;
+mod growth_source;
 mod initial_state;
 mod lower;
 mod names;
@@ -46,7 +47,6 @@ mod time_stamps;
 mod type_exprs;
 mod types;
 mod unused;
-mod widening;
 
 #[cfg(test)]
 mod tests;

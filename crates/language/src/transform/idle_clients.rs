@@ -3,8 +3,8 @@
 use crate::program::{CodeId, Expr, Instruction, Program, ThreadKind};
 
 impl Program {
-    /// The program in which the other clients stay at their first `wait any`, after any constant waits. Each of its executions is one of this
-    /// program. `None` if there are no others, or they cannot stay idle.
+    /// The program in which the other clients stay at their first `wait any`, after any constant waits. Each of its
+    /// executions is one of this program. `None` if there are no others, or they cannot stay idle.
     #[must_use]
     pub fn with_idle_clients(&self, active: usize) -> Option<Program> {
         let kind = self.clients.get(active)?.kind;

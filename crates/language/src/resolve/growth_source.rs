@@ -1,4 +1,4 @@
-//! Chooses the line to blame if a range grows in every pass of inference.
+//! Records the line at which an inferred range grows, so that the error in `growth` can show it.
 
 use super::env::Variable;
 use super::growth::{GrowingLocal, Growth};
