@@ -4,7 +4,7 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
+use crate::process::{check_text, directory_with, run, run_in, shows, stdout, unwrapped};
 
 const LABELS: [&str; 7] = [
     "No fault",
@@ -418,8 +418,12 @@ fn a_crashed_process_can_overtake_its_slow_write() {
     let has_passed = |delay: &str| {
         let settings = format!("--set storage-delay={delay} --set only-fault=crash");
         let output = check_reentrant(&settings);
-        assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
-        output.status.success()
+        let has_passed = output.status.success();
+        let (code, report) = unwrapped(&output);
+        assert_eq!(code, i32::from(!has_passed), "{report}");
+        let assumption = "A crashed process comes back only after its write has landed.";
+        assert_eq!(report.contains(assumption), has_passed, "{report}");
+        has_passed
     };
     assert_eq!(["50ms", "1s", "5s"].map(has_passed), [true, false, false]);
 }

@@ -33,6 +33,8 @@ pub struct StorageFaults {
     pub has_restart: bool,
     /// What the model assumes of that restart.
     pub restart_bound: Option<String>,
+    /// Whether the library's work comes back from a crash only after its write has landed.
+    pub has_slow_start_up: bool,
 }
 
 impl StorageFaults {
@@ -43,6 +45,7 @@ impl StorageFaults {
             named,
             has_restart: restart(root).is_ok(),
             restart_bound: table::text(root, "restart-bound").map(str::to_owned),
+            has_slow_start_up: start_up_time(root).is_some(),
         }
     }
 

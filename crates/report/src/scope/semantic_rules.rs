@@ -12,6 +12,12 @@ use crate::hints::evidence::line_of;
 
 pub(crate) const ACTIONS: &str = "each action is atomic, and may happen at any time or never";
 
+/// What the row for a crash assumes of a write that takes less than a second.
+pub(super) fn slow_start_up(model: &Model) -> Option<String> {
+    (model.work.is_some() && model.storage_faults.has_slow_start_up)
+        .then(|| "a crashed process comes back only after its write has landed".to_owned())
+}
+
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
 pub(crate) fn rules(model: &Model) -> Vec<String> {
     let program = &*model.program;
@@ -66,6 +72,7 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
     let rules = rules.chain(of_writes(program).into_iter().map(str::to_string));
     let rules = start_of_tick(program).into_iter().chain(rules);
     rules
+        .chain(slow_start_up(model))
         .chain(annotated(model))
         .chain(unassigned_locals(model))
         .collect()

@@ -7,6 +7,8 @@ use fencepost_language::program::Program;
 use fencepost_loader::{SingleFault, Storage, StorageWork};
 use fencepost_trace::capital;
 
+use super::semantic_rules;
+
 /// What `margin` and `sweep` say of a model with a storage.
 pub const WITHOUT_TABLE: &str = "This answers for the configured faults only; `check` also tries each single fault, and can fail on one.";
 
@@ -57,6 +59,7 @@ fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = S
     let model = &check.plan.model;
     let of_row = |row: &StorageRow| match (row.fault?, row.as_it_is) {
         _ if answer.needs_no_lock => None,
+        (SingleFault::Crash, Cell::Holds) => semantic_rules::slow_start_up(&row.plan.model),
         (SingleFault::CutOff, Cell::Holds) => longest_delay(&row.plan.model.program)
             .map(|time| format!("a message of the lock is at most {time} late")),
         (SingleFault::Restart, Cell::Holds) => model.storage_faults.restart_bound.clone(),
