@@ -55,6 +55,13 @@ pub(crate) const OF_VARIANT_FIXES: StateLimit = StateLimit {
     shares: None,
 };
 
+/// How often the searches for the verdict have expanded a state or zone. A zone is expanded again whenever it grows.
+fn own_work(plan: &CheckPlan) -> u64 {
+    let searches = plan.meter.entries().into_iter();
+    let own = searches.filter(|search| search.purposes.is_empty());
+    own.map(|search| search.work.states).sum()
+}
+
 /// All searches for the fix of one configuration.
 pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
     let (plan, own) = (&check.plan, check.statistics().states);
@@ -64,7 +71,7 @@ pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
     let states = if plan.model.storage.is_some() {
         // Most rules are proved without the lock, and only progress is left.
         200_000
-    } else if by_engine(plan, false, own > 25_000) {
+    } else if by_engine(plan, false, own > 25_000 || own_work(plan) > 200_000) {
         // The maximum would take long, and would rarely be enough for a proof of all properties.
         least
     } else if plan.asked_by_name {

@@ -31,6 +31,9 @@ const FEWEST_CLIENTS: usize = 2;
 /// As advice, a cell that is safe with the fewest clients gets the states of one among so many attempts for the others.
 const ATTEMPTS_WITH_MORE_CLIENTS: usize = 4;
 
+/// As advice, a cell gets fewer states for a service with more servers than this, because each state then takes longer.
+const USUAL_SERVERS: usize = 3;
+
 /// What is known before the cells of a column are searched.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Column {
@@ -130,6 +133,10 @@ impl<'a> Cells<'a> {
     /// Like [`check`]. It first looks for a harm with the fewest clients, while the others stay idle.
     fn check(&mut self, plan: &CheckPlan, harms: &[PropertyId], attempts: usize) -> Cell {
         let purpose = Purpose::Fault(self.only());
+        let services = plan.model.program.services.iter();
+        let servers = services.map(|service| usize::from(service.servers)).max();
+        let servers = servers.filter(|_| self.column.is_advice).unwrap_or(1);
+        let attempts = attempts * servers.div_ceil(USUAL_SERVERS);
         let Some(program) = plan.model.program.with_idle_clients(FEWEST_CLIENTS) else {
             return check(self.session, plan, harms, purpose, attempts);
         };
