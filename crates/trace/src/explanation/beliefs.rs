@@ -238,7 +238,7 @@ fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
 }
 
 /// That a party's thread acts without asking for the lock, or shares that of another thread.
-pub(super) fn never_asks(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
+pub(super) fn has_not_asked(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
     let (program, lock, thread) = (context.program, party.lock?, party.thread?);
     let service = program.locks[usize::from(lock)].service;
     let asks = context
@@ -249,7 +249,7 @@ pub(super) fn never_asks(context: &Context<'_>, party: &Party, all: &[Party]) ->
         .iter()
         .any(|it| it.client == party.client && it.thread != party.thread);
     let text = format!(
-        "{} never asks for {}{}",
+        "{} has not asked for {}{}",
         phrase::thread(program, thread),
         phrase::lock(program, lock),
         if has_sibling { " itself" } else { "" }

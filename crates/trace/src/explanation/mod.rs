@@ -166,7 +166,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<
             facts.extend(beliefs::late_notice(context, party, lost));
             facts.extend(threads::at_loss(context, party, lost));
             facts.extend(threads::long_work(context, party, lost));
-        } else if let Some(fact) = beliefs::never_asks(context, party, parties) {
+        } else if let Some(fact) = beliefs::has_not_asked(context, party, parties) {
             facts.push(fact);
         } else if let Some(hold) = beliefs::without_grant(context, party) {
             facts.extend(hold);
