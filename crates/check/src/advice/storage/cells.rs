@@ -32,7 +32,7 @@ const FEWEST_CLIENTS: usize = 2;
 const ATTEMPTS_WITH_MORE_CLIENTS: usize = 4;
 
 /// As advice, a cell gets fewer states for a service with more servers than this, because each state then takes longer.
-const USUAL_SERVERS: usize = 3;
+const USUAL_SERVERS: usize = 4;
 
 /// What is known before the cells of a column are searched.
 #[derive(Clone, Copy, Default)]
