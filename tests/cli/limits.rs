@@ -127,7 +127,7 @@ fn sweep_cells_share_the_state_limit() {
 #[test]
 #[ignore = "slow"]
 fn a_signal_stops_every_subcommand_with_partial_results() {
-    let large = Large::new(Fencing::Off);
+    let large = Large::new(Fencing::Reads);
     let subcommands: [(&[&str], &str); 5] = [
         (&["check", large.name()], "CUT OFF by an interruption"),
         (
