@@ -89,9 +89,14 @@ fn small_variants_meet_their_expectations() {
                 let verdicts = check
                     .rows()
                     .filter_map(|it| Some((it.id.built_in()?, it.verdict.clone())));
+                let mut expected = expected(&file, &variant.name);
+                // A proof without the lock does not rely on the lock's bounds.
+                if check.without_lock.is_some() {
+                    expected.insert(Property::LostUpdate.name(), "proved");
+                }
                 assert_eq!(
                     words(&verdicts.map(as_example).collect()),
-                    expected(&file, &variant.name),
+                    expected,
                     "{name}, {}",
                     variant.name
                 );
