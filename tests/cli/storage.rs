@@ -234,6 +234,16 @@ fn a_kubernetes_leader_that_takes_back_a_released_lease_keeps_its_old_token() {
     shows(&output, 1, &["FAILED (violated: work-done"]);
 }
 
+#[test]
+#[ignore = "slow"]
+fn a_restarted_hazelcast_client_does_not_get_its_old_fence() {
+    let output = run(
+        "check hazelcast-fenced-lock --storage sql --fencing reads --set storage-delay=1s \
+        --set only-fault=crash",
+    );
+    shows(&output, 0, &["The holder crashes safe"]);
+}
+
 /// Checks each rule of the catalogue's table, for the locks and storages that `is_meant` selects.
 fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
     let rows: Vec<Value> =
