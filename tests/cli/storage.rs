@@ -236,6 +236,32 @@ fn a_kubernetes_leader_that_takes_back_a_released_lease_keeps_its_old_token() {
 
 #[test]
 #[ignore = "slow"]
+fn a_kubernetes_leader_that_shuts_down_must_release_after_its_work() {
+    let line = "check kubernetes-lease --storage sql --set only-fault=none";
+    for (settings, code, row) in [
+        ("release=then-stop-the-work", 0, "No fault safe"),
+        (
+            "release=then-stop-the-work --set stopping=1s",
+            1,
+            "No fault loses an update",
+        ),
+        (
+            "release=then-stop-the-work --set unlock=before-commit",
+            1,
+            "No fault loses an update",
+        ),
+        (
+            "release=after-the-work --set stopping=1s",
+            0,
+            "No fault safe",
+        ),
+    ] {
+        shows(&run(&format!("{line} --set {settings}")), code, &[row]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_restarted_hazelcast_client_does_not_get_its_old_fence() {
     let output = run(
         "check hazelcast-fenced-lock --storage sql --fencing reads --set storage-delay=1s \
