@@ -251,7 +251,7 @@ fn a_kubernetes_leader_that_shuts_down_must_release_after_its_work() {
             "No fault loses an update",
         ),
         (
-            "release=after-the-work --set stopping=1s",
+            "release=after-the-work --set stopping=1s --set storage-delay=200ms",
             0,
             "No fault safe",
         ),
