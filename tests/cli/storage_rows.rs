@@ -187,6 +187,29 @@ fn unlocking_before_the_commit_needs_no_fault() {
 }
 
 #[test]
+fn a_lock_that_is_never_released_fails_under_every_choice_of_rows() {
+    let stuck = OWN_MODEL
+        .replace("ttl = 9\n", "ttl = 9\nexpiry = 'never'\n")
+        .replace("  lock.release\n", "");
+    for rows in ["none", "pause", "none,crash"] {
+        let setting = format!("only-fault={rows}");
+        let options = ["--storage", "sql", "--set", &setting];
+        let failure = ["FAILED (violated: work-done", "The lock can get stuck"];
+        shows(&check_text(&stuck, &options), 1, &failure);
+        let accepting = [&options[..], &["--accept", "work-done"]].concat();
+        shows(&check_text(&stuck, &accepting), 0, &[]);
+    }
+}
+
+#[test]
+fn a_row_says_that_it_leaves_out_progress_under_its_fault() {
+    let line = "check postgres-locks --variant session-lock --storage sql --set only-fault=pause";
+    shows(&run(line), 0, &["progress under faults is not checked"]);
+    let asked = run(&format!("{line} --property work-done"));
+    shows(&asked, 1, &["FAILED (violated: work-done"]);
+}
+
+#[test]
 fn a_named_property_is_vacuous_if_the_work_never_runs() {
     let options = Vec::from_iter("--storage sql --fencing cas --property lost-update".split(' '));
     for (test, code, verdict) in [

@@ -4,7 +4,7 @@
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
 //! 4. [`advice`]: [`examine_acceptance`], [`decide_storage`], [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the
-//!    result, and change no verdict. The table of a storage helps to decide the check.
+//!    result, and change no verdict. The table of a storage and [`require_progress`] help to decide the check.
 //!
 //! [`expectations`] saves the verdicts in the model file.
 
@@ -24,6 +24,7 @@ pub use advice::job::advise_on_jobs;
 pub use advice::job::answer::{JobAnswer, JobFix, JobRow, LostLock};
 pub use advice::results::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use advice::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
+pub use advice::storage::progress::require_progress;
 pub use advice::storage::remedies::advise_on_storage;
 pub use advice::storage::table::{complete_storage_table, decide_storage, prove_rule_first};
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};

@@ -66,7 +66,7 @@ pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckP
     // A request that its thread has abandoned acts like one more client.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
     let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
-    // A row of the table is proved as its cell is, and has no progress to check.
+    // A row of the table is proved as its cell is, and may have no progress to check.
     let is_row = own.model.storage_faults.only.is_some();
     let late = || plan(own, true).filter(|_| is_row && !own.has_any_clients());
     let alone = prompt.or_else(late)?;

@@ -225,8 +225,7 @@ pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
 }
 
 impl Model {
-    /// By default, the data and the work decide the check, with the model's own properties. A row of
-    /// the table asks only about the data, since no lock makes progress under a fault that never ends.
+    /// By default, the data and the work decide the check, with the model's own properties.
     pub(crate) fn with_storage(
         mut self,
         storage: Storage,
@@ -247,7 +246,7 @@ impl Model {
         let stated = stated.chain(repeats.then_some(Property::DuplicateEffect.into()));
         let stated = stated.filter(|id| self.why_inapplicable(*id).is_none());
         let mut required = Vec::from_iter(required.into_iter().chain(stated));
-        if self.storage_faults.only.is_some() {
+        if !self.storage_faults.judges_progress() {
             required.retain(|id| !id.is_liveness(&self.program));
         }
         Ok(self.requiring(&required))

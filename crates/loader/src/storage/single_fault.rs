@@ -49,6 +49,13 @@ impl StorageFaults {
         }
     }
 
+    /// Whether progress helps to decide the check. The row of a fault asks only about the data, since no lock
+    /// makes progress under a fault that never ends.
+    #[must_use]
+    pub fn judges_progress(&self) -> bool {
+        matches!(self.only, None | Some(SingleFault::None))
+    }
+
     /// Whether `only-fault` leaves out this row.
     #[must_use]
     pub fn leave_out(&self, fault: SingleFault) -> bool {

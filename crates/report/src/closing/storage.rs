@@ -2,7 +2,8 @@
 
 use fencepost_check::plan::faults;
 use fencepost_check::{
-    Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, StorageRow, WithoutLock,
+    Assessment, Cell, CheckResult, Conclusion, PropertyResult, Status, StorageAnswer, StorageRow,
+    WithoutLock,
 };
 use fencepost_document::wording::listed;
 use fencepost_loader::{HARMS, Override, SingleFault, Storage};
@@ -321,6 +322,10 @@ fn scope(check: &CheckResult) -> String {
         parts.extend(
             pass::durations(check).map(|text| text.to_lowercase().trim_end_matches('.').to_owned()),
         );
+        let is_progress = |row: &PropertyResult| row.check().is_progress();
+        if !check.plan.model.storage_faults.judges_progress() && !check.rows().any(is_progress) {
+            parts.push("progress under faults is not checked".to_owned());
+        }
         parts.push(storage_bounds(check));
     }
     parts.join("; ") + " (--verbose has all properties and assumptions)"

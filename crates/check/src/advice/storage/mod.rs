@@ -5,6 +5,7 @@ pub(crate) mod answer;
 mod cells;
 mod configured;
 pub(crate) mod lost_lock;
+pub(crate) mod progress;
 pub(crate) mod remedies;
 mod restore;
 pub(crate) mod table;

@@ -15,7 +15,7 @@ use crate::run::session::{Backend, Session};
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
-fn has_table(plan: &CheckPlan) -> bool {
+pub(super) fn has_table(plan: &CheckPlan) -> bool {
     plan.model.storage.is_some() && !plan.checks_expectations()
 }
 
@@ -53,20 +53,25 @@ pub fn complete_storage_table(check: &mut CheckResult, session: &mut Session) {
     let Some(mut answer) = check.storage_answer.take_if(|own| own.rows.is_empty()) else {
         return;
     };
-    if session.budget.is_reserved() {
-        with_half(session, |session| fill(&mut answer, check, session));
-    } else {
-        fill(&mut answer, check, session);
-    }
+    sharing_time(session, |session| fill(&mut answer, check, session));
     check.storage_answer = Some(answer);
 }
 
-/// Leaves half of the time to the searches that are waiting.
-fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) {
+/// Leaves half of the time to the searches that are waiting, if there are any.
+pub(super) fn sharing_time<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T {
+    if session.budget.is_reserved() {
+        with_half(session, run)
+    } else {
+        run(session)
+    }
+}
+
+fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T {
     let half = session.budget.half();
     let whole = std::mem::replace(&mut session.budget, half);
-    run(session);
+    let result = run(session);
     session.budget = whole;
+    result
 }
 
 fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) {
