@@ -3,7 +3,7 @@
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 
-use crate::server::{Server, command, request, send};
+use crate::server::{Server, command, request};
 
 #[test]
 fn a_ui_directory_in_the_working_directory_is_not_served() {
@@ -95,7 +95,7 @@ fn no_port_shows_the_model_to_another_host() {
     for port in ports {
         for route in ["/.status", "/.states/", "/.states/0"] {
             let head = format!("GET {route} HTTP/1.0\r\nHost: other.example");
-            let response = send(([127, 0, 0, 1], port).into(), &head);
+            let response = crate::server::send(([127, 0, 0, 1], port).into(), &head);
             assert!(
                 !response.contains("lost-update"),
                 "{port}{route}: {response}"

@@ -2,7 +2,7 @@
 
 use std::process::Output;
 
-use crate::process::{directory_with, run_in, shows, stdout, with_file};
+use crate::process::{directory_with, run_in, shows, with_file};
 
 /// A reads, and pauses for `ticks`. Its lease ends, B writes, and then A overwrites that.
 fn long_pause(ticks: u32) -> String {
@@ -56,6 +56,7 @@ prompt = { whenever = "store.delay is running and left of store.delay < 200", ev
 mod memory {
     use super::*;
     use crate::cli::limits::{limited, peak};
+    use crate::process::stdout;
 
     #[test]
     #[ignore = "slow"]
