@@ -13,8 +13,9 @@ const [browser, { url, close }] = await Promise.all([launch(), serve()]);
 /** Opens the page in a new profile, and waits for the report. */
 async function visit(address) {
   const page = await browser.newPage();
-  // The report is the only message to a window. Polling for it would slow the page down.
+  // The report is the only message to the frame. Polling for it would slow the page down.
   await page.addInitScript(() => {
+    if (window === top) return;
     const afterPaint = (call) => requestAnimationFrame(() => setTimeout(call));
     addEventListener("message", () => setTimeout(() => afterPaint(() => console.info("painted"))));
   });
