@@ -194,7 +194,11 @@ fn a_lock_that_is_never_released_fails_under_every_choice_of_rows() {
     for rows in ["none", "pause", "none,crash"] {
         let setting = format!("only-fault={rows}");
         let options = ["--storage", "sql", "--set", &setting];
-        let failure = ["FAILED (violated: work-done", "The lock can get stuck"];
+        let failure = [
+            "FAILED (violated: work-done",
+            "The lock can get stuck",
+            "The data is safe",
+        ];
         shows(&check_text(&stuck, &options), 1, &failure);
         let accepting = [&options[..], &["--accept", "work-done"]].concat();
         shows(&check_text(&stuck, &accepting), 0, &[]);

@@ -1,6 +1,7 @@
 //! Checks progress without faults, where `only-fault` leaves it out of the check itself.
 
 use fencepost_loader::SingleFault;
+use fencepost_semantics::property::PropertyId;
 
 use super::table::{has_table, sharing_time};
 use crate::plan::check_plan::CheckPlan;
@@ -8,7 +9,7 @@ use crate::run::session::{SearchError, Session};
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
-/// Replaces a passing check under one fault by that of progress without faults, unless that is proved.
+/// Replaces a passing check under one fault by the check without faults, unless that proves progress.
 /// A lock that gets stuck by itself would otherwise pass, since it harms no data.
 ///
 /// # Errors
@@ -17,7 +18,10 @@ pub fn require_progress(check: &mut CheckResult, session: &mut Session) -> Resul
     let has_passed = check.conclusion_without_warnings() == Conclusion::Holds;
     if let Some(plan) = has_passed.then(|| without_faults(&check.plan)).flatten() {
         let progress = sharing_time(session, |session| session.check_one(plan, None))?;
-        if progress.error.is_some() || progress.rows().any(|row| !row.verdict.is_proof()) {
+        let is_proved = (progress.rows())
+            .filter(|row| requires_progress(&progress.plan, row.id))
+            .all(|row| row.verdict.is_proof());
+        if progress.error.is_some() || !is_proved {
             *check = progress;
         }
     }
@@ -32,7 +36,11 @@ fn without_faults(base: &CheckPlan) -> Option<CheckPlan> {
     let mut plan = base.with_settings(base.file.as_deref()?, &[setting]).ok()?;
     plan.file.clone_from(&base.file);
     plan.accept(&base.accepted);
-    plan.properties = Vec::from_iter(plan.deciding.iter().copied());
-    (plan.properties).retain(|id| id.is_liveness(&plan.model.program));
-    (!plan.properties.is_empty()).then_some(plan)
+    // The properties of the data stay in, because this check may become the report.
+    let asks_progress = (plan.properties.iter()).any(|id| requires_progress(&plan, *id));
+    asks_progress.then_some(plan)
+}
+
+fn requires_progress(plan: &CheckPlan, id: PropertyId) -> bool {
+    plan.deciding.contains(&id) && id.is_liveness(&plan.model.program)
 }
