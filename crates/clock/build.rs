@@ -16,7 +16,7 @@ fn main() {
     }
     let directory = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
     let mut build = cc::Build::new();
-    let compiler = build.debug(false).pic(true).get_compiler();
+    let compiler = build.std("gnu23").debug(false).pic(true).get_compiler();
     let status = compiler
         .to_command()
         .args(
@@ -41,11 +41,11 @@ fn main() {
     if !has_image {
         std::fs::write(image, []).expect("OUT_DIR is writable");
     }
-    // An old glibc lacks some of the functions. The other commands do not need them.
+    // An old compiler lacks C23, and an old glibc some of the functions. The other commands need neither.
     match status.is_ok_and(|it| it.success()) {
         true => println!("cargo::rustc-cfg=virtual_time\ncargo::metadata=supported=1"),
         false => println!(
-            "cargo::warning=the preloaded library does not compile, so `fencepost test` will not run"
+            "cargo::warning=the preloaded library does not compile, so `fencepost test` will not run; it needs GCC 16"
         ),
     }
 }

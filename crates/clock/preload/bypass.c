@@ -64,7 +64,7 @@ long syscall(long number, ...) {
         return connect((int)arguments[0], (const struct sockaddr *)arguments[1], (socklen_t)arguments[2]);
     case SYS_futex: {
         int operation = (int)arguments[1] & FUTEX_CMD_MASK;
-        if ((operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && arguments[3] != 0 && page() != NULL) {
+        if ((operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && arguments[3] != 0 && page() != nullptr) {
             return wait_for_futex(arguments, operation == FUTEX_WAIT_BITSET);
         }
     }

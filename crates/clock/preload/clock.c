@@ -37,13 +37,13 @@ static struct page *shared_page;
 
 /* Allocators read the clock before constructors run, so this maps the page on first use, and does not allocate. */
 struct page *page(void) {
-    if (shared_page == NULL) {
+    if (shared_page == nullptr) {
         const char *path = getenv("FENCEPOST_CLOCK");
-        long file = path == NULL ? -1 : KERNEL(SYS_openat, AT_FDCWD, (long)path, O_RDWR);
+        long file = path == nullptr ? -1 : KERNEL(SYS_openat, AT_FDCWD, (long)path, O_RDWR);
         if (file >= 0) {
-            void *memory = mmap(NULL, sizeof(struct page), PROT_READ | PROT_WRITE, MAP_SHARED, (int)file, 0);
+            void *memory = mmap(nullptr, sizeof(struct page), PROT_READ | PROT_WRITE, MAP_SHARED, (int)file, 0);
             KERNEL(SYS_close, file);
-            shared_page = memory == MAP_FAILED ? NULL : memory;
+            shared_page = memory == MAP_FAILED ? nullptr : memory;
         }
     }
     return shared_page;
@@ -57,14 +57,14 @@ struct page *page(void) {
 #define NO_TIMER INT64_C(-1)
 
 /* Other models of thread-local storage may allocate. */
-static _Thread_local struct zero_waits {
+static thread_local struct zero_waits {
     bool has_read_clock;
     int repeats, blocks;
     int64_t until;
 } zero_waits __attribute__((tls_model("initial-exec")));
 
 void note_call(enum call call) {
-    if (page() != NULL && !(page()->calls & 1U << call)) {
+    if (page() != nullptr && !(page()->calls & 1U << call)) {
         page()->calls |= 1U << call;
     }
 }
@@ -100,7 +100,7 @@ int sched_yield(void) {
 /* Processes */
 
 static void die_with_parent(void) {
-    if (page() != NULL) {
+    if (page() != nullptr) {
         prctl(PR_SET_PDEATHSIG, page()->death_signal);
     }
 }
@@ -133,9 +133,9 @@ int setpgid(pid_t process, pid_t group) {
 }
 
 __attribute__((constructor)) static void attach(void) {
-    if (page() != NULL) {
+    if (page() != nullptr) {
         die_with_parent();
-        pthread_atfork(before_fork, NULL, after_fork_in_child);
+        pthread_atfork(before_fork, nullptr, after_fork_in_child);
     }
 }
 
@@ -143,8 +143,8 @@ void *next_definition(const char *name) {
     /* Two functions have an older version, which dlsym prefers before glibc 2.36. */
     void *function = strcmp(name, "pthread_cond_timedwait") == 0 ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2")
                      : strcmp(name, "timer_settime") == 0        ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.3")
-                                                                 : NULL;
-    return function != NULL ? function : dlsym(RTLD_NEXT, name);
+                                                                 : nullptr;
+    return function != nullptr ? function : dlsym(RTLD_NEXT, name);
 }
 
 /* Reading the time */
@@ -173,7 +173,7 @@ static int64_t time_until(const struct timespec *deadline) {
 }
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
-    if (page() == NULL || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) {
+    if (page() == nullptr || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) {
         return (int)KERNEL(SYS_clock_gettime, clock, (long)time);
     }
     note_call(CALL_CLOCK);
@@ -187,7 +187,7 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     *time = timeval_of(nanoseconds(&now));
-    if (zone != NULL) {
+    if (zone != nullptr) {
         *(struct timezone *)zone = (struct timezone){0, 0};
     }
     return 0;
@@ -196,7 +196,7 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
 time_t time(time_t *result) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
-    if (result != NULL) {
+    if (result != nullptr) {
         *result = now.tv_sec;
     }
     return now.tv_sec;
@@ -228,11 +228,11 @@ static void interrupt_wait(int signal) {
 
 /* Runtimes reset handlers and block signals as they like, so each wait sets up its signal again. */
 static struct timer *start_timer(int64_t duration) {
-    sigaction(WAKE_SIGNAL, &(struct sigaction){.sa_handler = interrupt_wait}, NULL);
+    sigaction(WAKE_SIGNAL, &(struct sigaction){.sa_handler = interrupt_wait}, nullptr);
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, WAKE_SIGNAL);
-    pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+    pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
     return claim_timer(KERNEL(SYS_gettid, 0), duration, WAKE_SIGNAL);
 }
 
@@ -244,8 +244,8 @@ static bool stop_timer(struct timer *timer) {
 }
 
 static const sigset_t *allow_wake_signal(const sigset_t *mask, sigset_t *copy) {
-    if (mask == NULL) {
-        return NULL;
+    if (mask == nullptr) {
+        return nullptr;
     }
     *copy = *mask;
     sigdelset(copy, WAKE_SIGNAL);
@@ -257,18 +257,18 @@ static const sigset_t *allow_wake_signal(const sigset_t *mask, sigset_t *copy) {
 static int is_jvm(struct dl_phdr_info *library, size_t size, void *data) {
     (void)size;
     (void)data;
-    return strstr(library->dlpi_name, "/libjvm.so") != NULL;
+    return strstr(library->dlpi_name, "/libjvm.so") != nullptr;
 }
 
 int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, struct timespec *remaining) {
     REAL(clock_nanosleep)
-    if (page() == NULL) {
+    if (page() == nullptr) {
         return real(clock, flags, time, remaining);
     }
     int64_t duration = timer_for(CALL_SLEEP, flags & TIMER_ABSTIME ? time_until(time) : nanoseconds(time));
     /* A short sleep of a server or a JVM waits for another thread, which may spin meanwhile, as at a safepoint. Java's
      * own sleeps use condition variables. In other programs a short sleep may well wait for the clock. */
-    if (duration == NO_TIMER || (duration < MILLISECOND && (page()->is_server || dl_iterate_phdr(is_jvm, NULL)))) {
+    if (duration == NO_TIMER || (duration < MILLISECOND && (page()->is_server || dl_iterate_phdr(is_jvm, nullptr)))) {
         KERNEL(SYS_sched_yield, 0);
         return 0;
     }
@@ -278,7 +278,7 @@ int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, str
     if (stop_timer(timer) || deadline <= page()->now) {
         return 0;
     }
-    if (remaining != NULL && !(flags & TIMER_ABSTIME)) {
+    if (remaining != nullptr && !(flags & TIMER_ABSTIME)) {
         int64_t left = deadline - page()->now;
         *remaining = (struct timespec){left / SECOND, left % SECOND};
     }
@@ -296,7 +296,7 @@ int nanosleep(const struct timespec *duration, struct timespec *remaining) {
 
 int usleep(useconds_t microseconds) {
     int64_t duration = microseconds * MICROSECOND;
-    return nanosleep(&(struct timespec){duration / SECOND, duration % SECOND}, NULL);
+    return nanosleep(&(struct timespec){duration / SECOND, duration % SECOND}, nullptr);
 }
 
 unsigned sleep(unsigned seconds) {
@@ -308,12 +308,12 @@ unsigned sleep(unsigned seconds) {
 
 static struct timespec *timespec_of_milliseconds(int milliseconds, struct timespec *time) {
     *time = (struct timespec){milliseconds / 1000, milliseconds % 1000 * MILLISECOND};
-    return milliseconds < 0 ? NULL : time;
+    return milliseconds < 0 ? nullptr : time;
 }
 
 /* A wait without a timeout needs no timer either. */
 static int64_t timer_for_files(enum call call, const struct timespec *timeout) {
-    if (page() == NULL || timeout == NULL) {
+    if (page() == nullptr || timeout == nullptr) {
         zero_waits.repeats = 0;
         return NO_TIMER;
     }
@@ -328,13 +328,13 @@ int ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout, co
     }
     sigset_t copy;
     struct timer *timer = start_timer(duration);
-    int result = real(files, count, NULL, allow_wake_signal(mask, &copy));
+    int result = real(files, count, nullptr, allow_wake_signal(mask, &copy));
     return stop_timer(timer) && result < 0 ? 0 : result;
 }
 
 int poll(struct pollfd *files, nfds_t count, int milliseconds) {
     struct timespec timeout;
-    return ppoll(files, count, timespec_of_milliseconds(milliseconds, &timeout), NULL);
+    return ppoll(files, count, timespec_of_milliseconds(milliseconds, &timeout), nullptr);
 }
 
 /* What `poll` becomes in a program that is compiled with _FORTIFY_SOURCE. */
@@ -359,12 +359,12 @@ int epoll_pwait(int epoll, struct epoll_event *events, int count, int millisecon
 }
 
 int epoll_wait(int epoll, struct epoll_event *events, int count, int milliseconds) {
-    return epoll_pwait(epoll, events, count, milliseconds, NULL);
+    return epoll_pwait(epoll, events, count, milliseconds, nullptr);
 }
 
 int epoll_pwait2(int epoll, struct epoll_event *events, int count, const struct timespec *timeout,
                  const sigset_t *mask) {
-    int64_t milliseconds = timeout == NULL ? -1 : (nanoseconds(timeout) + MILLISECOND - 1) / MILLISECOND;
+    int64_t milliseconds = timeout == nullptr ? -1 : (nanoseconds(timeout) + MILLISECOND - 1) / MILLISECOND;
     return epoll_pwait(epoll, events, count, milliseconds > INT_MAX ? -1 : (int)milliseconds, mask);
 }
 
@@ -377,7 +377,7 @@ int pselect(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *
     }
     sigset_t copy;
     struct timer *timer = start_timer(duration);
-    int result = real(count, reads, writes, errors, NULL, allow_wake_signal(mask, &copy));
+    int result = real(count, reads, writes, errors, nullptr, allow_wake_signal(mask, &copy));
     /* An interrupted call leaves the sets as they were; one without a wait clears them. */
     return stop_timer(timer) && result < 0 ? real(count, reads, writes, errors, &(struct timespec){0, 0}, mask) : result;
 }
@@ -385,12 +385,13 @@ int pselect(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *
 int select(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *restrict errors,
            struct timeval *restrict timeout) {
     REAL(select)
-    if (page() == NULL || timeout == NULL) {
+    if (page() == nullptr || timeout == nullptr) {
         return real(count, reads, writes, errors, timeout);
     }
     int64_t duration = nanoseconds_of_timeval(timeout);
     int64_t deadline = page()->now + duration;
-    int result = pselect(count, reads, writes, errors, &(struct timespec){duration / SECOND, duration % SECOND}, NULL);
+    struct timespec limit = {duration / SECOND, duration % SECOND};
+    int result = pselect(count, reads, writes, errors, &limit, nullptr);
     *timeout = timeval_of(deadline > page()->now ? deadline - page()->now : 0);
     return result;
 }
@@ -398,11 +399,11 @@ int select(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *r
 /* Waiting for the disk. A server is killed, but its machine is not, so its writes survive without that. */
 
 int fsync(int file) {
-    return page() != NULL && page()->is_server ? 0 : (int)KERNEL(SYS_fsync, file);
+    return page() != nullptr && page()->is_server ? 0 : (int)KERNEL(SYS_fsync, file);
 }
 
 int fdatasync(int file) {
-    return page() != NULL && page()->is_server ? 0 : (int)KERNEL(SYS_fdatasync, file);
+    return page() != nullptr && page()->is_server ? 0 : (int)KERNEL(SYS_fdatasync, file);
 }
 
 /* Waiting for other threads */
@@ -412,7 +413,7 @@ static const struct timespec long_ago;
 /* Makes `call`, whose absolute timeout is the variable `deadline`. Returns its result at once if there is no virtual
  * wait, and otherwise declares `result` and `has_expired`. */
 #define WAIT_UNTIL_DEADLINE(call)                                                                                      \
-    if (page() == NULL) {                                                                                              \
+    if (page() == nullptr) {                                                                                           \
         return call;                                                                                                   \
     }                                                                                                                  \
     int64_t duration = timer_for(CALL_FUTEX, time_until(deadline));                                                    \
@@ -481,11 +482,11 @@ long wait_for_futex(const long arguments[6], bool is_absolute) {
 /* Alarms. One that repeats stays real, like the kernel's other timers, and the harness is told while it is set. */
 
 static bool is_armed(const struct itimerspec *value) {
-    return value != NULL && nanoseconds(&value->it_value) > 0;
+    return value != nullptr && nanoseconds(&value->it_value) > 0;
 }
 
 static void note_real_timer(int64_t call, bool is_set) {
-    if (page() != NULL && (is_set || page()->real_timer == call)) {
+    if (page() != nullptr && (is_set || page()->real_timer == call)) {
         page()->real_timer = is_set ? call : 0;
     }
 }
@@ -504,17 +505,17 @@ int timer_settime(timer_t timer, int flags, const struct itimerspec *restrict va
 
 int setitimer(__itimer_which_t which, const struct itimerval *restrict value, struct itimerval *restrict previous) {
     REAL(setitimer)
-    if (which == ITIMER_REAL && value != NULL) {
+    if (which == ITIMER_REAL && value != nullptr) {
         note_real_timer(SYS_setitimer, timerisset(&value->it_value) && timerisset(&value->it_interval));
     }
-    if (page() == NULL || which != ITIMER_REAL || value == NULL || timerisset(&value->it_interval)) {
+    if (page() == nullptr || which != ITIMER_REAL || value == nullptr || timerisset(&value->it_interval)) {
         return real(which, value, previous);
     }
     int result = real(which, &(struct itimerval){{0, 0}, {0, 0}}, previous);
     int64_t process = getpid();
     for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
         if (timer->thread == process && timer->signal == SIGALRM) {
-            if (previous != NULL && timer->deadline > page()->now) {
+            if (previous != nullptr && timer->deadline > page()->now) {
                 previous->it_value = timeval_of(timer->deadline - page()->now);
             }
             timer->thread = 0;

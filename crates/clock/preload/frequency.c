@@ -18,7 +18,7 @@ int open(const char *path, int flags, ...) {
     va_end(arguments);
     /* Allocators open files while they start, so this must not look up a symbol. */
     int file = openat(AT_FDCWD, path, flags, mode);
-    if (file < 0 && errno == ENOENT && strcmp(path, FREQUENCY_FILE) == 0 && page() != NULL) {
+    if (file < 0 && errno == ENOENT && strcmp(path, FREQUENCY_FILE) == 0 && page() != nullptr) {
         file = memfd_create("frequency", MFD_CLOEXEC);
         KERNEL(SYS_pwrite64, file, (long)KILOHERTZ, sizeof KILOHERTZ - 1, 0);
     }

@@ -7,7 +7,7 @@
 #include <sys/sysmacros.h>
 
 ssize_t getrandom(void *buffer, size_t length, unsigned flags) {
-    if (page() == NULL || page()->random_state == 0) {
+    if (page() == nullptr || page()->random_state == 0) {
         return KERNEL(SYS_getrandom, (long)buffer, (long)length, flags);
     }
     for (size_t index = 0; index < length; index++) {
@@ -42,6 +42,6 @@ uint32_t arc4random_uniform(uint32_t bound) {
 /* Whether the file is /dev/random or /dev/urandom, in a process with a seed. */
 bool is_seeded_device(int file) {
     struct stat status;
-    return page() != NULL && page()->random_state != 0 && fstat(file, &status) == 0 && S_ISCHR(status.st_mode) &&
+    return page() != nullptr && page()->random_state != 0 && fstat(file, &status) == 0 && S_ISCHR(status.st_mode) &&
            (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
 }

@@ -6,7 +6,6 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -46,7 +45,7 @@ struct page {
 };
 
 #pragma GCC visibility push(hidden)
-/* NULL if the process has no virtual clock. */
+/* nullptr if the process has no virtual clock. */
 struct page *page(void);
 void *next_definition(const char *name);
 void note_call(enum call call);
@@ -60,7 +59,7 @@ bool is_seeded_device(int file);
 
 /* Declares `real`, the function that this one replaces. */
 #define REAL(name)                                                                                                     \
-    static __typeof__(name) *_Atomic real;                                                                             \
-    if (real == NULL) {                                                                                                \
-        real = (__typeof__(name) *)next_definition(#name);                                                             \
+    static typeof(name) *_Atomic real;                                                                                 \
+    if (real == nullptr) {                                                                                             \
+        real = (typeof(name) *)next_definition(#name);                                                                 \
     }

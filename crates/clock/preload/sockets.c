@@ -31,7 +31,7 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     const struct sockaddr *address = argument.__sockaddr__;
     int type = 0;
     getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
-    if (page() == NULL) {
+    if (page() == nullptr) {
         return (int)KERNEL(SYS_connect, socket, (long)address, length);
     }
     if (type != SOCK_STREAM || (address->sa_family != AF_INET && address->sa_family != AF_INET6)) {
@@ -66,7 +66,7 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
 
 /* Accepted connections inherit the option. */
 int listen(int socket, int backlog) {
-    if (page() != NULL) {
+    if (page() != nullptr) {
         setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     }
     return (int)KERNEL(SYS_listen, socket, backlog);
@@ -77,7 +77,7 @@ int setsockopt(int file, int level, int option, const void *value, socklen_t len
     int result = (int)KERNEL(SYS_setsockopt, file, level, option, (long)value, length);
     bool is_timeout = level == SOL_SOCKET && (option == SO_RCVTIMEO || option == SO_SNDTIMEO);
     struct stat status;
-    if (result == 0 && is_timeout && page() != NULL && fstat(file, &status) == 0) {
+    if (result == 0 && is_timeout && page() != nullptr && fstat(file, &status) == 0) {
         const struct timeval *timeout = value;
         page()->timed_sockets[option == SO_SNDTIMEO][file % SOCKETS] = timerisset(timeout) ? status.st_ino : 0;
     }
@@ -87,7 +87,7 @@ int setsockopt(int file, int level, int option, const void *value, socklen_t len
 /* Spends a socket's SO_RCVTIMEO in virtual time. Returns false, with errno set, if the call must fail. */
 static bool wait_for_input(enum call call, int file, int flags) {
     note_call(call);
-    if (page() == NULL || page()->is_server || flags & (MSG_DONTWAIT | MSG_ERRQUEUE | MSG_OOB)) {
+    if (page() == nullptr || page()->is_server || flags & (MSG_DONTWAIT | MSG_ERRQUEUE | MSG_OOB)) {
         return true;
     }
     int previous_error = errno;
@@ -99,7 +99,7 @@ static bool wait_for_input(enum call call, int file, int flags) {
     }
     struct timespec duration;
     TIMEVAL_TO_TIMESPEC(&timeout, &duration);
-    int ready = ppoll(&(struct pollfd){file, POLLIN, 0}, 1, &duration, NULL);
+    int ready = ppoll(&(struct pollfd){file, POLLIN, 0}, 1, &duration, nullptr);
     if (ready == 0) {
         errno = EAGAIN;
     }

@@ -12,7 +12,6 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -78,14 +77,14 @@ static void *sleep_in_thread(void *result) {
 static void *set_after_short_sleep(void *flag) {
     usleep(1);
     *(_Atomic bool *)flag = true;
-    return NULL;
+    return nullptr;
 }
 
 /* Like a handshake in HotSpot. The library is a copy of this file. */
 static bool spin_for_sleeping_thread(void) {
     _Atomic bool is_done = false;
     pthread_t thread;
-    if (dlopen("libjvm.so", RTLD_NOW) == NULL || pthread_create(&thread, NULL, set_after_short_sleep, &is_done)) {
+    if (dlopen("libjvm.so", RTLD_NOW) == nullptr || pthread_create(&thread, nullptr, set_after_short_sleep, &is_done)) {
         return false;
     }
     while (!is_done) {
@@ -119,14 +118,15 @@ static bool wait_by(const char *name) {
 
     CASE("sleep", sleep(SECONDS) == 0);
     CASE("usleep", usleep(SECONDS * 1000000) == 0);
-    CASE("nanosleep", nanosleep(&span, NULL) == 0);
-    CASE("until-monotonic", clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, deadline(CLOCK_MONOTONIC), NULL) == 0);
-    CASE("until-realtime", clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, deadline(CLOCK_REALTIME), NULL) == 0);
-    CASE("thrd_sleep", thrd_sleep(&span, NULL) == 0);
-    CASE("poll", poll(NULL, 0, SECONDS * 1000) == 0);
-    CASE("ppoll", ppoll(NULL, 0, &span, &all) == 0);
-    CASE("select", !select(input + 1, &files, NULL, NULL, &interval) && !FD_ISSET(input, &files) && !interval.tv_sec);
-    CASE("pselect", pselect(input + 1, &files, NULL, NULL, &span, &all) == 0 && !FD_ISSET(input, &files));
+    CASE("nanosleep", nanosleep(&span, nullptr) == 0);
+    CASE("until-monotonic", clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, deadline(CLOCK_MONOTONIC), nullptr) == 0);
+    CASE("until-realtime", clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, deadline(CLOCK_REALTIME), nullptr) == 0);
+    CASE("thrd_sleep", thrd_sleep(&span, nullptr) == 0);
+    CASE("poll", poll(nullptr, 0, SECONDS * 1000) == 0);
+    CASE("ppoll", ppoll(nullptr, 0, &span, &all) == 0);
+    CASE("select",
+         !select(input + 1, &files, nullptr, nullptr, &interval) && !FD_ISSET(input, &files) && !interval.tv_sec);
+    CASE("pselect", pselect(input + 1, &files, nullptr, nullptr, &span, &all) == 0 && !FD_ISSET(input, &files));
     CASE("epoll_wait", epoll_wait(epoll, &event, 1, SECONDS * 1000) == 0);
     CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, SECONDS * 1000, &all) == 0);
     CASE("cond_timedwait", pthread_cond_timedwait(&condition, &mutex, deadline(CLOCK_REALTIME)) == ETIMEDOUT);
@@ -136,28 +136,29 @@ static bool wait_by(const char *name) {
          pthread_cond_clockwait(&condition, &mutex, CLOCK_MONOTONIC, deadline(CLOCK_MONOTONIC)) == ETIMEDOUT);
     CASE("mutex_timedlock", pthread_mutex_timedlock(&mutex, deadline(CLOCK_REALTIME)) == ETIMEDOUT);
     CASE("sem_timedwait", FAILS(sem_timedwait(&semaphore, deadline(CLOCK_REALTIME)), ETIMEDOUT));
-    CASE("sigtimedwait", FAILS(sigtimedwait(&all, NULL, &span), EAGAIN));
+    CASE("sigtimedwait", FAILS(sigtimedwait(&all, nullptr, &span), EAGAIN));
     CASE("futex", FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &span), ETIMEDOUT));
     CASE("futex-until",
-         FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_BITSET, 0, deadline(CLOCK_MONOTONIC), NULL, -1), ETIMEDOUT));
-    CASE("syscall-nanosleep", syscall(SYS_nanosleep, &span, NULL) == 0);
-    CASE("syscall-ppoll", syscall(SYS_ppoll, NULL, 0, &span, NULL, 0) == 0);
+         FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_BITSET, 0, deadline(CLOCK_MONOTONIC), nullptr, -1), ETIMEDOUT));
+    CASE("syscall-nanosleep", syscall(SYS_nanosleep, &span, nullptr) == 0);
+    CASE("syscall-ppoll", syscall(SYS_ppoll, nullptr, 0, &span, nullptr, 0) == 0);
     CASE("read", FAILS(read(input, bytes, 1), EAGAIN));
     CASE("readv", FAILS(readv(input, &part, 1), EAGAIN));
     CASE("recv", FAILS(recv(input, bytes, 1, MSG_DONTWAIT), EAGAIN) && FAILS(recv(input, bytes, 1, 0), EAGAIN));
-    CASE("recvfrom", FAILS(recvfrom(dup(input), bytes, 1, 0, NULL, NULL), EAGAIN));
+    CASE("recvfrom", FAILS(recvfrom(dup(input), bytes, 1, 0, nullptr, nullptr), EAGAIN));
     CASE("recvmsg", FAILS(recvmsg(input, &message, 0), EAGAIN));
     CASE("fgetc", FAILS(fgetc(fdopen(input, "r")), EAGAIN));
     CASE("send", send(silent_socket(SO_SNDTIMEO), bytes, sizeof bytes, 0) > 0);
     CASE("alarm", alarm(7) == 0 && alarm(SECONDS) == 7 && FAILS(pause(), EINTR));
-    CASE("setitimer", !setitimer(ITIMER_REAL, &(struct itimerval){.it_value = interval}, NULL) && pause());
-    CASE("repeating", !setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL) && pause());
-    CASE("timerfd", !timerfd_settime(timerfd_create(CLOCK_MONOTONIC, 0), 0, &once, NULL) && pause());
-    CASE("timer", !timer_create(CLOCK_MONOTONIC, NULL, &timer) && !timer_settime(timer, 0, &once, NULL) && pause());
-    CASE("blocked-signals", sigprocmask(SIG_BLOCK, &all, NULL) == 0 && sleep(SECONDS) == 0);
+    CASE("setitimer", !setitimer(ITIMER_REAL, &(struct itimerval){.it_value = interval}, nullptr) && pause());
+    CASE("repeating", !setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, nullptr) && pause());
+    CASE("timerfd", !timerfd_settime(timerfd_create(CLOCK_MONOTONIC, 0), 0, &once, nullptr) && pause());
+    CASE("timer",
+         !timer_create(CLOCK_MONOTONIC, nullptr, &timer) && !timer_settime(timer, 0, &once, nullptr) && pause());
+    CASE("blocked-signals", sigprocmask(SIG_BLOCK, &all, nullptr) == 0 && sleep(SECONDS) == 0);
     CASE("ignored-signal", sleep_through(SIGUSR1, SIG_IGN) == 0);
     CASE("handled-signal", sleep_through(SIGRTMIN, do_nothing) == 70 && sleep(70) == 0);
-    CASE("thread", !pthread_create(&thread, NULL, sleep_in_thread, NULL) && !pthread_join(thread, NULL));
+    CASE("thread", !pthread_create(&thread, nullptr, sleep_in_thread, nullptr) && !pthread_join(thread, nullptr));
     CASE("jvm-handshake", spin_for_sleeping_thread() && sleep(SECONDS) == 0);
     CASE("short-sleep", usleep(1) == 0 && usleep(SECONDS * 1000000 - 1000) == 0);
     CASE("child", system("sleep 100") == 0);
@@ -170,12 +171,12 @@ static bool wait_for_no_time(const char *name, int epoll) {
     int word = 0;
     sem_t semaphore;
     sem_init(&semaphore, 0, 0);
-    CASE("poll", poll(NULL, 0, 0) == 0);
-    CASE("select", select(0, NULL, NULL, NULL, &(struct timeval){0, 0}) == 0);
+    CASE("poll", poll(nullptr, 0, 0) == 0);
+    CASE("select", select(0, nullptr, nullptr, nullptr, &(struct timeval){0, 0}) == 0);
     CASE("epoll_wait", epoll_wait(epoll, &event, 1, 0) == 0);
-    CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, 0, NULL) == 0);
+    CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, 0, nullptr) == 0);
     /* With a second of timer slack, the harness is sure to see a sleep that reaches the kernel. */
-    CASE("nanosleep", prctl(PR_SET_TIMERSLACK, 1000000000UL) == 0 && nanosleep(&zero, NULL) == 0);
+    CASE("nanosleep", prctl(PR_SET_TIMERSLACK, 1000000000UL) == 0 && nanosleep(&zero, nullptr) == 0);
     CASE("sem_timedwait", FAILS(sem_timedwait(&semaphore, &zero), ETIMEDOUT));
     CASE("futex", FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &zero), ETIMEDOUT));
     abort();
@@ -205,7 +206,7 @@ int connect_in_library(int file, const struct sockaddr *address, socklen_t lengt
     return connect(file, address, length);
 }
 
-static __typeof__(connect_in_library) *load(const char *library, const char *function) {
+static typeof(connect_in_library) *load(const char *library, const char *function) {
     return dlsym(dlopen(library, RTLD_NOW | RTLD_DEEPBIND), function);
 }
 
@@ -226,7 +227,8 @@ int main(int count, char **words) {
         bool has_timed_out = wait_by(words[2]);
         long elapsed = now(CLOCK_MONOTONIC) - start;
         bool is_past_deadline = elapsed > SECONDS * 1000000000L;
-        printf("%s %ld ms, at %ld", has_timed_out && is_past_deadline ? "waited" : "failed", elapsed / 1000000, time(NULL));
+        printf("%s %ld ms, at %ld", has_timed_out && is_past_deadline ? "waited" : "failed", elapsed / 1000000,
+               time(nullptr));
     } else if (count == 3 && strcmp(words[1], "draw") == 0) {
         unsigned long bits = 0;
         if (draw_by(words[2], &bits)) {
