@@ -26,6 +26,9 @@ mod cli;
 mod explain;
 mod resolve;
 
+// Only a benchmark uses this dependency, which Cargo would report as unused.
+#[cfg(feature = "benchmarks")]
+use divan as _;
 use fencepost_check::LoadError;
 use resolve::resolve;
 

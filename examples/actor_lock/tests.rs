@@ -223,7 +223,7 @@ fn a_stopped_process_overwrites_unless_it_is_fenced() {
 
     // The nodes are copies of this test.
     if env::var_os("ACTOR_LOCK_NODE").is_some() {
-        spawn::run_node().unwrap();
+        assert_eq!(spawn::run_node().unwrap(), process::ExitCode::SUCCESS);
         return;
     }
     for (fencing, answer) in [("off", "Written"), ("on", "Rejected")] {

@@ -349,7 +349,7 @@ fn the_site_and_the_index_have_every_page() {
 }
 
 #[test]
-#[ignore = "needs Python 3.11"]
+#[ignore = "needs Python 3.15"]
 fn the_table_of_libraries_shows_the_recorded_results() {
     let mut generator = std::process::Command::new("python3");
     generator.args(["examples/libraries/generate.py", "--print"]);

@@ -104,7 +104,7 @@ impl Zone {
         }
         if bound < zone.at(i, j) {
             let zone = zone.to_mut();
-            let from_j = smallvec::SmallVec::<[Bound; 24]>::from_slice(zone.row(j));
+            let from_j = smallvec::SmallVec::<Bound, 24>::from(zone.row(j));
             for row in zone.bounds.chunks_exact_mut(zone.size) {
                 let to_j = add(row[i], bound);
                 if to_j < row[j] {
@@ -122,7 +122,7 @@ impl Zone {
     pub fn assign(&self, origins: impl Iterator<Item = Option<usize>>) -> Zone {
         let rows =
             std::iter::once(0).chain(origins.map(|origin| origin.map_or(0, |clock| clock + 1)));
-        let rows: smallvec::SmallVec<[usize; 24]> = rows.collect();
+        let rows: smallvec::SmallVec<usize, 24> = rows.collect();
         let mut bounds = Vec::with_capacity(rows.len() * rows.len());
         for i in &rows {
             let row = self.row(*i);

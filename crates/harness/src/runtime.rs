@@ -74,12 +74,6 @@ const NODE: Runtime = Runtime {
             file: "seed.cjs",
             text: include_str!("../preload/seed.cjs"),
         },
-        Setting::Load {
-            variable: "NODE_OPTIONS",
-            option: "--require",
-            file: "startup.cjs",
-            text: include_str!("../preload/startup.cjs"),
-        },
     ],
 };
 

@@ -1,7 +1,7 @@
 //! What the system reports: the resident size, the limits of the allocator, and the free memory of the machine and
 //! of the process's cgroups.
 //!
-//! `sysinfo` finds the cgroup of a process only in releases that need Rust 1.95, and counts the page cache as used.
+//! `sysinfo` does not serve here, because it counts the page cache as used.
 
 use std::fs;
 use std::hint::black_box;

@@ -42,8 +42,9 @@ impl History<'_> {
     /// The role just before a position.
     pub(super) fn role(&self, thread: ThreadId, lock: LockId, at: Position) -> Role {
         let (mut role, agent) = (Role::default(), Agent::Thread(thread));
-        for at in self.last_boot(thread, at)..at {
-            let What::Signal(signal) = self.records[at].what else {
+        let boot = self.last_boot(thread, at);
+        for (at, record) in self.records.iter().enumerate().take(at).skip(boot) {
+            let What::Signal(signal) = record.what else {
                 continue;
             };
             match *signal {

@@ -117,7 +117,7 @@ impl EventPath {
         }
         let mut walk = Walk::new(&model);
         self.stem.iter().try_for_each(|it| walk.follow(it))?;
-        let loop_from = Some(walk.events.len()).filter(|_| !self.cycle.is_empty());
+        let loop_from = (!self.cycle.is_empty()).then_some(walk.events.len());
         self.cycle.iter().try_for_each(|it| walk.follow(it))?;
         if loop_from.is_some_and(|from| !walk.returns_to(from)) {
             let title = "the loop does not return to the state in which it starts";

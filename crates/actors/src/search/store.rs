@@ -58,7 +58,7 @@ impl Fingerprint {
 #[derive(Default)]
 pub(super) struct Store {
     /// The numbers of each world's states that have not been replaced.
-    worlds: HashMap<u64, smallvec::SmallVec<[usize; 2]>, FixedState>,
+    worlds: HashMap<u64, smallvec::SmallVec<usize, 2>, FixedState>,
     states: Vec<Stored>,
     pub(super) has_joined: bool,
 }

@@ -6,7 +6,7 @@
 use std::mem;
 
 use fencepost_dbm::Zone;
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::semantics::countdown::Countdown;
 use crate::semantics::value::hash;
@@ -31,7 +31,7 @@ pub(super) fn sort_servers(servers: &[usize], world: &mut World, zone: &Zone) ->
     if servers.is_sorted_by_key(|server| signatures[*server]) {
         return None;
     }
-    let mut sorted: SmallVec<[_; 8]> = servers
+    let mut sorted: SmallVec<_, 8> = servers
         .iter()
         .map(|&server| (server, mem::take(&mut world.actors[server])))
         .collect();
@@ -75,8 +75,9 @@ pub(super) fn sort_servers(servers: &[usize], world: &mut World, zone: &Zone) ->
     Some(ids)
 }
 
-fn signatures(servers: &[usize], world: &World, zone: &Zone) -> SmallVec<[Signature; 16]> {
-    let mut all: SmallVec<[_; 16]> = smallvec![Signature::default(); world.actors.len()];
+fn signatures(servers: &[usize], world: &World, zone: &Zone) -> SmallVec<Signature, 16> {
+    let mut all: SmallVec<_, 16> =
+        std::iter::repeat_n(Signature::default(), world.actors.len()).collect();
     let mut add = |actor: usize, part: u64, countdown: Countdown| {
         let own = &mut all[actor];
         own.discrete = hash(&(own.discrete, part, countdown.is_zero()));

@@ -7,7 +7,7 @@
 use std::borrow::Cow;
 
 use fencepost_dbm::{Time, Zone};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::reduction::{Branch, Reduction};
 use super::symmetry::{Renaming, sort_servers};
@@ -162,7 +162,7 @@ fn keep_prompt(steps: &mut Vec<Step>) {
 /// Lets time pass until a step is due, or until the last tick before a countdown runs out.
 pub(super) fn let_time_pass(world: &World, mut zone: Zone) -> Zone {
     if zone.clocks() > 0 && world.due_actors().next().is_none() {
-        let mut limits: SmallVec<[_; 16]> = smallvec![Some(0); zone.clocks()];
+        let mut limits: SmallVec<_, 16> = std::iter::repeat_n(Some(0), zone.clocks()).collect();
         for clock in world.expiring().filter_map(Countdown::clock) {
             limits[clock] = Some(-1);
         }

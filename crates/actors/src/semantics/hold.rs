@@ -73,8 +73,8 @@ pub(super) fn can_pause_first(machine: &Machine, world: &World, moves: &[Move]) 
 }
 
 /// What one actor does in these moves. The step without a pause reports a handler that fails.
-fn reactions(machine: &Machine, world: &World, moves: &[Move]) -> SmallVec<[Arc<Reaction>; 1]> {
-    let mut reactions = SmallVec::<[Arc<Reaction>; 1]>::new();
+fn reactions(machine: &Machine, world: &World, moves: &[Move]) -> SmallVec<Arc<Reaction>, 1> {
+    let mut reactions = SmallVec::<Arc<Reaction>, 1>::new();
     for made in moves {
         for mut call in handlers_of(world, made.actor, &made.input) {
             if let (Call::Message { state, .. }, Some(last)) = (&mut call, reactions.last()) {

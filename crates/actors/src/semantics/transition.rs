@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::condition::Condition;
 use super::countdown::{Countdown, Window};
@@ -449,29 +449,27 @@ impl Machine {
 }
 
 /// The handlers that a move runs. Only the end of a pause can have several.
-pub(crate) fn handlers_of(world: &World, actor: usize, input: &Input) -> SmallVec<[Call; 1]> {
+pub(crate) fn handlers_of(world: &World, actor: usize, input: &Input) -> SmallVec<Call, 1> {
     let process = &world.actors[actor];
     let state = || process.state.clone().expect("the actor is up");
     match input.clone() {
-        Input::Start => smallvec![Call::Start { storage: None }],
-        Input::Restart => smallvec![Call::Start {
-            storage: process.storage.clone()
-        }],
-        Input::Receive(sent) | Input::ReceiveCopy(sent) => {
-            smallvec![Call::Message {
-                state: state(),
-                src: sent.src,
-                msg: sent.msg
-            }]
-        }
-        Input::Timeout(timer) => smallvec![Call::Timeout {
+        Input::Start => SmallVec::from([Call::Start { storage: None }]),
+        Input::Restart => SmallVec::from([Call::Start {
+            storage: process.storage.clone(),
+        }]),
+        Input::Receive(sent) | Input::ReceiveCopy(sent) => SmallVec::from([Call::Message {
             state: state(),
-            timer
-        }],
-        Input::Choose(_, choice) => smallvec![Call::Random {
+            src: sent.src,
+            msg: sent.msg,
+        }]),
+        Input::Timeout(timer) => SmallVec::from([Call::Timeout {
             state: state(),
-            choice
-        }],
+            timer,
+        }]),
+        Input::Choose(_, choice) => SmallVec::from([Call::Random {
+            state: state(),
+            choice,
+        }]),
         Input::Resume => {
             let own = world.deferred.iter().filter(|(owner, _)| *owner == actor);
             own.map(|(_, call)| call.clone()).collect()

@@ -11,7 +11,7 @@ use super::value::Value;
 use crate::limit::Limit;
 
 /// One count for each fault of the settings.
-pub(crate) type FaultsLeft = SmallVec<[Limit<u32>; 2]>;
+pub(crate) type FaultsLeft = SmallVec<Limit<u32>, 2>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct World {

@@ -94,7 +94,7 @@ fn sums(execution: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
     let ttl = execution.model.ttl();
     let servers = execution.model.servers();
     let (a_writes, b_writes) = (written(execution, A)?, written(execution, B)?);
-    let token = |client| execution.token(client).map_or(0, |token| token);
+    let token = |client| execution.token(client).unwrap_or(0);
     let row = |what: &str, how: String, so: String| vec![what.to_string(), how, so];
     Ok(vec![
         row(

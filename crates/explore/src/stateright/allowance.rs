@@ -26,7 +26,7 @@ impl Allowance {
         let take = |left: usize| left.checked_sub(1);
         let spend = || {
             self.0
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, take)
+                .try_update(Ordering::Relaxed, Ordering::Relaxed, take)
         };
         while spend().is_err() {
             failure.guard(|| std::thread::sleep(Duration::from_millis(50)));

@@ -75,7 +75,7 @@ impl Report {
 
     /// What the runs without faults have shown about the lock.
     pub(super) fn lock(&self) -> Option<String> {
-        let traits = Some(&self.findings.traits).filter(|_| self.schedules() > 0)?;
+        let traits = (self.schedules() > 0).then_some(&self.findings.traits)?;
         let quoted = |key: &Vec<u8>| format!("`{}`", key.escape_ascii());
         let mut text = match &traits.lock_key {
             Some(key) => format!("The lock's key is {}", quoted(key)),

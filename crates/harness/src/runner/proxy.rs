@@ -266,7 +266,7 @@ impl Connection {
         self.is_unanswered = false;
         let reply = self.codec.replies(&bytes);
         self.blocking.answer(reply.answers);
-        Some(reply).filter(|_| !is_heartbeat)
+        (!is_heartbeat).then_some(reply)
     }
 
     /// Returns whether the connection to the server is new.

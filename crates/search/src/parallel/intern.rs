@@ -148,7 +148,7 @@ impl Interner {
                 let first = self
                     .reserved
                     .0
-                    .fetch_update(Relaxed, Relaxed, has_room)
+                    .try_update(Relaxed, Relaxed, has_room)
                     .map_err(|_| Full)?;
                 *spare = first..first + RESERVATION;
             }

@@ -239,7 +239,7 @@ impl Field {
 /// Sorts the values of these fields.
 pub(super) fn sort_fields(list: &[Field], state: &mut [u64]) {
     let values = list.iter().map(|field| field.of(state));
-    let mut values: smallvec::SmallVec<[u16; 8]> = values.collect();
+    let mut values: smallvec::SmallVec<u16, 8> = values.collect();
     values.sort_unstable();
     for (field, value) in list.iter().zip(values) {
         field.put(value, state);

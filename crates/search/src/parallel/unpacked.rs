@@ -146,7 +146,7 @@ impl Unpacked {
         if derived.is_empty() {
             return Ok(());
         }
-        let actual: SmallVec<[u16; 32]> = derived
+        let actual: SmallVec<u16, 32> = derived
             .iter()
             .map(|slot| self.next[usize::from(*slot)])
             .collect();

@@ -1,6 +1,6 @@
 //! Operations on 64-bit words.
 
-use wide::{CmpEq, i16x8, u8x16};
+use wide::{i16x8, u8x16};
 
 /// A hash of one word, which is the same in every process.
 #[inline]
@@ -33,11 +33,12 @@ pub(super) fn union(one: &[u64], other: &[u64]) -> Vec<u64> {
 /// One bit for each of the bytes, which is set if the byte has this value.
 #[inline(always)]
 pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
-    let equal = |bytes: &[u8; 16]| u8x16::new(*bytes).cmp_eq(u8x16::splat(value)).move_mask();
-    let masks = bytes
-        .iter()
-        .rev()
-        .map(|it| u64::from(equal(it).cast_unsigned()));
+    let equal = |bytes: &[u8; 16]| {
+        u8x16::from_array(*bytes)
+            .simd_eq(u8x16::splat(value))
+            .to_bitmask()
+    };
+    let masks = bytes.iter().rev().map(|it| u64::from(equal(it)));
     masks.fold(0, |all, mask| all << 16 | mask)
 }
 
@@ -61,12 +62,12 @@ pub(super) fn changed_slots(before: &[u16], after: &[u16]) -> impl Iterator<Item
 #[inline(always)]
 fn unequal_slots(left: &[u16], right: &[u16]) -> u64 {
     let ((left, left_rest), (right, right_rest)) = (left.as_chunks(), right.as_chunks());
-    let lanes = |chunk: &[u16; 8]| i16x8::new(chunk.map(u16::cast_signed));
+    let lanes = |chunk: &[u16; 8]| i16x8::from_array(chunk.map(u16::cast_signed));
     let rest = left_rest
         .iter()
         .zip(right_rest)
         .rfold(0, |all, (a, b)| all << 1 | u64::from(a != b));
     left.iter().zip(right).rfold(rest, |all, (a, b)| {
-        all << 8 | u64::from(lanes(a).cmp_eq(lanes(b)).move_mask().cast_unsigned() ^ 0xFF)
+        all << 8 | u64::from(lanes(a).simd_eq(lanes(b)).to_bitmask() ^ 0xFF)
     })
 }

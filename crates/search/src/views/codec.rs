@@ -175,9 +175,9 @@ impl Codec {
     pub(super) fn encode(&self, values: &[u16]) -> Vec<u16> {
         let fields = || self.fields.iter().copied().zip(values.iter().copied());
         let own = fields().filter(|it| matches!(it.0.0, Field::Name(_)));
-        let mut names: SmallVec<[u16; 16]> = own.map(|it| it.1).collect();
+        let mut names: SmallVec<u16, 16> = own.map(|it| it.1).collect();
         let mut state = self.initial.clone();
-        let mut members = SmallVec::<[(u16, u16); 4]>::new();
+        let mut members = SmallVec::<(u16, u16), 4>::new();
         for ((field, sort), value) in fields() {
             let value = match sort {
                 _ if value < FIRST => value,

@@ -3,13 +3,13 @@
 //! Each effect relates the new global values to the old values of one client, and the view relates the two clients.
 //! That determines the successor, because all relations are between two fields.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::Unsupported;
 use super::shape::{FIRST, Normaliser, Shape, Sort};
 
 /// For each value of an effect, its number in the successor; 0 if it has none yet.
-type Numbers = SmallVec<[u16; 32]>;
+type Numbers = SmallVec<u16, 32>;
 
 #[derive(Debug)]
 pub(super) struct Joiner {
@@ -77,7 +77,7 @@ impl Joiner {
         effects: [&[u16]; 2],
     ) -> Option<[Numbers; 2]> {
         let globals = fields.iter().filter(|it| **it < self.globals);
-        let mut new: SmallVec<[[u16; 2]; 8]> = globals
+        let mut new: SmallVec<[u16; 2], 8> = globals
             .map(|field| effects.map(|it| it[self.width + field]))
             .filter(|it| it[0] >= FIRST)
             .collect();
@@ -85,7 +85,8 @@ impl Joiner {
         // The gaps between the old values have room for all new ones.
         let stride = u16::try_from(new.len() + 1).expect("the number of fields is limited");
         let mut numbers = [0, 1].map(|side| {
-            let mut numbers: Numbers = smallvec![0; usize::from(FIRST) + 2 * fields.len()];
+            let mut numbers: Numbers =
+                std::iter::repeat_n(0, usize::from(FIRST) + 2 * fields.len()).collect();
             for &field in fields.iter().filter(|it| effects[side][**it] >= FIRST) {
                 numbers[usize::from(effects[side][field])] =
                     view[self.in_view(field, side)] * stride;

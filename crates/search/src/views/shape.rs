@@ -92,7 +92,7 @@ impl Normaliser {
     }
 
     pub(super) fn normalise(&self, state: &mut [u16]) {
-        let mut values = SmallVec::<[u16; 32]>::new();
+        let mut values = SmallVec::<u16, 32>::new();
         for (sort, fields) in &self.sorts {
             values.clear();
             for field in fields {

@@ -36,7 +36,7 @@ pub(super) struct Effect {
     /// The renaming that follows the event.
     pub(super) permutation: Permutation,
     /// For each timer of the target, its position in the source plus 1, or 0 if it starts.
-    pub(super) origins: SmallVec<[u16; 16]>,
+    pub(super) origins: SmallVec<u16, 16>,
 }
 
 impl Deref for Edge {

@@ -100,7 +100,7 @@ impl Automaton {
             site.thread() != Some(thread) && !matches!(site, Site::Step(_) | Site::Handler(..))
         };
         let timers = self.timers(start);
-        let kept: SmallVec<[usize; 8]> = (0..timers.len())
+        let kept: SmallVec<usize, 8> = (0..timers.len())
             .filter(|it| is_kept(timers[*it].site))
             .collect();
         let mut visited = vec![start];

@@ -40,7 +40,7 @@ pub(super) struct Reach {
     pub(super) abstraction: Abstraction,
     join: Join,
     /// Each zone, and whether it waits to be explored.
-    stored: HashMap<LocationId, SmallVec<[(Part, bool); 1]>, foldhash::fast::FixedState>,
+    stored: HashMap<LocationId, SmallVec<(Part, bool), 1>, foldhash::fast::FixedState>,
     /// The finished search that this one continues. Its zones are copied when their location is reached again.
     earlier: Option<Rc<Reach>>,
     /// Whether new locations with few timers come first. That finds violations sooner, because most need little
@@ -295,7 +295,7 @@ impl Reach {
     ) {
         self.delegate(automaton, at);
         let stored = self.stored.entry(at).or_default().iter_mut();
-        let parts: SmallVec<[Part; 2]> = stored
+        let parts: SmallVec<Part, 2> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))
             .collect();
         parts

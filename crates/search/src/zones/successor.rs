@@ -111,7 +111,7 @@ impl Abstraction {
         if !automaton.may_wait(at) {
             return zone;
         }
-        let mut limits = SmallVec::<[_; 16]>::new();
+        let mut limits = SmallVec::<_, 16>::new();
         let windows = self.windows(automaton, at);
         for window in &*windows {
             limits.push(
@@ -163,7 +163,7 @@ impl Abstraction {
         // Most actions need this part, and then no copy of their own.
         let before_expiries = self.enable(automaton, at, None, zone);
         // Following an edge may execute actions of other locations, so all of this one's come first.
-        let mut enabled = SmallVec::<[_; 16]>::new();
+        let mut enabled = SmallVec::<_, 16>::new();
         for action in self.tried_actions(automaton, at, zone) {
             let guard = automaton.actions(at)[action].guard;
             let known = automaton.taken_edges(at, action);

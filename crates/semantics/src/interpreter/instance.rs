@@ -5,7 +5,7 @@ use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
 use smallvec::SmallVec;
 
 /// The nondeterministic choices of one event, as indices in order of occurrence.
-pub type Choices = SmallVec<[u8; 4]>;
+pub type Choices = SmallVec<u8, 4>;
 
 /// An internal action or fault with its server and binder values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -69,7 +69,7 @@ fn instances<'a>(
     binders: &'a [Domain],
 ) -> impl Iterator<Item = Instance> + 'a {
     let is_empty = binders.iter().any(|it| it.size(program) == 0);
-    let first = (!is_empty).then(|| Choices::from_elem(0, binders.len()));
+    let first = (!is_empty).then(|| std::iter::repeat_n(0, binders.len()).collect());
     // The last binder changes fastest.
     let next = move |bound: &Choices| {
         let has_more = |at: &usize| usize::from(bound[*at]) + 1 < binders[*at].size(program);

@@ -167,12 +167,12 @@ impl State {
         program: &Program,
         memory: &[u16],
         meanings: &[SlotType],
-    ) -> SmallVec<[Ranked; 32]> {
+    ) -> SmallVec<Ranked, 32> {
         let strong = memory
             .iter()
             .zip(meanings)
             .filter(|it| *it.0 != 0 && matches!(it.1, SlotType::Rank(..) | SlotType::Id(_)));
-        let mut live: SmallVec<_> = strong
+        let mut live: SmallVec<_, _> = strong
             .filter_map(|(slot, meaning)| remembered(program, *slot, *meaning))
             .collect();
         self.for_each(program, &mut |ty, value| {

@@ -34,7 +34,7 @@ pub enum ObservedValue {
 }
 
 /// A list of observed values.
-pub type Values = SmallVec<[ObservedValue; 2]>;
+pub type Values = SmallVec<ObservedValue, 2>;
 
 /// A visible action. An event emits them in execution order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

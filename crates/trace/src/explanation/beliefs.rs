@@ -137,7 +137,7 @@ fn refusal(
 
 /// The party's own timer that runs longest when it acts as holder without the lock, or without any lease.
 pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
-    let client = Some(party.client).filter(|_| !context.has_storage())?;
+    let client = (!context.has_storage()).then_some(party.client)?;
     let believes =
         |it: &usize| context.trace.steps[*it].after.believes[usize::from(client)].contains(&true);
     let (rank, position) = match party.lock {

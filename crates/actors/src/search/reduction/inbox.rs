@@ -81,7 +81,7 @@ pub(super) struct Inbox<'a> {
     world: &'a World,
     pub(super) actor: usize,
     can_pause: bool,
-    items: SmallVec<[Item<'a>; 8]>,
+    items: SmallVec<Item<'a>, 8>,
     /// The items that always keep time from passing.
     due: Set,
     /// The timers that can be due in the zone, and need not be.
@@ -390,8 +390,8 @@ impl Item<'_> {
 }
 
 /// `None` if they do not fit in a `Set`.
-fn items(world: &World, actor: usize) -> Option<SmallVec<[Item<'_>; 8]>> {
-    let mut items = SmallVec::<[Item; 8]>::new();
+fn items(world: &World, actor: usize) -> Option<SmallVec<Item<'_>, 8>> {
+    let mut items = SmallVec::<Item, 8>::new();
     let messages = world.network.messages.iter();
     for sent in messages.filter(|sent| sent.dst == actor && !sent.is_held) {
         let earlier = match items.last() {

@@ -40,7 +40,7 @@ impl Programs {
 
     fn probe() -> Programs {
         Programs::build(
-            r#"cc -fPIC -c "$SOURCES/probe.c"
+            r#"cc -std=gnu23 -fPIC -c "$SOURCES/probe.c"
             cc probe.o -o probe -pthread -ldl -lrt -Wl,--enable-new-dtags,-rpath,'$ORIGIN'
             cc probe.o -o probe.so -shared
             cp probe.so libjvm.so"#,
@@ -230,8 +230,9 @@ mod with_runtimes {
     #[test]
     #[ignore = "needs a static C library"]
     fn a_static_program_is_traced() {
-        let programs =
-            Programs::build(r#"cc -static "$SOURCES/probe.c" -o probe -pthread -ldl -lrt"#);
+        let programs = Programs::build(
+            r#"cc -std=gnu23 -static "$SOURCES/probe.c" -o probe -pthread -ldl -lrt"#,
+        );
         let choice = |words| Mechanism::for_command(&programs.command(words)).unwrap();
         let words = ["env", "./probe", "wait", "cond_timedwait"];
         assert_eq!(choice(&words), Tracer);

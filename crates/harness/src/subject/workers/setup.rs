@@ -20,11 +20,6 @@ pub(super) enum Silence {
     },
 }
 
-/// What each worker adds to the schedule's rest between its rounds.
-/// A bare array in [`Setup`] crashes Rust 1.95 where a closure updates that struct.
-#[derive(Clone, Copy)]
-pub(super) struct ExtraRests(pub(super) [Millis; MOST_WORKERS]);
-
 #[derive(Clone, Copy)]
 pub(super) struct Setup<'a> {
     pub(super) lock_key: Option<&'a [u8]>,
@@ -38,7 +33,8 @@ pub(super) struct Setup<'a> {
     /// When the workers start that find no permit left, if not at once. Such a run waits for their
     /// `hold`, for up to two horizons, which is longer than any schedule lets a holder be silent.
     pub(super) rivals_start: Option<Millis>,
-    pub(super) extra_rests: ExtraRests,
+    /// What each worker adds to the schedule's rest between its rounds.
+    pub(super) extra_rests: [Millis; MOST_WORKERS],
 }
 
 impl Setup<'_> {
@@ -50,7 +46,7 @@ impl Setup<'_> {
         silence: None,
         is_checking_reset: false,
         rivals_start: None,
-        extra_rests: ExtraRests([0; MOST_WORKERS]),
+        extra_rests: [0; MOST_WORKERS],
     };
 
     pub(super) fn alone(worker: usize) -> Self {

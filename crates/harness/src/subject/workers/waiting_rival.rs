@@ -59,7 +59,7 @@ impl Workers {
             } else {
                 1
             };
-            for (rest, delay) in setup.extra_rests.0.iter_mut().zip(delays) {
+            for (rest, delay) in setup.extra_rests.iter_mut().zip(delays) {
                 *rest += delay / rests;
             }
             let record = self.run(lane, schedule, setup)?;

@@ -106,7 +106,7 @@ impl Automaton {
             }
         }
 
-        let (mut built, mut effects) = (Built::default(), SmallVec::<[_; 2]>::new());
+        let (mut built, mut effects) = (Built::default(), SmallVec::<_, 2>::new());
         built.findings.cutoffs = cutoffs.bits();
         for (event, then, result) in outcomes {
             crate::cancel::checkpoint();

@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 /// Distinct values, numbered in order of insertion.
 pub(super) type Table<T> = indexmap::IndexSet<T, foldhash::fast::FixedState>;
 
-type Key = SmallVec<[u32; 64]>;
+type Key = SmallVec<u32, 64>;
 
 #[derive(Default)]
 pub(super) struct States {

@@ -40,7 +40,7 @@ impl Findings {
 /// The result of an action.
 #[derive(Default)]
 pub(super) struct Built {
-    pub(super) edges: SmallVec<[(StateId, Arc<Effect>); 2]>,
+    pub(super) edges: SmallVec<(StateId, Arc<Effect>), 2>,
     /// Whether the merging of wake-ups has changed an edge.
     pub(super) has_merged: bool,
     pub(super) findings: Findings,

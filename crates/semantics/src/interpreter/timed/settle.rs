@@ -55,7 +55,7 @@ impl Run<'_> {
         };
         self.state.cancel_timeouts(program);
         let old = std::mem::take(&mut self.state.timers);
-        let mut keys = SmallVec::<[Key; 16]>::new();
+        let mut keys = SmallVec::<Key, 16>::new();
         let mut timers = Vec::with_capacity(old.len() + 2);
         let mut changes_clock = false;
         self.state.each_countdown(program, |countdown| {
@@ -126,7 +126,7 @@ impl Run<'_> {
     }
 
     /// The threads and handlers that must take a step, and whether each has just taken one.
-    fn ready(&mut self) -> SmallVec<[(Site, bool); 8]> {
+    fn ready(&mut self) -> SmallVec<(Site, bool), 8> {
         let program = self.program();
         let mut ready = SmallVec::new();
         for id in (0..).take(program.threads.len()) {

@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 use crate::interpreter::{DeliveryStage, Message, ProductState, State, Value};
 use crate::next_state::Owner;
 
-pub(super) type Signatures = SmallVec<[u64; 8]>;
+pub(super) type Signatures = SmallVec<u64, 8>;
 
 /// A position in a state.
 #[derive(Clone, Copy)]
@@ -57,7 +57,7 @@ pub(super) fn signatures(
     let mut builder = SignatureBuilder {
         program,
         domain,
-        signatures: SmallVec::from_elem(0, domain.size(program)),
+        signatures: std::iter::repeat_n(0, domain.size(program)).collect(),
     };
     builder.services(&node.state);
     builder.clients(&node.state);

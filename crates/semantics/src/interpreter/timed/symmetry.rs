@@ -21,7 +21,7 @@ pub struct Interchangeable {
 
 /// A renaming, as a sequence of transpositions of one [`Symmetry`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Permutation(SmallVec<[usize; 2]>);
+pub struct Permutation(SmallVec<usize, 2>);
 
 /// The permutations that preserve the executions and violations of a product.
 #[derive(Clone, Debug)]
@@ -158,7 +158,7 @@ impl Symmetry {
 
 impl Class {
     /// The transpositions that sort the members by a key.
-    fn sort(&self, key: impl Fn(u8) -> u64) -> SmallVec<[usize; 2]> {
+    fn sort(&self, key: impl Fn(u8) -> u64) -> SmallVec<usize, 2> {
         let mut keys: Signatures = self.members.iter().map(|it| key(*it)).collect();
         let mut transpositions = SmallVec::new();
         for later in (1..keys.len()).rev() {

@@ -32,7 +32,7 @@ pub struct Timer {
     /// The true time since the start.
     pub age: Nanos,
     /// The leases of the monitors' ledger that are live while it runs.
-    pub(super) promises: SmallVec<[(LockId, ServerId, ClientId); 2]>,
+    pub(super) promises: SmallVec<(LockId, ServerId, ClientId), 2>,
 }
 
 // Every edge of a search hashes its timers, and one word is much faster than a dozen.

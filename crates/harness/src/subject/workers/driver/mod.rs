@@ -145,7 +145,7 @@ impl Driver for Rounds<'_> {
     fn start_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()> {
         let (options, lease) = (run.driver.options, run.driver.options.lease);
         let work = run.schedule.workload.0[worker].duration(lease);
-        let rest = run.schedule.rest_of(worker, lease) + run.driver.setup.extra_rests.0[worker];
+        let rest = run.schedule.rest_of(worker, lease) + run.driver.setup.extra_rests[worker];
         run.record.workers[worker].rest = rest;
         let second = run.schedule.second_thread_of(worker, lease);
         run.record.workers[worker].has_second_thread = second.is_some();
