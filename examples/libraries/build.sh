@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds Go and Java workers. Needs Go 1.26, or JDK 17 and Maven.
+# Builds Go and Java workers. Needs Go 1.27, or JDK 25 and Maven 3.10.
 # Usage: build.sh DIRECTORY TARGET...
 #
 # A directory of go/, such as `etcd`, becomes the program DIRECTORY/bin/etcd. `java` puts all Java workers in one jar,
@@ -27,7 +27,7 @@ build_java() {
     local jars=$bin/$target
     rm -rf "$jars"
     MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -q -B -f "$source/java" -DoutputDirectory="$jars" \
-        ${release:+"-Dcurator-recipes=$release"} org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies
+        ${release:+"-Dcurator-recipes=$release"} org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
     javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$scratch/classes" "$source"/java/*.java
     jar cf "$jars/workers.jar" -C "$scratch/classes" .
     # An archive of classes is valid only while the jars keep their times.

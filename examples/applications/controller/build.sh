@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds build/controller. Needs Go 1.26.
+# Builds build/controller. Needs Go 1.27.
 set -euo pipefail
 cd "$(dirname "$0")"
 

@@ -16,7 +16,7 @@ for target in Fabric8Release:io.fabric8:kubernetes-client:{6.4.0,6.5.0} Redisson
     IFS=: read -r worker group name release <<<"$target"
     jars=$libraries/bin/java@$name-$release
     MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -q -B -DoutputDirectory="$jars" -Dlibrary.group="$group" \
-        -Dlibrary.name="$name" -Dlibrary.release="$release" org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies
+        -Dlibrary.name="$name" -Dlibrary.release="$release" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
     javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$jars" \
         "$worker.java" FencepostJob.java
     {
@@ -34,7 +34,7 @@ done
 npm install --silent --no-audit --no-fund --prefix "$libraries/node-consul" \
     consul-0.18.0@npm:consul@0.18.0 consul-0.18.1@npm:consul@0.18.1
 cp node_consul.mjs fencepost_job.mjs "$libraries/node-consul"
-pip install -q --target "$libraries/pals-0.4.0" pals==0.4.0 'psycopg[binary]==3.3.11' sqlalchemy==2.1.10
+pip install -q --target "$libraries/pals-0.4.0" pals==0.4.0 'psycopg[binary]==3.3.11' sqlalchemy==2.1.11
 npm install --silent --no-audit --no-fund --prefix "$libraries/node-redis-locks" ioredis@4.28.5 redis@3.1.2 \
     redis-lock-0.0.2@npm:redis-lock@0.0.2 redis-lock-0.0.4@npm:redis-lock@0.0.4 \
     redis-semaphore-3.2.1@npm:redis-semaphore@3.2.1 redis-semaphore-4.1.0@npm:redis-semaphore@4.1.0
@@ -43,6 +43,6 @@ for release in 1.0.43 1.0.44; do
     module=$libraries/rueidis-$release
     mkdir -p "$module"
     cp rueidis.go ../../../templates/fencepost_job.go "$module"
-    printf 'module worker\ngo 1.21\nrequire github.com/redis/rueidis v%s\n' "$release" >"$module/go.mod"
+    printf 'module worker\ngo 1.27\nrequire github.com/redis/rueidis v%s\n' "$release" >"$module/go.mod"
     CGO_ENABLED=0 go -C "$module" build -mod=mod -buildvcs=false
 done
