@@ -9,12 +9,13 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/parts/editors
+    - uses: actions/setup-node@v6
       with:
-        node-version: 24
-    - uses: mamba-org/setup-micromamba@v2
+        node-version: 26
+    - uses: actions/setup-python@v6
       with:
-        init-shell: none
+        python-version-file: .python-version
+    - uses: ./.github/gcc
     - run: rustup component add rustfmt clippy
       shell: bash
     - run: git config --global --add safe.directory '*'

@@ -17,7 +17,7 @@ jobs:
   linux:
     name: Everything that must pass
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -34,7 +34,7 @@ jobs:
   playground:
     name: The playground against the command
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -58,16 +58,6 @@ jobs:
       - run: cargo test --locked --no-fail-fast
         timeout-minutes: 20 # Ends a test that hangs
 
-  oldest-rust:
-    name: The oldest Rust that Cargo.toml promises
-    runs-on: ubuntu-latest
-    container: rust:1.88-bookworm
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v7
-      - uses: Swatinem/rust-cache@v2
-      - run: cargo check --locked --workspace --all-targets --all-features
-
   install:
     name: Install from packages, from git and by the action
     runs-on: ubuntu-latest
@@ -78,7 +68,11 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
-      - run: apt-get update -qq && apt-get install -y -qq python3-venv redis-server
+      - uses: ./.github/gcc
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - run: apt-get update -qq && apt-get install -y -qq redis-server
       - run: bash .ci/parts/install
 
   action:

@@ -16,7 +16,7 @@ jobs:
       matrix:
         part: [lints, models, editors, action, site, playground, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, storage, platforms, install]
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
@@ -29,6 +29,13 @@ jobs:
         with:
           go-version-file: examples/libraries/go/go.mod
           cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/full ${{ matrix.part }}
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
@@ -39,7 +46,7 @@ jobs:
   advisories:
     name: Security advisories of the dependencies
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -55,7 +62,7 @@ jobs:
       matrix:
         part: [engines, exhaustive]
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 360
     env:
       # Each run has new seeds, and each test keeps its number of cases.

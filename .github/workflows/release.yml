@@ -38,6 +38,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: ./.github/gcc
+        if: runner.os == 'Linux'
       - name: Build with profile-guided optimisation
         if: runner.os == 'Linux'
         run: |
