@@ -137,6 +137,8 @@ impl CheckPlan {
         if self.model.storage.is_some() && !self.checks_expectations() && !self.asked_by_name {
             let all = std::mem::take(&mut self.properties).into_iter();
             (self.properties, states) = (all.filter(|id| !self.model.is_note(*id)).collect(), 0);
+            // It also says whether the data is safe, which a lock that gets stuck leaves open.
+            decisive.retain(|id| !id.is_liveness(&self.model.program));
             // A repeated write comes first there, but the row's cell names a lost update if it can.
             if self.model.storage_faults.only == Some(SingleFault::LateRequest) {
                 states = 2 * AFTER_FAILURE;
