@@ -1,5 +1,5 @@
-/* Abseil, and so gRPC, reads the frequency of the cycle counter from a file that few kernels have. Without the file it
- * sleeps until two measurements agree, which in virtual time takes from 3 to 255 ms, by chance. */
+/* Abseil, and so gRPC and Node, reads the frequency of the cycle counter from a file that few kernels have. Without the
+ * file it sleeps until two measurements agree, which in virtual time takes from 3 to 255 ms, by chance. */
 
 #include "shared.h"
 
@@ -24,3 +24,6 @@ int open(const char *path, int flags, ...) {
     }
     return file;
 }
+
+/* What `open` becomes in a program that is compiled for large files, as Node is. */
+[[gnu::alias("open")]] typeof(open) open64;

@@ -236,6 +236,8 @@ int main(int count, char **words) {
         }
     } else if (count == 4 && strcmp(words[1], "repeat") == 0) {
         repeat(words[2], atol(words[3]));
+    } else if (count == 3 && strcmp(words[1], "open") == 0) {
+        printf("%s", open(words[2], O_RDONLY) >= 0 && open64(words[2], O_RDONLY) >= 0 ? "opened" : strerror(errno));
     } else if (count == 4) {
         int file = socket(AF_INET, SOCK_STREAM, 0), has_no_delay = 0;
         long result = connect_by(words[2], file, (uint16_t)atoi(words[3]));

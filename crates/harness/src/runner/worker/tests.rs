@@ -172,6 +172,13 @@ fn repeated_waits_with_a_zero_timeout_let_the_clock_move() {
 }
 
 #[test]
+fn abseil_finds_the_frequency_of_the_cycle_counter() {
+    let file = "/sys/devices/system/cpu/cpu0/tsc_freq_khz";
+    let outcome = Programs::probe().run(Library, &["./probe", "open", file]);
+    assert_eq!(outcome, "opened");
+}
+
+#[test]
 fn random_numbers_repeat_and_differ_between_workers() {
     let programs = Programs::probe();
     for source in ["getrandom", "getentropy", "syscall", "urandom", "time"] {
