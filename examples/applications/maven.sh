@@ -15,6 +15,8 @@ cat >build/java.options <<END
 -cp "$(paste -sd: build/jars)" -Djava.net.preferIPv4Stack=true -Dorg.slf4j.simpleLogger.defaultLogLevel=off
 -Xmx512m -XX:TieredStopAtLevel=1 -Xrs -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisableAttachMechanism
 -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:-BytecodeVerificationRemote
+# Hadoop calls sun.misc.Unsafe and native code, and a warning about that would fail a check.
+--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
 END
 
 # An archive of classes spares each JVM their parsing. It has most of Java's own, and those of the jars that the clients use.
