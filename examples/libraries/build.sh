@@ -3,7 +3,8 @@
 # Usage: build.sh DIRECTORY TARGET...
 #
 # A directory of go/, such as `etcd`, becomes the program DIRECTORY/bin/etcd. `java` puts all Java workers in one jar,
-# and their options in DIRECTORY/bin/java.options. A target may name a release of redsync or Curator: `java@5.4.0`.
+# and their options in DIRECTORY/bin/java.options. A target may name a release of client-go, redsync or Curator:
+# `java@5.4.0`.
 set -euo pipefail
 source=$(dirname "$(realpath "$0")")
 mkdir -p "$1/bin"
@@ -15,7 +16,10 @@ trap 'rm -rf "$scratch"' EXIT
 build_go() {
     cd "$source/go"
     cp go.mod go.sum "$scratch"
-    if [ -n "$release" ]; then
+    if [[ $release && $name = client-go ]]; then
+        # An older release does not compile with the dependencies of the pinned one.
+        printf 'module workers\ngo 1.27\nrequire k8s.io/client-go v%s\n' "$release" >"$scratch/go.mod"
+    elif [[ $release ]]; then
         go mod edit -require "github.com/go-redsync/redsync/v4@v$release" "$scratch/go.mod"
     fi
     # Optimising the generated code of Kubernetes would take minutes.
