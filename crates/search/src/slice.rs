@@ -8,7 +8,7 @@ use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckSet, Monitors};
 
-use crate::driver::{lost_calls, pauses};
+use crate::driver::pauses;
 
 pub(crate) struct Slice {
     pub(crate) program: Arc<Program>,
@@ -32,7 +32,6 @@ impl Slice {
             // Any pace alone is no smaller than the other reductions.
             (untimed.program.codes != model.codes).then_some(())?;
             pauses::forget_timeouts(&mut untimed.program);
-            lost_calls::lose_late(&mut untimed.program);
         }
         (!can_prove.is_empty()).then(|| Slice {
             program: Arc::new(untimed.program),

@@ -22,109 +22,29 @@
 //!
 //! Everything else keeps its wait: a call of several servers, some of which may have answered; a
 //! line with any other signal, such as `under` or the beginning of a request; and `wait any`, which gives up an attempt.
-//!
-//! In the [slice without timing](crate::slice), a call also fails at once if only its request can be lost, and its step has
-//! done nothing before it that others can observe. The thread then waits before that step instead.
 
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::program::control_flow::successors;
-use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
-    Base, Call, Expr, Instruction, Literal, LossKind, Pc, Place, Program, ReplyMode, ThreadId, Type,
+    Base, Call, Expr, Instruction, Literal, Pc, Place, Program, ReplyMode, ThreadId, Type,
 };
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 /// Removes the timeout of each such call. On the instant network it then cannot wait.
 pub(super) fn fail_at_once(program: &mut Program) {
-    if program.adversary.clocks.jumps.is_empty() {
-        remove_timeouts(program, fails_unobserved);
+    if !program.adversary.clocks.jumps.is_empty() {
+        return;
     }
-}
-
-/// Likewise for each call that can as well be made later, in a program whose timers nothing observes.
-pub(crate) fn lose_late(program: &mut Program) {
-    remove_timeouts(program, can_be_postponed);
-}
-
-fn remove_timeouts(program: &mut Program, is_needless: fn(&Program, ThreadId, usize) -> bool) {
     for thread in (0..).take(program.threads.len()) {
         let code = usize::from(program.threads[usize::from(thread)].code);
         for line in 0..program.codes[code].lines.len() {
-            if is_needless(program, thread, line)
+            if fails_unobserved(program, thread, line)
                 && let Instruction::Call(call) = &mut program.codes[code].lines[line]
             {
                 call.within = None;
             }
         }
     }
-}
-
-fn can_be_postponed(program: &Program, thread: ThreadId, line: usize) -> bool {
-    let lines = &program.thread_code(thread).lines;
-    let Instruction::Call(call) = &lines[line] else {
-        return false;
-    };
-    // A thread that is stopped in between would keep what its step has assigned.
-    let has_any_time = program.can_step_again(thread, None) && !program.can_be_stopped(thread);
-    if !has_any_time || !loses_only_requests(program, call) || has_signal(program, thread, line) {
-        return false;
-    }
-    let (mut waiting, mut seen) = (vec![line], Vec::new());
-    while let Some(line) = waiting.pop() {
-        for before in (0..lines.len()).filter(|before| successors(lines, *before).contains(&line)) {
-            match &lines[before] {
-                _ if has_signal(program, thread, before) => return false,
-                Instruction::Step | Instruction::NextTick => {}
-                other if !is_unobserved(program, thread, other) => return false,
-                _ if seen.contains(&before) => {}
-                _ => {
-                    seen.push(before);
-                    waiting.push(before);
-                }
-            }
-        }
-    }
-    true
-}
-
-/// Whether a call that has no answer has had no effect, either on its server or on the monitors of data.
-fn loses_only_requests(program: &Program, call: &Call) -> bool {
-    let (callee, adversary) = (program.callee(call), &program.adversary);
-    let mut losses = adversary.losses.iter();
-    is_lossy_and_instant(program, call)
-        && (callee.can_read.is_empty() && callee.can_write.is_empty())
-        && !(program.codes[usize::from(callee.code)].lines).contains(&Instruction::NoAnswer)
-        && !losses.any(|rule| rule.what == LossKind::Answer && rule.budget != Some(0))
-        && adversary.crashes.is_empty()
-        && !program.can_be_cut_off(call.service)
-}
-
-/// Whether a line only tests and sets timers, and variables that no other code uses.
-fn is_unobserved(program: &Program, thread: ThreadId, line: &Instruction) -> bool {
-    let own = program.threads[usize::from(thread)].code;
-    let is_used_elsewhere = |base: Base| {
-        let others = (program.codes_of(program.client_of(thread))).filter(|code| *code != own);
-        let lines = others.flat_map(|code| &program.codes[usize::from(code)].lines);
-        (lines.flat_map(Instruction::operands))
-            .any(|operand| matches!(operand, Operand::Place(place, _) if place.base == base))
-    };
-    let is_own = |operand: Operand<'_>| match operand {
-        Operand::Place(place, _) => match (place.base, &place.ty) {
-            (_, Type::Instant { .. }) => false,
-            (Base::Local(_), _) | (_, Type::Timer(_)) => true,
-            (base @ Base::Client(_), _) => !is_used_elsewhere(base),
-            _ => false,
-        },
-        Operand::Expr(expr) => !matches!(expr, Expr::Now | Expr::IsStopped(_) | Expr::FreshId),
-        Operand::Data(_) | Operand::Binder(_) | Operand::Target(_) => true,
-    };
-    matches!(
-        line,
-        Instruction::Jump(_)
-            | Instruction::Branch(..)
-            | Instruction::Set(..)
-            | Instruction::StartTimer(..)
-    ) && line.operands().all(is_own)
 }
 
 fn fails_unobserved(program: &Program, thread: ThreadId, line: usize) -> bool {
@@ -174,12 +94,8 @@ fn fails_unobserved(program: &Program, thread: ThreadId, line: usize) -> bool {
 /// Whether the call waits only if it has no answer at all, and then stores nothing that is shared.
 fn is_candidate(program: &Program, call: &Call) -> bool {
     matches!(call.within, Some(Expr::Value(_)))
-        && is_lossy_and_instant(program, call)
         && call.destinations().all(is_private)
-}
-
-fn is_lossy_and_instant(program: &Program, call: &Call) -> bool {
-    program.network.delay(call.service).is_none()
+        && program.network.delay(call.service).is_none()
         && program.services[usize::from(call.service)].servers == 1
         && fails_at_any_time(program, call)
         && forgets_timeout(program, call)

@@ -14,7 +14,7 @@ mod approximations;
 mod board;
 mod groups;
 pub(crate) mod in_flight;
-pub(crate) mod lost_calls;
+mod lost_calls;
 pub(crate) mod pauses;
 mod sizes;
 mod strategy;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::all;
+use fencepost_language::program::Program;
 use fencepost_language::program::properties::Selection;
-use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::property::Property::{
     BeliefOverlap, DuplicateEffect, GrantOverlap, LostUpdate, StaleOverwrite, StuckLock,
     UnlockedWrite,
@@ -380,39 +380,6 @@ fn the_slice_does_not_prove_progress() {
     let program = load(&model(ACQUIRE, client, "")).unwrap();
     let has_slice = |property| Slice::of(&program, [property].into_iter().collect()).is_some();
     assert_eq!([GrantOverlap, StuckLock].map(has_slice), [true, false]);
-}
-
-/// Whether the call of `ping` can still wait in the slice.
-fn waits_at_lost_call(ping: &str, client: &str, tables: &str) -> bool {
-    let service = format!("{ACQUIRE}\noperation ping\n  flag = yes\n  {ping}");
-    let client = format!("thread main\n  start valid for 5\n  wait 1\n  {client}");
-    let tables = format!("[network.lock.ping]\nloss = 1\n{tables}");
-    let program = Steps::Faster.of(&load(&model(&service, &client, &tables)).unwrap());
-    let slice = Slice::of(&program, all()).unwrap();
-    let mut lines = slice.program.codes.iter().flat_map(|code| &code.lines);
-    lines.any(|line| matches!(line, Instruction::Call(call) if call.within.is_some()))
-}
-
-#[test]
-fn a_lost_call_fails_at_once_only_if_the_thread_can_as_well_wait_before_it() {
-    let call = "call: lock.ping within 3\n        send lock.acquire";
-    assert!(!waits_at_lost_call("", call, ""));
-    for ping in ["read value", "write value blind", "no answer"] {
-        assert!(waits_at_lost_call(ping, call, ""), "{ping}");
-    }
-    for tables in ["[adversary]\nlock.crash = 1", "[network]\npartition = 1"] {
-        assert!(waits_at_lost_call("", call, tables), "{tables}");
-    }
-    // The request of a serving thread begins with its first step.
-    let serving = "wait 1\nthread reader\n  start valid for 2\n  lock.ping within 3\n  send lock.acquire\n  \
-                   get: seen = lock.peek\n  serve seen";
-    assert!(waits_at_lost_call(
-        "\noperation peek\n  return value",
-        serving,
-        ""
-    ));
-    let stopped = format!("{call}\nthread other\n  stop main");
-    assert!(waits_at_lost_call("", &stopped, ""));
 }
 
 /// Only the slice reaches the write. The counters make the model large enough for it.
