@@ -85,6 +85,28 @@ impl Model {
         }
     }
 
+    /// The model, and then its versions with [larger links](Program::with_larger_links), which a search may have needed.
+    pub fn with_growing_links(self) -> impl Iterator<Item = Model> {
+        let larger = |model: &Model| {
+            Some(Model {
+                program: Arc::new(model.program.with_larger_links()?),
+                ..model.clone()
+            })
+        };
+        std::iter::successors(Some(self), larger)
+    }
+
+    /// The model with as much room for messages as a search has given to another program, as far as that fits.
+    #[must_use]
+    pub fn with_links_like(self, other: &Program) -> Model {
+        let lacks_room =
+            |model: &Model| model.program.network.least_room < other.network.least_room;
+        let sizes = self.clone().with_growing_links();
+        sizes
+            .reduce(|model, larger| if lacks_room(&model) { larger } else { model })
+            .unwrap_or(self)
+    }
+
     /// The bounds that qualify a proof, one phrase each. A search may add others, such as counter
     /// bounds.
     #[must_use]

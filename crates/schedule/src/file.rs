@@ -143,6 +143,16 @@ impl ScheduleFile {
     /// If an override is invalid, or the model does not allow the schedule.
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
+        self.run_in(model.clone()).or_else(|errors| {
+            // A full link disables events, so the schedule may only lack room for its messages.
+            let mut larger = model.with_growing_links().skip(1);
+            larger
+                .find_map(|model| self.run_in(model).ok())
+                .ok_or(errors)
+        })
+    }
+
+    fn run_in(&self, model: Model) -> Result<Execution, Vec<SpecError>> {
         if let Some(path) = self.path(&model)? {
             return path.run(model).map_err(|error| vec![error]);
         }

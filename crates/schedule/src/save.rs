@@ -37,7 +37,8 @@ pub fn text(
     if model.program.mode.has_fast_steps {
         text += "lockstep = false\n";
     }
-    let (mut walk, end) = (Walk::new(model), trace.steps.len());
+    let model = model.clone().with_links_like(trace.program());
+    let (mut walk, end) = (Walk::new(&model), trace.steps.len());
     text += &list("path", trace, 0..trace.loop_from.unwrap_or(end), &mut walk)?;
     if let Some(from) = trace.loop_from {
         text += &list("loop", trace, from..end, &mut walk)?;

@@ -30,14 +30,14 @@ impl RuntimeError {
             let product = Product::new(&model.program, CheckSet::selected_in(&model.program));
             (replay(&product, &failure.choices), product)
         };
+        // A path that leads to no error in this model comes from a search with faster steps or larger links.
+        let mut searched = model.clone().with_growing_links().flat_map(|model| {
+            let faster = (model.program.could_be_faster()).then(|| model.without_lockstep());
+            [model].into_iter().chain(faster)
+        });
+        let explaining = searched.find(|model| !matches!(end_in(model), (End::Unexplained, _)));
+        let model = explaining.as_ref().unwrap_or(model);
         let (end, product) = end_in(model);
-        // A path that leads to no error in lockstep comes from the search with faster steps.
-        if matches!(end, End::Unexplained) && model.program.could_be_faster() {
-            let faster = model.without_lockstep();
-            if !matches!(end_in(&faster), (End::Unexplained, _)) {
-                return RuntimeError::of(failure, &faster);
-            }
-        }
         let (error, path) = match end {
             End::Failed(event, error) => {
                 let trace = Trace::of_choices(&product, &failure.choices, None);

@@ -87,10 +87,8 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn overflow(&mut self, link: usize) {
-        match self.delay_of(link).under_way.is_some() || self.program.mode.has_fast_steps {
-            true => self.emit(Stmt::Discard(Some(Cutoff::InFlightBound))),
-            false => self.fail("too many messages are in flight"),
-        }
+        let cutoff = Cutoff::of_full(self.program.network.links[link]);
+        self.emit(Stmt::Discard(Some(cutoff)));
     }
 
     /// Appends a request to the link of each addressed server.

@@ -114,7 +114,10 @@ impl Program {
             CallTarget::AnyOne | CallTarget::All => true,
             CallTarget::Others | CallTarget::Those(..) => false,
         };
+        // In ticks, the thread could fill a link, which must prevent a proof at any size of the search.
+        let can_fill_link = self.timing.is_none() && self.network.delay(call.service).is_some();
         has_target
+            && !can_fill_link
             && arguments.all(|(argument, parameter)| argument.fits(&parameter.ty))
             && call.destinations().all(is_private)
             && (call.within.iter()).all(|within| within.is_infallible(&[]))

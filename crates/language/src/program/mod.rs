@@ -1037,6 +1037,8 @@ pub struct Network {
     pub delays: Vec<Option<Delay>>,
     /// The links that can carry messages, sorted.
     pub links: Vec<Link>,
+    /// The smallest capacity of a link without `under-way`. A search raises it if such a link fills.
+    pub least_room: u8,
 }
 
 /// The origin of requests.
@@ -1072,6 +1074,8 @@ pub struct Link {
     pub first: ThreadId,
     /// The capacity: the number of message slots.
     pub room: u8,
+    /// Whether the capacity is a bound that proofs state. Otherwise it is an estimate, and a full link prevents them.
+    pub is_bounded: bool,
 }
 
 /// The allowed faults.

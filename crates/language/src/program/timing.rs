@@ -22,17 +22,11 @@ pub struct Timing {
     pub durations: Vec<Nanos>,
     /// The longest of them that the model states, without the results of arithmetic on variables.
     pub longest_stated: Nanos,
-    /// The capacity of a link without `under-way`. A thread can take any number of steps at one instant, so none
-    /// follows from the delay.
-    pub in_flight: u8,
     /// What its instants are compared with.
     pub stamps: Stamps,
     /// How the texts about a trace round its times. Without it they are exact. No search reads it.
     pub precision: Option<Precision>,
 }
-
-/// The values of [`Timing::in_flight`] that a search tries, in order.
-pub(crate) const IN_FLIGHT: [u8; 3] = [4, 8, 12];
 
 impl Timing {
     /// A timing with these durations, of which only the first is 0.
@@ -41,7 +35,6 @@ impl Timing {
             step,
             longest_stated: durations.iter().copied().max().unwrap_or(0),
             durations,
-            in_flight: IN_FLIGHT[0],
             stamps: Stamps::default(),
             precision: None,
         }

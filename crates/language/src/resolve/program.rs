@@ -75,7 +75,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     });
     let network = Network {
         delays: decl.services.iter().map(|service| service.delay).collect(),
-        links: Vec::new(),
+        ..Network::default()
     };
     let notices = env.notices.iter().map(|notice| Notification {
         name: notice.name.clone(),

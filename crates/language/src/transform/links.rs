@@ -1,7 +1,6 @@
 //! Applies the network settings to a resolved program: delays its notifications and allocates its links.
 
-use crate::analysis::capacity;
-use crate::program::timing::IN_FLIGHT;
+use crate::analysis::capacity::{self, CAPACITIES, Capacity};
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
 use crate::syntax::limits;
 
@@ -46,8 +45,8 @@ impl Program {
         let mut next = ThreadId::try_from(self.threads.len()).unwrap_or(ThreadId::MAX);
         for from in senders {
             for (service, known) in (0..).zip(&self.services) {
-                let slots = capacity::of(self, from, service);
-                for server in (0..known.servers).filter(|_| slots > 0) {
+                let Capacity { room, is_bounded } = capacity::of(self, from, service);
+                for server in (0..known.servers).filter(|_| room > 0) {
                     if from.server == Some((service, server)) && !self.sends_to_itself(service) {
                         continue;
                     }
@@ -56,9 +55,10 @@ impl Program {
                         service,
                         server,
                         first: next,
-                        room: slots,
+                        room,
+                        is_bounded,
                     });
-                    next = next.checked_add(slots).ok_or(service)?;
+                    next = next.checked_add(room).ok_or(service)?;
                 }
             }
         }
@@ -66,21 +66,16 @@ impl Program {
         Ok(())
     }
 
-    /// In a timed program, the capacity of the links for which the model sets none, if there are any.
-    pub fn assumed_capacity(&self) -> Option<u8> {
-        let mut delays = self.network.delays.iter().flatten();
-        let timing = self.timing.as_ref()?;
-        delays
-            .any(|it| it.under_way.is_none())
-            .then_some(timing.in_flight)
-    }
-
-    /// The program with more room on those links, unless they have the most already.
+    /// The program with more room on the links without `under-way`, unless they have the most already.
     pub fn with_larger_links(&self) -> Option<Program> {
-        let assumed = self.assumed_capacity()?;
-        let mut program = self.clone();
-        program.timing.as_mut()?.in_flight = IN_FLIGHT.into_iter().find(|it| *it > assumed)?;
-        program.make_links().ok().map(|()| program)
+        let larger = CAPACITIES.into_iter();
+        let mut larger = larger.filter(|room| *room > self.network.least_room);
+        larger.find_map(|room| {
+            let mut program = self.clone();
+            program.network.least_room = room;
+            program.allocate_links().ok()?;
+            (program.network.links != self.network.links).then_some(program)
+        })
     }
 
     fn sends_to_itself(&self, service: ServiceId) -> bool {

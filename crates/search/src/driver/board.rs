@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
+use super::in_flight;
 use crate::engine::Restart;
 use crate::exercise::exercises;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
@@ -49,8 +51,9 @@ pub(super) enum Status {
     Open,
     /// A search has seen a possible violation.
     Suspected,
-    /// A wider program has no violation, but no real execution has exercised the property yet.
-    Unexercised(usize),
+    /// A search has no violation, but its proof waits for real executions that exercise the property, or for the
+    /// [search in lockstep](Board::awaits_lockstep).
+    Unconfirmed(usize),
     /// It is proved, unless a cutoff affects it.
     Unviolated(usize),
     Refuted(usize),
@@ -108,7 +111,7 @@ impl<'a> Board<'a> {
             if attempt.asked.contains(id) && !is_decided {
                 self.update(id, &mut row)?;
             }
-            if let Status::Unexercised(proof) = row.status {
+            if let Status::Unconfirmed(proof) = row.status {
                 row.status = self.confirm(id, proof)?;
             }
             if row.status != before {
@@ -138,7 +141,7 @@ impl<'a> Board<'a> {
             // A cutoff that only the slice meets would weaken the verdict.
             let is_valid = found.cutoffs.is_subset(&self.common.cutoffs);
             if is_valid && holds(found, id) {
-                row.status = Status::Unexercised(last);
+                row.status = Status::Unconfirmed(last);
             }
             // A search that has ended at the violation of another property says nothing about this one.
             let is_open =
@@ -152,10 +155,8 @@ impl<'a> Board<'a> {
             if width < self.programs.covering && !is_obstructed {
                 row.holds_at = Some(width);
                 row.status
-            } else if width.can_refute() {
-                Status::Unviolated(last)
             } else {
-                Status::Unexercised(last)
+                Status::Unconfirmed(last)
             }
         } else if is_violated && attempt.can_refute() {
             Status::Refuted(last)
@@ -173,8 +174,23 @@ impl<'a> Board<'a> {
         Ok(())
     }
 
-    /// Compares the proof on a wider program with the real executions so far.
+    /// Whether a proof with faster steps could hide a defect that an unfinished search in lockstep would show. Its bound
+    /// on a burst of messages hides a link that fills in lockstep too, and its further steps hide that time stops.
+    pub(super) fn awaits_lockstep(&self, proof: usize) -> bool {
+        let (model, (_, wider)) = (self.programs.program(Width::Model), &self.searches[proof]);
+        let is_lockstep_complete = (self.searches.iter()).any(|(attempt, found)| {
+            attempt.width == Width::Lockstep && found.stop == Stop::Complete
+        });
+        self.programs.narrowest == Width::Lockstep
+            && !is_lockstep_complete
+            && (in_flight::bound(model, wider).is_some() || !only_rules_can_stop_time(model))
+    }
+
+    /// Compares a proof with the real executions so far.
     fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
+        if self.awaits_lockstep(proof) {
+            return Ok(Status::Unconfirmed(proof));
+        }
         let (attempt, wider) = &self.searches[proof];
         let of_slice = wider
             .coverage
@@ -203,7 +219,7 @@ impl<'a> Board<'a> {
             return Ok(Status::Unviolated(of_model.unwrap_or(proof)));
         }
         match (of_model, attempt.width) {
-            (None, _) => Ok(Status::Unexercised(proof)),
+            (None, _) => Ok(Status::Unconfirmed(proof)),
             (Some(_), Width::RepeatedHandlers) => Err(Restart::MergedNotices),
             (Some(_), _) => Ok(Status::Suspected),
         }

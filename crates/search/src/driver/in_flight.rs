@@ -1,4 +1,4 @@
-//! Finds out how many messages a timed program keeps in flight.
+//! Finds out how many messages a timed program keeps in flight. In ticks, the driver [restarts](crate::Restart::FullLink) instead.
 //!
 //! Its links start small. A search that never fills one is exact. One that does is repeated with larger links, as long
 //! as that is cheap. The last complete search counts, and states its bound if it has reached it.
@@ -7,12 +7,12 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{Link, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 
 use super::Checked;
 use crate::engine::Task;
-use crate::failure::{Cause, Failure};
+use crate::failure::Failure;
 use crate::findings::{Bound, Findings, Stop};
 use crate::limits::Limits;
 
@@ -22,7 +22,13 @@ const BUDGET: usize = 20_000;
 /// The bound that the search has assumed, if it has left out executions.
 pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
     let is_cut = findings.cutoffs.contains(&Cutoff::InFlightBound);
-    let (least, most) = assumed_capacities(program).filter(|_| is_cut)?;
+    let network = &program.network;
+    let is_stated =
+        |link: &Link| (network.delay(link.service)).is_some_and(|delay| delay.under_way.is_some());
+    let assumed =
+        (network.links.iter()).filter(|link| is_cut && link.is_bounded && !is_stated(link));
+    let rooms = assumed.map(|link| link.room);
+    let (least, most) = rooms.clone().min().zip(rooms.max())?;
     let capacity = match least == most {
         true => most.to_string(),
         false => format!("{least} to {most}"),
@@ -30,19 +36,6 @@ pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
     Some(Bound::Other(format!(
         "at most {capacity} messages in flight from a thread to a server"
     )))
-}
-
-/// The smallest and the largest capacity of the links that can fill although the model does not bound them.
-fn assumed_capacities(program: &Program) -> Option<(u8, u8)> {
-    if !program.mode.has_fast_steps {
-        return program.assumed_capacity().map(|it| (it, it));
-    }
-    let network = &program.network;
-    let capacities = network.links.iter().filter_map(|link| {
-        let is_assumed = network.delay(link.service)?.under_way.is_none();
-        is_assumed.then_some(link.room)
-    });
-    capacities.clone().min().zip(capacities.max())
 }
 
 pub(super) fn with_enough_room(
@@ -61,33 +54,16 @@ pub(super) fn with_enough_room(
         task.program = Arc::new(larger);
         let spent = limits.spent.states.saturating_add(BUDGET);
         limits.states = Some(limits.states.map_or(spent, |max| max.min(spent)));
-        match search(&task, &limits) {
-            Ok(next) if next.findings.limit().is_none() => checked = next,
+        let next = search(&task, &limits)?;
+        if next.findings.limit().is_some() {
             // A new counterexample counts even if the search is incomplete.
-            Ok(next)
-                if next
-                    .findings
-                    .violations
-                    .keys()
-                    .any(|it| !checked.findings.violations.contains_key(it)) =>
-            {
-                return Ok(Checked {
-                    earlier: vec![next],
-                    ..checked
-                });
+            let mut violated = next.findings.violations.keys();
+            if violated.any(|id| !checked.findings.violations.contains_key(id)) {
+                checked.earlier = vec![next];
             }
-            Ok(_) => break,
-            // The path to this error does not replay in the caller's program.
-            Err(failure) if failure.cause == Cause::Model => {
-                let capacity = task.program.assumed_capacity().unwrap_or_default();
-                let message = format!(
-                    "{}; `under-way = {capacity}` shows the path",
-                    failure.message
-                );
-                return Err(Failure::new(Cause::Model, message));
-            }
-            Err(failure) => return Err(failure),
+            break;
         }
+        checked = next;
     }
     Ok(checked)
 }
@@ -113,7 +89,8 @@ fn is_worth_repeating(
         program, findings, ..
     }: &Checked,
 ) -> bool {
-    bound(program, findings).is_some()
+    program.timing.is_some()
+        && bound(program, findings).is_some()
         && findings.stop == Stop::Complete
         && findings.statistics.states < BUDGET
         && findings

@@ -222,10 +222,10 @@ impl<'a> Driver<'a> {
         loop {
             let keyed = self.task.program.keyed_classes().next();
             match self.all_properties() {
-                Ok(findings) if findings.cutoffs.contains(&Cutoff::ForgottenGrant) => {
-                    self.restart(Restart::ForgottenGrant)?;
-                }
-                Ok(findings) => return Ok(self.finish(findings)),
+                Ok(findings) => match self.needed_restart(&findings) {
+                    Some(reason) => self.restart(reason)?,
+                    None => return Ok(self.finish(findings)),
+                },
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
                 Err(Abort::Failure(failure))
@@ -242,6 +242,15 @@ impl<'a> Driver<'a> {
                 Err(Abort::Failure(failure)) => return Err(failure),
             }
         }
+    }
+
+    /// The restart that removes one of the cutoffs.
+    fn needed_restart(&self, findings: &Findings) -> Option<Restart> {
+        if findings.cutoffs.contains(&Cutoff::ForgottenGrant) {
+            return Some(Restart::ForgottenGrant);
+        }
+        let is_full = findings.cutoffs.contains(&Cutoff::FullLink);
+        (is_full && self.task.program.with_larger_links().is_some()).then_some(Restart::FullLink)
     }
 
     /// Searches for leaks separately if their facts leave no room for those of the other liveness properties.
@@ -314,8 +323,7 @@ impl<'a> Driver<'a> {
                 && found.statistics.states >= FIRST_PROBE;
             board.record(attempt, found)?;
             strategy.charge(&board);
-            let is_void = board.common.cutoffs.contains(&Cutoff::ForgottenGrant);
-            if is_answered || is_void {
+            if is_answered || self.needed_restart(&board.common).is_some() {
                 break;
             }
         }
@@ -504,6 +512,7 @@ impl<'a> Driver<'a> {
                     .remove(&Property::TokenOrder.into());
                 self.task.program.with_kept_grants()
             }
+            Restart::FullLink => self.task.program.with_larger_links(),
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
         };
         let recurred = || Failure::new(Cause::Internal, REPEATED_RESTART);

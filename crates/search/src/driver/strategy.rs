@@ -161,8 +161,11 @@ impl Strategy {
             }
             _ if is_stopped && row.holds_at.is_none() => upwards(Aim::Probe),
             _ if is_stopped && self.demand.total_states.is_none() => None,
+            Status::Unconfirmed(proof) if board.awaits_lockstep(proof) => {
+                need(Aim::Proof, Width::Lockstep, None)
+            }
             // The slice can reach code that the model never does, so its proof is given up after a while.
-            Status::Unexercised(proof)
+            Status::Unconfirmed(proof)
                 if board.searches[proof].0.width != Width::WithoutTiming
                     || tried(low) < FIRST_SUSPENSION =>
             {
@@ -176,7 +179,7 @@ impl Strategy {
                 None
             }
             _ if is_given_up(widest) => upwards(Aim::Counterexample),
-            Status::Open | Status::Unexercised(_) => {
+            Status::Open | Status::Unconfirmed(_) => {
                 let probe = self.probe(board, low).max(tried(widest) / 4);
                 if low.can_refute() && tried(low) < probe {
                     need(Aim::Probe, low, Some(probe))
@@ -220,7 +223,7 @@ impl Strategy {
         let is_at_bound = matches!(
             board.common.obstacle(id),
             Some(Undecided::Cutoff(
-                Cutoff::CounterBound | Cutoff::InFlightBound
+                Cutoff::CounterBound | Cutoff::InFlightBound | Cutoff::FullLink
             ))
         );
         is_at_bound && self.demand.optional.contains(id)

@@ -294,6 +294,10 @@ fn search(
             && let Some(keeping) = given.derived(Program::with_kept_grants)
         {
             given = keeping;
+        } else if findings.cutoffs.contains(&Cutoff::FullLink)
+            && let Some(larger) = given.derived(Program::with_larger_links)
+        {
+            given = larger;
         } else if findings.cutoffs.contains(&Cutoff::NoticeQueue) && can_repeat_handlers {
             (notices, can_repeat_handlers) = (Program::with_repeated_handlers, false);
         } else if lost.is_empty() {

@@ -4,6 +4,7 @@
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use fencepost_language::program::Link;
 use serde::{Deserialize, Serialize};
 
 /// Why some executions were not explored, or not checked.
@@ -11,8 +12,10 @@ use serde::{Deserialize, Serialize};
 pub enum Cutoff {
     /// A counter reached its bound.
     CounterBound,
-    /// Too many messages were in flight.
+    /// More messages were in flight than a bound allows.
     InFlightBound,
+    /// More messages were in flight than was estimated. The search is repeated with larger links, if there are any.
+    FullLink,
     /// An instant left the exactly tracked range.
     InstantRange,
     /// A notification queue overflowed.
@@ -65,9 +68,10 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 26] = [
+    pub const ALL: [Cutoff; 27] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
+        Cutoff::FullLink,
         Cutoff::InstantRange,
         Cutoff::NoticeQueue,
         Cutoff::Snapshots,
@@ -94,6 +98,15 @@ impl Cutoff {
         Cutoff::LiveIds,
     ];
 
+    /// The one for a message that a link has no room for.
+    pub fn of_full(link: Link) -> Cutoff {
+        if link.is_bounded {
+            Cutoff::InFlightBound
+        } else {
+            Cutoff::FullLink
+        }
+    }
+
     /// What happened, and the way out.
     pub fn reason(self) -> &'static str {
         match self {
@@ -102,6 +115,9 @@ impl Cutoff {
             }
             Cutoff::InFlightBound => {
                 "`under-way` cuts executions off; raise it, or send fewer messages"
+            }
+            Cutoff::FullLink => {
+                "messages pile up between a thread and a server; send fewer, or leave such executions out with `under-way` beside the `delay`"
             }
             Cutoff::InstantRange => {
                 "an instant leaves the range that is tracked exactly; compute it from `now`, with smaller offsets"

@@ -19,7 +19,7 @@ impl Run<'_> {
 
     /// Inserts a copy behind the original and renumbers later messages.
     pub(super) fn duplicate(&mut self, at: usize, number: usize) -> Fallible<()> {
-        self.check_capacity(at)?;
+        self.check_capacity(at);
         let program = self.program();
         let link = program.network.links[at];
         let max = program.network.delay(link.service).map(|delay| delay.most);

@@ -12,6 +12,7 @@ use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, Sender, ServerId, ThreadId, Ticks,
 };
 
+use super::cutoff::Cutoff;
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::{Invocation, Signal};
@@ -294,7 +295,7 @@ impl Run<'_> {
                 return Err(self.error("a message on a link that has no room"));
             };
             let link = program.network.links[at];
-            self.check_capacity(at)?;
+            self.check_capacity(at);
             let number = self.state.letters[at].len();
             let locals = self.carried(call, args)?;
             let turn = self.state.next_turn(program, link);
@@ -324,37 +325,12 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Checks a link's capacity. Exceeding a bound is a cutoff; exceeding the capacity that is computed for
-    /// lockstep is an error.
-    pub(super) fn check_capacity(&mut self, at: usize) -> Fallible<()> {
-        let program = self.program();
-        let (link, number) = (program.network.links[at], self.state.letters[at].len());
-        if number < usize::from(link.room) {
-            return Ok(());
+    /// Cuts the execution off if a link has no room for another message.
+    pub(super) fn check_capacity(&mut self, at: usize) {
+        let link = self.program().network.links[at];
+        if self.state.letters[at].len() >= usize::from(link.room) {
+            self.cut(Cutoff::of_full(link));
         }
-        let delay = program.network.delay(link.service);
-        if program.timing.is_some()
-            || program.mode.has_fast_steps
-            || delay.is_some_and(|delay| delay.under_way.is_some())
-        {
-            self.cut(super::cutoff::Cutoff::InFlightBound);
-            return Ok(());
-        }
-        let from = program.sender_name(link.from);
-        let to = &program.services[usize::from(link.service)].name;
-        let are = if number == 1 {
-            "message is"
-        } else {
-            "messages are"
-        };
-        let error = self.error(format!(
-            "more than {number} {are} under way from {from} to a server of `{to}`, which is the most"
-        ));
-        let remedy = "leave out executions that need more: `under-way = 12` beside its `delay`";
-        Err(ModelError {
-            way_out: Some(remedy),
-            ..error
-        })
     }
 
     /// The initial locals of an operation, arguments included.

@@ -55,11 +55,7 @@ impl<'a> Other<'a> {
         {
             (checks, model) = (query.checks(), query.model);
         }
-        while model.program.assumed_capacity() < original.assumed_capacity()
-            && let Some(larger) = model.program.with_larger_links()
-        {
-            model.program = Arc::new(larger);
-        }
+        model = model.with_links_like(original);
         // A search may forget grants, because it can start again if one was needed.
         if let Some(kept) = model.program.with_kept_grants() {
             model.program = Arc::new(kept);
