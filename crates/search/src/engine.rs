@@ -6,6 +6,7 @@ use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{CheckId, CheckSet};
 use serde::{Deserialize, Serialize};
 
+use crate::driver::sizes::Sizes;
 use crate::failure::Failure;
 use crate::findings::Findings;
 use crate::hints::Hints;
@@ -222,5 +223,10 @@ pub trait Engine {
     /// Whether the driver may split a large search by property, and search reductions of the program.
     fn allows_splitting(&self) -> bool {
         false
+    }
+
+    /// Where the driver and the zone engine change their plans.
+    fn sizes(&self) -> Sizes {
+        Sizes::default()
     }
 }

@@ -46,6 +46,12 @@ pub struct Hints {
 /// A zone takes about as long as this many states.
 pub const STATES_PER_ZONE: usize = 20;
 
+/// The states for all that follows a violation, if [one is enough](Demand::decisive) for a report.
+pub const AFTER_FAILURE: usize = 1 << 19;
+
+/// The states of each search for an [optional](Demand::optional) property that a bound has made unprovable.
+pub(crate) const UNPROVABLE: usize = 1 << 19;
+
 /// What may stay unknown. The default asks for every verdict.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Demand {

@@ -39,13 +39,15 @@ mod zones;
 
 pub use confirmation::confirm_in_time;
 pub use counterexample::Counterexample;
-pub use driver::{Checked, Steps, check};
+pub use driver::{Checked, Sizes, Steps, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};
 pub use failure::{Cause, Failure};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
-pub use hints::{Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZONE, Sketch};
+pub use hints::{
+    AFTER_FAILURE, Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZONE, Sketch,
+};
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use plain::Plain;
 pub use stateright_bfs::StaterightBfs;

@@ -10,7 +10,7 @@ use fencepost_loader::{
     Described, Expected, HARMS, IgnoredOption, Model, ModelFile, PartialOption, Settings,
     SingleFault, VariantKind, jobs,
 };
-use fencepost_search::driver::AFTER_FAILURE;
+use fencepost_search::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::{Demand, Hints, Steps};
 use fencepost_semantics::property::{Property, PropertyId};

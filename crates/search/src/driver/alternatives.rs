@@ -10,7 +10,6 @@ use fencepost_semantics::property::{CheckId, CheckSet};
 use super::approximations::Width;
 use super::board::{Aim, Attempt, Board, Status};
 use super::groups;
-use super::sizes::{BEFORE_LOOPS, FIRST_SUSPENSION, PROBE};
 use crate::turn::{Size, Turn};
 
 /// When to suspend a search, if an alternative is left for one of its properties.
@@ -19,13 +18,16 @@ pub(super) fn turn(board: &Board, attempt: Attempt) -> Option<Turn> {
         other.width == attempt.width && attempt.asked.iter().any(|id| other.asked.contains(id))
     });
     let sizes = earlier.filter_map(|(_, found)| Some(found.suspended?.states));
-    let states = FIRST_SUSPENSION.max(4 * sizes.max().unwrap_or(0));
+    let states = board
+        .sizes
+        .first_suspension()
+        .max(4 * sizes.max().unwrap_or(0));
     let open = open(board, attempt);
     if may_slice_all(board, open) {
         Some(Turn::of(states))
     } else {
         let has_loop_left = open.iter().any(|id| lacks_loop_search(board, attempt, id));
-        has_loop_left.then_some(Turn::of(BEFORE_LOOPS))
+        has_loop_left.then_some(Turn::of(board.sizes.before_loops()))
     }
 }
 
@@ -37,7 +39,7 @@ pub(super) fn next(board: &Board) -> Option<Attempt> {
     let mut since = board.searches[last + 1..].iter();
     let has_had_turn = since.any(|(_, found)| found.suspended.is_some());
     let slice = (!has_had_turn).then(|| on_slice(board, *suspended, size));
-    let has_waited = size.states > BEFORE_LOOPS;
+    let has_waited = size.states > board.sizes.before_loops();
     (slice.flatten()).or_else(|| has_waited.then(|| for_loop(board, *suspended))?)
 }
 
@@ -108,7 +110,7 @@ fn for_loop(board: &Board, suspended: Attempt) -> Option<Attempt> {
         aim: Aim::Counterexample,
         width,
         asked: groups::with_same_lassos(board.programs.program(width), first, asked),
-        states: Some(PROBE),
+        states: Some(board.sizes.probe()),
         turn: None,
         builds_lassos: true,
     })

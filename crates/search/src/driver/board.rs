@@ -7,6 +7,7 @@ use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
 use super::in_flight;
+use super::sizes::Sizes;
 use crate::engine::Restart;
 use crate::exercise::exercises;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
@@ -73,6 +74,7 @@ pub(super) struct Row {
 
 pub(super) struct Board<'a> {
     pub(super) programs: &'a Approximations,
+    pub(super) sizes: Sizes,
     pub(super) rows: BTreeMap<CheckId, Row>,
     pub(super) searches: Vec<(Attempt, Findings)>,
     /// The cutoffs and bounds that the verdicts are subject to.
@@ -82,7 +84,7 @@ pub(super) struct Board<'a> {
 }
 
 impl<'a> Board<'a> {
-    pub(super) fn new(programs: &'a Approximations, common: Findings) -> Board<'a> {
+    pub(super) fn new(programs: &'a Approximations, sizes: Sizes, common: Findings) -> Board<'a> {
         let open = Row {
             status: Status::Open,
             since: 0,
@@ -91,6 +93,7 @@ impl<'a> Board<'a> {
         };
         Board {
             programs,
+            sizes,
             rows: common.asked.iter().map(|id| (id, open)).collect(),
             searches: Vec::new(),
             common,

@@ -16,7 +16,7 @@ mod groups;
 pub(crate) mod in_flight;
 mod lost_calls;
 pub(crate) mod pauses;
-mod sizes;
+pub(crate) mod sizes;
 mod strategy;
 #[cfg(test)]
 mod tests;
@@ -37,8 +37,7 @@ use web_time::Instant;
 pub use self::approximations::Steps;
 use self::approximations::{Approximations, Width};
 use self::board::{Aim, Attempt, Board, Status};
-pub use self::sizes::AFTER_FAILURE;
-use self::sizes::CHEAP_PROOF;
+pub use self::sizes::Sizes;
 use self::strategy::Strategy;
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure};
@@ -49,7 +48,7 @@ use crate::meter::Purpose;
 use crate::parallel::cluster::on_process_0;
 use crate::plain::Plain;
 use crate::turn::Continuation;
-use crate::zones::{FIRST_PROBE, Zones};
+use crate::zones::Zones;
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -178,6 +177,7 @@ impl<'a> Driver<'a> {
         let zones = Zones {
             threads: engine.threads(),
             slices: engine.allows_splitting(),
+            sizes: engine.sizes(),
         };
         Driver {
             engine,
@@ -306,6 +306,7 @@ impl<'a> Driver<'a> {
         let cutoffs = known_in_advance(model, asked).into_iter().collect();
         let mut board = Board::new(
             &programs,
+            self.engine.sizes(),
             Findings {
                 asked,
                 cutoffs,
@@ -320,7 +321,7 @@ impl<'a> Driver<'a> {
             let is_answered = self.task.until == Until::AnyViolated
                 && attempt.can_refute()
                 && !found.violations.is_empty()
-                && found.statistics.states >= FIRST_PROBE;
+                && found.statistics.states >= board.sizes.first_zone_probe();
             board.record(attempt, found)?;
             strategy.charge(&board);
             if is_answered || self.needed_restart(&board.common).is_some() {
@@ -433,7 +434,7 @@ impl<'a> Driver<'a> {
         };
         pass.urgent = match width {
             Width::WithoutTiming => (asked, 0),
-            _ => (urgent, CHEAP_PROOF),
+            _ => (urgent, board.sizes.cheap_proof()),
         };
         let is_suspected =
             |id: CheckId| id.is_liveness() && board.rows[&id].status == Status::Suspected;

@@ -10,13 +10,11 @@ use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use super::approximations::Width;
 use super::board::{Aim, Attempt, Board, Status};
-use super::sizes::{
-    FIRST_SUSPENSION, FIRST_TURN, GROWTH, LARGE, PROBE, PROBE_PER_PROPERTY, SMALL_MODEL, UNPROVABLE,
-};
+use super::sizes::Sizes;
 use super::{alternatives, groups};
 use crate::exercise::exercises;
 use crate::findings::{Stop, Undecided};
-use crate::hints::{Demand, STATES_PER_ZONE};
+use crate::hints::{Demand, STATES_PER_ZONE, UNPROVABLE};
 
 /// What the engine and the caller allow.
 #[derive(Clone, Copy, Debug, Default)]
@@ -85,7 +83,10 @@ impl Strategy {
             && (aim == Aim::Counterexample || programs.is_timed() || !has_safety(all));
         if builds_lassos && !programs.is_timed() {
             asked = groups::with_same_lassos(programs.program(width), first, asked);
-        } else if aim == Aim::Proof && self.splits && tried(board, first, width) >= LARGE {
+        } else if aim == Aim::Proof
+            && self.splits
+            && tried(board, first, width) >= board.sizes.large
+        {
             let group = groups::with_one_monitor(programs.program(width), asked);
             match board
                 .searches
@@ -93,7 +94,7 @@ impl Strategy {
                 .find(|(done, _)| done.aim == Aim::Size)
             {
                 None if group != asked && self.demand.states_left.is_none() => {
-                    return Some(bare(width, Some(SMALL_MODEL)));
+                    return Some(bare(width, Some(board.sizes.small_model())));
                 }
                 Some((_, size)) if size.stop == Stop::Complete => asked = group,
                 _ => {}
@@ -128,7 +129,7 @@ impl Strategy {
     /// The size of the next search for executions that exercise the properties which are proved elsewhere.
     fn states_to_exercise(&self, board: &Board) -> Option<usize> {
         let Some((last, found)) = board.searches.last() else {
-            return Some(PROBE_PER_PROPERTY);
+            return Some(board.sizes.probe_per_property());
         };
         let (model, everything) = (board.programs.program(Width::Model), Coverage::default());
         let is_needed = found.stop == Stop::Answered
@@ -155,7 +156,9 @@ impl Strategy {
                     .into_iter()
                     .find(|width| tried(*width) == 0)
                 {
-                    Some(width) if probes => need(Aim::Counterexample, width, Some(PROBE)),
+                    Some(width) if probes => {
+                        need(Aim::Counterexample, width, Some(board.sizes.probe()))
+                    }
                     _ => upwards(Aim::Counterexample),
                 }
             }
@@ -167,13 +170,17 @@ impl Strategy {
             // The slice can reach code that the model never does, so its proof is given up after a while.
             Status::Unconfirmed(proof)
                 if board.searches[proof].0.width != Width::WithoutTiming
-                    || tried(low) < FIRST_SUSPENSION =>
+                    || tried(low) < board.sizes.first_suspension() =>
             {
-                need(Aim::Probe, low, Some(8 * tried(low).max(PROBE / 4)))
+                need(
+                    Aim::Probe,
+                    low,
+                    Some(8 * tried(low).max(board.sizes.probe() / 4)),
+                )
             }
             _ if !self.takes_shortcuts || board.has_failed_shortcut => upwards(Aim::Proof),
             _ if self.is_unprovable(board, id)
-                && largest(board) > SMALL_MODEL
+                && largest(board) > UNPROVABLE / 4
                 && row.holds_at.is_some() =>
             {
                 None
@@ -186,7 +193,10 @@ impl Strategy {
                 } else if low == widest {
                     upwards(Aim::Proof)
                 } else {
-                    let turn = FIRST_TURN.max(tried(widest).saturating_mul(GROWTH));
+                    let turn = board
+                        .sizes
+                        .first_turn()
+                        .max(tried(widest).saturating_mul(Sizes::GROWTH));
                     need(Aim::Shortcut, widest, Some(turn))
                 }
             }
@@ -198,24 +208,27 @@ impl Strategy {
         let asked = board.common.asked;
         let count = asked.iter().count();
         let states = match asked.iter().map(|id| board.programs.widest(id)).max() {
-            Some(Width::WithoutPauses) => PROBE.min(count * PROBE_PER_PROPERTY),
+            Some(Width::WithoutPauses) => board
+                .sizes
+                .probe()
+                .min(count * board.sizes.probe_per_property()),
             // Faster steps multiply the values of real counters.
             _ if width == Width::Lockstep
                 && board.common.cutoffs.contains(&Cutoff::CounterBound) =>
             {
-                LARGE
+                board.sizes.large
             }
-            widest if widest > Some(width) => PROBE,
+            widest if widest > Some(width) => board.sizes.probe(),
             _ if self.splits
                 && count > 1
                 && has_safety(asked.filter(|id| board.rows[&id].status == Status::Open)) =>
             {
-                LARGE
+                board.sizes.large
             }
             _ => 0,
         };
-        let is_in_vain =
-            width > board.programs.narrowest && 2 * largest(board) > states.min(LARGE / 2);
+        let is_in_vain = width > board.programs.narrowest
+            && 2 * largest(board) > states.min(board.sizes.large / 2);
         if is_in_vain { 0 } else { states }
     }
 

@@ -61,11 +61,11 @@ use web_time::Instant;
 
 pub use self::longer_pauses::pause_length;
 use self::relaxed::Relaxation;
-pub(crate) use self::round::FIRST_PROBE;
 use self::round::Round;
 use self::strategy::Strategy;
 pub use self::times::Constraint;
 use crate::cancel::Deadline;
+use crate::driver::sizes::Sizes;
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
@@ -101,6 +101,7 @@ pub(crate) struct Zones {
     pub(crate) threads: usize,
     /// Whether it may prove safety on the [slice](crate::slice).
     pub(crate) slices: bool,
+    pub(crate) sizes: Sizes,
 }
 
 impl Engine for Zones {
@@ -120,7 +121,7 @@ impl Engine for Zones {
             asked: pass.asked.filter(|it| !incidental.contains(it)),
             ..Findings::default()
         };
-        let mut strategy = Strategy::new(pass, limits, self.threads);
+        let mut strategy = Strategy::new(pass, limits, self.threads, self.sizes);
         if !self.slices {
             strategy.failures.insert(Relaxation::Untimed, pass.asked);
         }

@@ -34,13 +34,6 @@ use crate::hints::{Loops, STATES_PER_ZONE, Sketch};
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;
 
-/// Suspects are first probed at this many zones. Later probes follow soon after a property gets its first suspect,
-/// and whenever the number has doubled.
-pub(crate) const FIRST_PROBE: usize = 1_000;
-
-/// From this many zones on, a round has a [`Scout`].
-const LARGE: usize = 8_000;
-
 pub(super) struct Round<'a> {
     pub(super) automaton: Automaton,
     /// The properties to decide. The automaton may have the monitors of incidental ones too.
@@ -160,7 +153,7 @@ impl<'a> Round<'a> {
     }
 
     fn is_large(&self) -> bool {
-        self.reach.zones >= LARGE || self.strategy.expects_large
+        self.reach.zones >= self.strategy.sizes.many_zones || self.strategy.expects_large
     }
 
     /// Tries to decide properties before the over-approximation is complete. That may end the round.
@@ -214,7 +207,7 @@ impl<'a> Round<'a> {
 
     /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
     fn look_ahead(&mut self, faults: u32) {
-        let mut steps = self.reach.zones.max(LARGE);
+        let mut steps = self.reach.zones.max(self.strategy.sizes.many_zones);
         loop {
             let open = Vec::from_iter(self.findings.open().iter().filter(|it| !it.is_liveness()));
             if open.is_empty() {
@@ -250,7 +243,8 @@ impl<'a> Round<'a> {
     /// Computes the over-approximation. A large one stops as soon as some properties are decided,
     /// because it is smaller without their monitors. It also stops when the rank abstraction fails.
     fn approximate(&mut self) -> Result<ControlFlow<()>, Failure> {
-        let mut next_probe = FIRST_PROBE;
+        let first_probe = self.strategy.sizes.first_zone_probe();
+        let mut next_probe = first_probe;
         for faults in 0..=COUNTED_FAULTS + 1 {
             let loops = if faults > COUNTED_FAULTS {
                 Loops::All
@@ -267,7 +261,7 @@ impl<'a> Round<'a> {
                 let suspected = self.suspects.len();
                 self.examine(at, faults);
                 if self.suspects.len() > suspected {
-                    next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
+                    next_probe = next_probe.min(self.reach.zones * 9 / 8).max(first_probe);
                 }
                 if self.automaton.inexact_ranks.is_some()
                     || crate::cancel::is_pending()

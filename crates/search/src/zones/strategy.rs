@@ -12,6 +12,7 @@ use fencepost_semantics::property::CheckSet;
 use super::conditions::Condition;
 use super::relaxed::{Relaxation, Relaxed};
 use super::symmetry;
+use crate::driver::sizes::Sizes;
 use crate::engine::{Pass, Until};
 use crate::hints::{Demand, Observer, STATES_PER_ZONE, Sketch};
 use crate::limits::Limits;
@@ -48,10 +49,11 @@ pub(super) struct Strategy {
     pub(super) revisits_last: bool,
     pub(super) observer: Option<Observer>,
     pub(super) threads: usize,
+    pub(super) sizes: Sizes,
 }
 
 impl Strategy {
-    pub(super) fn new(pass: &Pass, limits: &Limits, threads: usize) -> Strategy {
+    pub(super) fn new(pass: &Pass, limits: &Limits, threads: usize, sizes: Sizes) -> Strategy {
         let reduces = pass.program.properties.selected.is_none();
         let mut symmetric = match reduces {
             true => symmetry::interchangeable(&pass.program),
@@ -81,6 +83,7 @@ impl Strategy {
             revisits_last: pass.hints.revisits_last,
             observer: pass.hints.observer.clone(),
             threads,
+            sizes,
         };
         if pass.hints.needs_fewer_reductions {
             strategy.drop_one_reduction();

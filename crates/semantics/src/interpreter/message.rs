@@ -14,7 +14,7 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoff;
 use super::operation::Outcome;
-use super::run::{Executor, Fallible, Frame, ModelError, Run};
+use super::run::{Executor, Fallible, Frame, Run};
 use super::signal::{Invocation, Signal};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
 use super::{Event, Observation};

@@ -6,7 +6,6 @@ use fencepost_semantics::property::Property::{self, GrantOverlap, LostUpdate, St
 use fencepost_test_support::catalogue;
 
 use super::super::approximations::{Approximations, Steps};
-use super::super::sizes::AFTER_FAILURE;
 use super::*;
 use crate::{Counterexample, Findings, Limit, Verdict};
 use Width::{Lockstep, Model, WithoutPauses};
@@ -47,6 +46,7 @@ fn play_in(
     );
     let mut board = Board::new(
         &programs,
+        Sizes::default(),
         Findings {
             asked,
             ..Findings::default()
@@ -64,7 +64,7 @@ fn play_in(
             asked: attempt.asked,
             ..Findings::default()
         };
-        found.statistics.states = attempt.states.unwrap_or(LARGE);
+        found.statistics.states = attempt.states.unwrap_or(board.sizes.large);
         let coverage = found.coverage.insert(Coverage::default());
         if !matches!(answer, Idle | Vacuous | Stopped(_)) {
             coverage.triggers = [Trigger::Grant, Trigger::Write, Trigger::Want].into();
@@ -147,7 +147,7 @@ fn after_a_limit_only_a_smaller_program_that_may_fit_is_searched() {
 fn a_decisive_violation_limits_all_later_searches() {
     let demand = Demand {
         decisive: [LostUpdate].into_iter().collect(),
-        states_after_failure: AFTER_FAILURE,
+        states_after_failure: Sizes::default().large,
         ..Demand::default()
     };
     let script = [(Lockstep, Violates(LostUpdate)), (WithoutPauses, TooLarge)];
@@ -191,7 +191,7 @@ fn a_timed_program_is_searched_only_as_it_is() {
 fn after_a_decisive_violation_a_timed_program_gets_one_search_for_progress_and_none_for_safety() {
     let demand = Demand {
         decisive: [LostUpdate].into_iter().collect(),
-        states_after_failure: AFTER_FAILURE,
+        states_after_failure: Sizes::default().large,
         ..Demand::default()
     };
     let failure = (Model, Violates(LostUpdate));

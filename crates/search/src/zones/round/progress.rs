@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{self, Break, Continue};
 
 use fencepost_semantics::property::CheckId;
 
-use super::{LARGE, Round};
+use super::Round;
 use crate::counterexample::Counterexample;
 use crate::findings::{Findings, Undecided};
 use crate::zones::{Answer, lifting, liveness, rates};
@@ -50,13 +50,14 @@ impl Round<'_> {
         for property in incidental.iter() {
             if liveness::is_excluded(automaton, property, reach, facts) {
                 self.findings.unviolated.insert(property);
-            } else if reach.zones >= LARGE
+            } else if reach.zones >= self.strategy.sizes.many_zones
                 && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
             {
                 self.findings.violations.insert(property, lasso);
                 self.findings.may_be_suboptimal = true;
             } else {
-                self.findings.needs_fewer_reductions = reach.zones >= LARGE
+                self.findings.needs_fewer_reductions = reach.zones
+                    >= self.strategy.sizes.many_zones
                     && automaton.renames_clients()
                     && automaton.options.merges_wakeups;
             }
@@ -105,7 +106,7 @@ impl Round<'_> {
         if matches!(answer, Answer::Undecided)
             && automaton.is_reduced()
             && can_lift
-            && reach.zones >= LARGE
+            && reach.zones >= self.strategy.sizes.many_zones
             && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
         {
             return Answer::Found(lasso, false);

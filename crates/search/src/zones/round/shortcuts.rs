@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::CheckSet;
 
-use super::{LARGE, Round, observations};
+use super::{Round, observations};
 use crate::exercise::exercises;
 use crate::slice::Slice;
 use crate::turn::{Size, Turn};
@@ -35,9 +35,9 @@ impl Round<'_> {
         let untimed = if is_instant && (is_pace_free || !has_incidental) {
             Some(Turn::of(usize::MAX))
         } else if has_incidental {
-            is_instant.then_some(Turn::of(2 * LARGE))
+            is_instant.then_some(Turn::of(2 * self.strategy.sizes.many_zones))
         } else if is_settled && has_failed && !is_pace_free && !self.fills_links() {
-            Some(against_own.at_least(2 * LARGE))
+            Some(against_own.at_least(2 * self.strategy.sizes.many_zones))
         } else {
             // With message delays, the slice is often larger than an automaton whose timing works.
             self.is_large().then_some(against_own)
