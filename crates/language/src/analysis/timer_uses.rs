@@ -1,9 +1,8 @@
 //! How a program uses its `timer` variables, and which threads do nothing but keep them running.
 
-use crate::program::control_flow::successors;
 use crate::program::operands::{Access, Operand};
 use crate::program::{
-    Base, Call, CallTarget, ClientKind, CodeId, Expr, Instruction, Literal, Place, Program, Type,
+    Base, Call, CallTarget, ClientKind, Expr, Instruction, Literal, Place, Program, Type,
 };
 
 fn has_timer(ty: &Type) -> bool {
@@ -121,13 +120,7 @@ impl Program {
             && arguments.all(|(argument, parameter)| argument.fits(&parameter.ty))
             && call.destinations().all(is_private)
             && (call.within.iter()).all(|within| within.is_infallible(&[]))
-            && !self.has_loop(code)
             && (self.code(code).lines.iter()).all(|line| self.is_unobservable(line))
-    }
-
-    fn has_loop(&self, code: CodeId) -> bool {
-        let lines = &self.code(code).lines;
-        (0..lines.len()).any(|at| successors(lines, at).iter().any(|next| *next <= at))
     }
 
     /// Whether a line changes only timers and locals, and cannot fail.

@@ -183,18 +183,6 @@ fn a_thread_stays_if_one_of_its_lines_can_be_an_error() {
 }
 
 #[test]
-fn a_thread_stays_if_its_calls_have_a_loop() {
-    let omits_helper = |lines: &str| {
-        let service = format!("operation ping\n  {lines}");
-        let client = "thread main\n  start helper\nthread helper, stopped, background\n  lock.ping";
-        let program = load(&model(&service, client, "")).unwrap();
-        !program.without_timing().unwrap().omitted.is_empty()
-    };
-    assert!(omits_helper("start alive for 2"));
-    assert!(!omits_helper("loop\n    wait 1"));
-}
-
-#[test]
 fn starting_a_thread_that_runs_from_the_beginning_is_an_error() {
     let client =
         "thread main\n  start helper\nthread helper, background\n  wait 3\n  start valid for 3";
