@@ -7,6 +7,7 @@ pub mod effort;
 pub mod manual;
 pub mod process;
 pub mod random_actions;
+pub mod random_calls;
 pub mod random_clients;
 pub mod random_data;
 pub mod random_durations;

@@ -64,6 +64,39 @@ fn a_wait_stays_if_it_separates_a_test_from_its_write() {
     }
 }
 
+/// Whether the reduction keeps the timeout of a call, after which the thread yields.
+fn keeps_timeout(servers: u8, call: &str, tables: &str) -> bool {
+    let text = format!(
+        "name = 'm'\n[service.s]\nservers = {servers}\ncode = '''\nstate\n  value: data\noperation ping\n  return yes\n\
+         operation peek\n  return value\n'''\n[client.c]\ncode = '''\n{call}\n'''\n\
+         [network.s.ping]\nloss = 1\n[adversary]\npauses = 'any'\n{tables}"
+    );
+    let safety = all().filter(|id| !id.is_liveness());
+    let program = reduced(&load(&text).expect(&text), safety).unwrap();
+    let mut lines = program.codes.iter().flat_map(|code| &code.lines);
+    lines.any(|line| matches!(line, Instruction::Call(call) if call.within.is_some()))
+}
+
+#[test]
+fn a_wait_stays_if_messages_clocks_other_servers_or_monitors_can_show_it() {
+    let call = "s.ping within 3\nwait 2";
+    assert!(!keeps_timeout(1, call, ""));
+    assert!(keeps_timeout(1, call, "[network]\ndelay = 1"));
+    assert!(keeps_timeout(
+        1,
+        call,
+        "[clock]\nc.jump = { back = 1, times = 1 }"
+    ));
+    assert!(keeps_timeout(
+        3,
+        "s.ping from majority within 3\nwait 2",
+        ""
+    ));
+    // The request of a serving thread begins with its first step.
+    let serving = format!("{call}\nget: seen = s.peek\nserve seen");
+    assert!(keeps_timeout(1, &serving, ""));
+}
+
 #[test]
 #[ignore = "slow"]
 fn random_programs_have_the_results_of_the_full_search() {

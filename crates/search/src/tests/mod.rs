@@ -14,6 +14,7 @@ mod parallel;
 mod pauses;
 mod regressions;
 mod shared_automata;
+mod simulation;
 mod slice;
 mod suspension;
 mod timed_threads;

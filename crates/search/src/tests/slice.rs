@@ -14,6 +14,7 @@ use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{random_model, random_timers};
 
 use super::load;
+use super::simulation::compare_slice;
 use crate::driver::{check_with, run_pass};
 use crate::fast::{Fast, Reductions};
 use crate::slice::Slice;
@@ -98,6 +99,7 @@ fn assert_found(property: Property, service: &str, client: &str, tables: &str) {
     let real = explore(&Steps::Faster.of(&load(&text).unwrap()), asked, 100_000);
     assert!(real.map_or(true, |found| !found.violations.is_empty()));
     assert_eq!(compare(&text, asked).unwrap().proofs, 0);
+    compare_slice(&text).unwrap();
 }
 
 const ACQUIRE: &str = "operation acquire\n  refuse unless owner is nobody\n  owner = caller";
