@@ -43,6 +43,7 @@ mod hints;
 mod ineffective_options;
 mod informational;
 mod jobs;
+mod large_models;
 mod laws;
 mod leaked_locks;
 mod limits;

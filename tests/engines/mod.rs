@@ -10,6 +10,7 @@ mod fast;
 mod limits;
 mod messages;
 mod ranks;
+mod sizes;
 mod stopped_time;
 mod work;
 mod work_alone;
