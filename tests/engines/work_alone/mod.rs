@@ -1,5 +1,6 @@
-//! Compares "safe whatever the lock does" with the full search.
+//! Compares "safe whatever the lock does", and the safe cells of a table, with the full search.
 
+mod cells;
 mod random;
 
 use fencepost::{Checker, Property, Verdict};
