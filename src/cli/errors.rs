@@ -2,7 +2,6 @@
 
 use fencepost_check::{PlanError, SearchError, rendered};
 use fencepost_document::SpecError;
-use fencepost_loader::Model;
 use fencepost_pipeline::Error;
 use fencepost_report::formats::text;
 use fencepost_report::output::sanitise::Sanitised;
@@ -40,10 +39,6 @@ fn diagnostic(render: impl Fn(bool) -> String) -> CliError {
     CliError::Diagnostic(Sanitised::painted(wants_color_in_errors(), render))
 }
 
-pub(super) fn search_error(failure: &Failure, model: &Model) -> CliError {
-    classify(failure.cause, text::failure(failure, model))
-}
-
 pub(super) fn cluster_error(failure: Failure) -> CliError {
     classify(failure.cause, format!("error: {failure}"))
 }
@@ -62,7 +57,7 @@ fn classify(cause: Cause, message: String) -> CliError {
 impl From<SearchError> for CliError {
     fn from(error: SearchError) -> CliError {
         let (failure, model) = *error;
-        search_error(&failure, &model)
+        classify(failure.cause, text::failure(&failure, &model))
     }
 }
 

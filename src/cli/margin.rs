@@ -83,14 +83,14 @@ impl Margin {
         let mut session = self.search.local_session("margin")?;
         let mut check = |plan| {
             self.search.check_plan(&plan)?;
-            session.check_one(plan, None).map_err(CliError::from)
+            session.check_and_decide(plan, None).map_err(CliError::from)
         };
         let mut found = plan.bisect(range, |plan| check(plan).map(Some))?;
         if let Some(target) = target {
             found.tolerate(target, check)?;
         }
         found.explain(self.search.max_states(), &mut |plan, zones| {
-            session.check_one(plan, Some(zones))
+            session.check_and_decide(plan, Some(zones))
         })?;
         self.output.write(
             |color| margin::text(&found, &report_options(color), self.verbose),

@@ -71,7 +71,6 @@ enum EngineKind {
 
 /// Settings for a sweep: `threads` single-threaded searches at a time, under shared limits.
 pub(super) struct SweepSearch {
-    pub(super) engine: Box<dyn Engine + Sync>,
     pub(super) limits: Limits,
     pub(super) threads: NonZero<usize>,
 }
@@ -109,21 +108,23 @@ impl SearchArgs {
 
     fn backend(&self, cluster: Option<Cluster>, limits: &Limits) -> Result<Backend, CliError> {
         let threads = self.threads();
-        let fast = Fast {
-            threads,
-            reductions: self.reductions(),
+        let Some(cluster) = cluster else {
+            return Ok(self.local_backend(threads));
         };
-        Ok(match (cluster, self.engine) {
-            (Some(cluster), _) => {
-                let session = cluster.meet(threads, limits, &|notice| emit_stderr(notice));
-                Backend::Cluster(fast, session.map_err(cluster_error)?)
+        let session = cluster.meet(threads, limits, &|notice| emit_stderr(notice));
+        Ok(Backend::Cluster(
+            self.fast(threads),
+            session.map_err(cluster_error)?,
+        ))
+    }
+
+    pub(super) fn local_backend(&self, threads: usize) -> Backend {
+        match self.engine {
+            EngineKind::Fast => Backend::Fast(self.fast(threads)),
+            EngineKind::Plain | EngineKind::Stateright => {
+                Backend::Interpreted(self.engine(threads))
             }
-            (None, EngineKind::Fast) => Backend::Fast(fast),
-            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Plain)),
-            (None, EngineKind::Stateright) => {
-                Backend::Interpreted(Box::new(StaterightBfs { threads }))
-            }
-        })
+        }
     }
 
     pub(super) fn local_session(&self, subcommand: &str) -> Result<Session, CliError> {
@@ -147,11 +148,7 @@ impl SearchArgs {
         let threads = NonZero::new(self.threads()).unwrap_or(NonZero::<usize>::MIN);
         let mut limits = self.limits(stop);
         limits.watch = None;
-        Ok(SweepSearch {
-            engine: self.engine(1),
-            limits,
-            threads,
-        })
+        Ok(SweepSearch { limits, threads })
     }
 
     /// Rejects the options that cannot apply to the plan.
@@ -253,10 +250,14 @@ impl SearchArgs {
         match self.engine {
             EngineKind::Plain => Box::new(Plain),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
-            EngineKind::Fast => Box::new(Fast {
-                threads,
-                reductions: self.reductions(),
-            }),
+            EngineKind::Fast => Box::new(self.fast(threads)),
+        }
+    }
+
+    fn fast(&self, threads: usize) -> Fast {
+        Fast {
+            threads,
+            reductions: self.reductions(),
         }
     }
 

@@ -6,7 +6,8 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use fencepost_analyses::sweep::{
-    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, picture,
+    self, Axis, CellError, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport,
+    picture,
 };
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::Limits;
@@ -205,7 +206,7 @@ impl Sweep {
     ) -> Result<SweepReport, CliError> {
         let progress = progress::of_cells(plan.cells());
         let options = SweepOptions {
-            engine: cells.engine.as_ref(),
+            backend: &|| self.search.local_backend(1),
             limits: cells.limits,
             threads: Some(cells.threads),
             stop,
@@ -213,15 +214,19 @@ impl Sweep {
         };
         let grid = plan.compute(&options);
         progress.finish_and_clear();
-        let grid = grid.map_err(|error| failed(&error))?;
+        let grid = grid.map_err(failed)?;
         let comparison = prediction.map(|prediction| prediction.compare(&grid));
         Ok(SweepReport { grid, comparison })
     }
 }
 
-fn failed(error: &CellFailure) -> CliError {
-    let in_cell = |message: String| format!("in the cell {}:\n\n{message}", error.cell);
-    match super::errors::search_error(&error.failure, &error.model) {
+fn failed(CellFailure { error, cell }: CellFailure) -> CliError {
+    let in_cell = |message: String| format!("in the cell {cell}:\n\n{message}");
+    let error = match error {
+        CellError::Model(error) => CliError::InvalidInput(error.render(false)),
+        CellError::Search(error) => error.into(),
+    };
+    match error {
         CliError::InvalidInput(message) => CliError::InvalidInput(in_cell(message)),
         CliError::Internal(message) => CliError::Internal(in_cell(message)),
         other @ CliError::Diagnostic(_) => other,

@@ -77,6 +77,7 @@ mod shrinking;
 mod stale_reads;
 mod stateright;
 mod storage;
+mod storage_agreement;
 mod storage_rows;
 mod storage_timelines;
 mod study_guide;

@@ -3,8 +3,9 @@
 use std::sync::atomic::AtomicBool;
 
 use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError};
-use fencepost_analyses::sweep::{Axis, Plan, SweepOptions};
+use fencepost_analyses::sweep::{Axis, CellError, Plan, SweepOptions};
 use fencepost_catalogue as catalogue;
+use fencepost_check::Backend;
 use fencepost_report::ReportOptions;
 use fencepost_search::{Abort, Cause, Engine, Fast, Findings, Limits, Pass};
 use fencepost_semantics::property::Property;
@@ -31,13 +32,16 @@ fn a_sweep_confirms_its_counterexamples() {
     let asked = [Property::StaleOverwrite.into()];
     let plan = Plan::new(&file, None, &[], axes, &asked, &Limits::default()).unwrap();
     let options = SweepOptions {
-        engine: &Forger,
+        backend: &|| Backend::Interpreted(Box::new(Forger)),
         limits: Limits::default(),
         threads: None,
         stop: &AtomicBool::new(false),
         on_cell: &|| {},
     };
-    let failure = plan.compute(&options).unwrap_err().failure;
+    let CellError::Search(error) = plan.compute(&options).unwrap_err().error else {
+        panic!("the model has no error");
+    };
+    let (failure, _) = *error;
     assert_eq!(failure.cause, Cause::Internal);
     assert!(failure.message.contains("does not confirm"), "{failure}");
 }

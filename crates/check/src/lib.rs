@@ -3,30 +3,30 @@
 //! 1. [`plan`]: [`Options::plan`] expands model files into one [`CheckPlan`] per configuration (a variant plus overrides).
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
-//! 4. [`advice`]: [`examine_acceptance`], [`decide_storage`], [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the
-//!    result, and change no verdict. The table of a storage and [`require_progress`] help to decide the check.
+//! 4. [`Session::decide`] runs the further checks that can keep it from passing, such as the table of a storage.
+//! 5. [`advice`]: [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
 //!
 //! [`expectations`] saves the verdicts in the model file.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
 pub mod advice;
+mod decide;
 pub mod expectations;
 mod place;
 pub mod plan;
 pub mod run;
 pub mod verdict;
 
-pub use advice::acceptance::{acceptable, examine_acceptance, excluded_harms};
+pub use advice::acceptance::{acceptable, excluded_harms};
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;
 pub use advice::job::answer::{JobAnswer, JobFix, JobRow, LostLock};
 pub use advice::results::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use advice::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
-pub use advice::storage::progress::require_progress;
 pub use advice::storage::remedies::advise_on_storage;
-pub use advice::storage::table::{complete_storage_table, decide_storage, prove_rule_first};
+pub use advice::storage::table::{complete_storage_table, prove_rule_first};
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};
 pub use advice::try_faults::{can_try_faults, try_faults};
 pub use place::{place, source_line};

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use fencepost_check::{
     CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
     advise, advise_on_jobs, advise_on_storage, check_compared, complete_storage_table,
-    decide_storage, examine_acceptance, prove_rule_first, require_progress, try_faults,
+    prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -124,9 +124,7 @@ impl Stages {
     ) -> Result<Vec<CheckResult>, SearchError> {
         let mut checks = session.check(plans)?;
         for check in &mut checks {
-            require_progress(check, session)?;
-            examine_acceptance(check, session)?;
-            decide_storage(check, session);
+            session.decide(check, None)?;
         }
         // A report on variants begins with their fix, for which the search is short.
         if plans[0].checks_expectations() {

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use fencepost_analyses::sweep::boundary::{Shape, boundary};
 use fencepost_analyses::sweep::{Axis, Formula, Grid, Kind, Plan, Prediction, SweepOptions};
 use fencepost_catalogue as catalogue;
+use fencepost_check::Backend;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Limits, Plain};
 use fencepost_semantics::property::Property;
@@ -20,7 +21,7 @@ fn plan(axes: &[&str], fencing: &str) -> Plan {
 fn computed(plan: &Plan, threads: Option<usize>) -> Grid {
     let done = AtomicUsize::new(0);
     let options = SweepOptions {
-        engine: &Plain,
+        backend: &|| Backend::Interpreted(Box::new(Plain)),
         limits: Limits::default(),
         threads: threads.and_then(NonZeroUsize::new),
         stop: &AtomicBool::new(false),
@@ -138,7 +139,7 @@ fn a_stopped_sweep_keeps_finished_cells() {
     let plan = plan(&["pause=1..5", "ttl=1..5"], "off");
     let (stop, done) = (AtomicBool::new(false), AtomicUsize::new(0));
     let options = SweepOptions {
-        engine: &Plain,
+        backend: &|| Backend::Interpreted(Box::new(Plain)),
         limits: Limits::default(),
         threads: NonZeroUsize::new(1),
         stop: &stop,

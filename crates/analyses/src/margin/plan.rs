@@ -5,7 +5,7 @@ use fencepost_document::SpecError;
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
-use fencepost_loader::{IgnoredOption, ModelFile, Override, Tunable};
+use fencepost_loader::{IgnoredOption, Model, ModelFile, Override, SingleFault, Tunable};
 use fencepost_semantics::property::PropertyId;
 
 use super::bisect::Range;
@@ -102,7 +102,10 @@ impl<'a> Plan<'a> {
         let resolution = self
             .value("--resolution", resolution, 1)?
             .unwrap_or(key.resolution);
-        let from = self.value("--from", from, min)?.unwrap_or(min);
+        let from = match self.value("--from", from, min)?.unwrap_or(min) {
+            0 if self.zero_means_any_pause() => resolution,
+            from => from,
+        };
         let start = key.configured.unwrap_or(from);
         let scale = key.scale.max(start).max(from).max(4 * resolution);
         let to = self.value("--to", to, from)?.unwrap_or(max.min(4 * scale));
@@ -123,6 +126,19 @@ impl<'a> Plan<'a> {
             // A long fault costs no more to check than a short one, and its counterexample leads to the edge.
             tries_ends: self.is_monotone && key.is_duration && key.is_fault_length(),
         })
+    }
+
+    /// Whether `only-fault` names the row `pause`, and a value of 0 leaves the model without pauses. That row then has a
+    /// pause of any length, so its harm says nothing about larger values.
+    fn zero_means_any_pause(&self) -> bool {
+        let model = |value| {
+            self.file
+                .model(self.variant, &self.tunable.overrides(value))
+        };
+        let lacks_pauses = |model: Model| {
+            model.storage_faults.named.contains(&SingleFault::Pause) && !model.has_pauses()
+        };
+        self.tunable.is_fault_length() && model(0).is_ok_and(lacks_pauses)
     }
 
     /// Parses `--tolerate`.
@@ -250,7 +266,8 @@ impl<'a> Plan<'a> {
     }
 
     fn plan(&self, overrides: &[Override], ids: &[PropertyId]) -> Result<CheckPlan, RequestError> {
-        Request::new(self.file, overrides, ids).plan(self.variant)
+        let plan = Request::new(self.file, overrides, ids).plan(self.variant)?;
+        Ok(plan.for_chosen_faults(self.file))
     }
 
     /// The check of the margin's properties.
@@ -258,10 +275,21 @@ impl<'a> Plan<'a> {
         &self,
         overrides: &[Override],
     ) -> Result<Option<CheckPlan>, RequestError> {
-        self.check_for(overrides, &self.by_name)
+        self.check_of(overrides, &self.by_name)
     }
 
+    /// A check that explains a violation of these properties, and is about no other model than its own.
     pub(super) fn check_for(
+        &self,
+        overrides: &[Override],
+        by_name: &[PropertyId],
+    ) -> Result<Option<CheckPlan>, RequestError> {
+        Ok(self
+            .check_of(overrides, by_name)?
+            .map(CheckPlan::for_verdicts))
+    }
+
+    fn check_of(
         &self,
         overrides: &[Override],
         by_name: &[PropertyId],

@@ -233,7 +233,8 @@ impl<E> Search<'_, '_, E> {
         first: Option<&str>,
     ) -> Result<Option<Attempt>, E> {
         let (plan, key) = (self.plan, adjustment.threshold.key.clone());
-        let tunable = Tunable::new(plan.file, plan.variant, &violated.plan.overrides, &key);
+        let asked = &violated.as_asked().plan;
+        let tunable = Tunable::new(plan.file, plan.variant, &asked.overrides, &key);
         let (Ok(tunable), Some(wanted)) = (tunable, adjustment.propose()) else {
             return Ok(None);
         };
@@ -287,7 +288,8 @@ impl<E> Search<'_, '_, E> {
             return Ok(());
         };
         // A change that takes a property out of the check proves nothing about it.
-        let mut kept = violated.plan.properties.clone();
+        let asked = &violated.as_asked().plan;
+        let mut kept = asked.properties.clone();
         kept.retain(|id| *id == property || is_harm(*id) || plan.by_name.contains(id));
         let variants = promising_variants(violated, plan.file, &[property]);
         let switches = plan.switches(&violated.plan.model, &variants);
@@ -296,9 +298,7 @@ impl<E> Search<'_, '_, E> {
         let variants = variants.map(|it| (Some(it.name.as_str()), Vec::new()));
         for (variant, settings) in switches.chain(variants) {
             let changes = settings.iter().flat_map(|it| Override::parse(it));
-            let overrides = changes.fold(violated.plan.overrides.clone(), |all, it| {
-                with_setting(&all, it)
-            });
+            let overrides = changes.fold(asked.overrides.clone(), |all, it| with_setting(&all, it));
             let changed = self.check_plan(&plan.of_variant(variant.or(plan.variant)), &overrides);
             let Some(changed) = changed.filter(|it| {
                 let known = &violated.plan.model.broken_limits;

@@ -7,7 +7,7 @@ use fencepost_report::closing::warning;
 use fencepost_report::counterexample::explanation;
 use fencepost_report::formats::brief;
 use fencepost_report::output::block::{Block, MEASURED};
-use fencepost_report::scope::storage_assumptions::WITHOUT_TABLE;
+use fencepost_report::scope::storage_assumptions::without_table;
 use fencepost_report::{Paint, ReportOptions, ruled, wrapped};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
@@ -138,7 +138,7 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     block
         .scope
         .push(format!("{place}: {}", brief::scope(check)));
-    (block.scope).extend(check.plan.model.storage.map(|_| WITHOUT_TABLE.to_owned()));
+    (block.scope).extend(without_table(&check.plan.model).map(str::to_owned));
     if let Some(row) = first_failure(check) {
         if block.cause.is_empty() {
             let cause = explanation::cause(row).unwrap_or_default();

@@ -43,7 +43,9 @@ impl Verdict {
     pub(super) fn of(check: &CheckResult) -> Verdict {
         let has_only_vacuous_gaps = || {
             let mut gaps = check.rows().filter(|row| row.status == Status::Unknown);
-            check.plan.model.omissions.is_empty() && gaps.all(PropertyResult::is_vacuous_gap)
+            check.plan.model.omissions.is_empty()
+                && check.storage_answer.is_none()
+                && gaps.all(PropertyResult::is_vacuous_gap)
         };
         match check.conclusion() {
             Conclusion::Holds => Verdict::Safe,

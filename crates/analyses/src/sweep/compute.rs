@@ -9,18 +9,20 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use fencepost_check::{Budget, CheckPlan, Conclusion, PropertyResult, Query, RuntimeError, Status};
-use fencepost_loader::Model;
+use fencepost_check::{
+    Backend, CheckPlan, Conclusion, PropertyResult, RuntimeError, SearchError, Session, Status,
+};
 use fencepost_search::meter::Meter;
-use fencepost_search::{Engine, Failure, Limit, Limits, Verdict};
+use fencepost_search::{Limit, Limits, Verdict};
+use indexmap::IndexMap;
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
 use super::plan::Plan;
 
 /// The engine, limits and progress callback of a sweep.
 pub struct SweepOptions<'a> {
-    /// The engine that searches each cell.
-    pub engine: &'a (dyn Engine + Sync),
+    /// Gives each cell its engine.
+    pub backend: &'a (dyn Fn() -> Backend + Sync),
     /// Limits for all cells together. Cells that they cut off are unknown.
     pub limits: Limits,
     /// The number of threads, or `None` for one per core.
@@ -34,12 +36,19 @@ pub struct SweepOptions<'a> {
 /// A model error or internal error in one cell.
 #[derive(Debug)]
 pub struct CellFailure {
-    /// The search failure.
-    pub failure: Failure,
-    /// The model of the cell.
-    pub model: Box<Model>,
+    /// What has gone wrong.
+    pub error: CellError,
     /// The cell's coordinates, such as "ttl=3, pause=2".
     pub cell: String,
+}
+
+/// Why a cell ends the sweep.
+#[derive(Debug)]
+pub enum CellError {
+    /// The model has a runtime error.
+    Model(Box<RuntimeError>),
+    /// A search has failed.
+    Search(SearchError),
 }
 
 impl Plan {
@@ -148,37 +157,29 @@ impl Pool<'_> {
     }
 
     fn explore(&self, number: usize, plan: CheckPlan) -> Result<CellResult, CellFailure> {
-        let in_cell = |failure, query: &Query| CellFailure {
-            failure,
-            model: Box::new(query.model.clone()),
+        let in_cell = |error| CellFailure {
+            error,
             cell: self.plan.name_of(number),
         };
-        // The check decides whether a model error counts.
-        let mut first_error = None;
-        let search = |query: &Query, limits: &Limits| {
-            query
-                .search(self.options.engine, limits)
-                .map(Ok)
-                .or_else(|failure| {
-                    let Some(error) = RuntimeError::of(&failure, &query.model) else {
-                        return Err(in_cell(failure, query));
-                    };
-                    first_error.get_or_insert(in_cell(failure, query));
-                    Ok(Err(error))
-                })
-        };
-        let check = Budget::new(&self.limits).run_one(plan.metered(&self.meter, None), search)?;
-        if let Some(error) = first_error.filter(|_| check.model_error().is_some()) {
-            return Err(error);
+        let mut session = Session::new((self.options.backend)(), &self.limits);
+        let check = session.check_and_decide(plan.metered(&self.meter, None), None);
+        let check = check.map_err(|error| in_cell(CellError::Search(error)))?;
+        if let Some(error) = check.model_error() {
+            return Err(in_cell(CellError::Model(Box::new(error.clone()))));
         }
+        // A check that stands in for the cell's own has other faults, so its proofs say nothing about the cell.
+        let asked = check.as_asked();
+        let objections = (check.rows()).filter(|row| row.status.conclusion() != Conclusion::Holds);
+        let rows = asked.rows().chain(objections).map(|row| (row.id, row));
+        let rows = IndexMap::<_, _>::from_iter(rows);
         let mut cell = Cell {
-            is_bounded: !check.plan.model.bounds().is_empty(),
-            states: check.statistics().states,
+            is_bounded: !asked.plan.model.bounds().is_empty(),
+            states: asked.statistics().states,
             cut_off: check.cut_off(),
-            has_gap: check.conclusion() == Conclusion::Unknown,
+            has_gap: check.conclusion() == Conclusion::Unknown || check.storage_answer.is_some(),
             ..Cell::default()
         };
-        for row in check.rows() {
+        for row in rows.values() {
             let Some(property) = row.id.built_in() else {
                 continue;
             };
@@ -189,7 +190,7 @@ impl Pool<'_> {
             }
             cell.is_bounded |= !row.search.bounds().is_empty();
         }
-        Ok((cell, check.rows().map(cell_row).collect()))
+        Ok((cell, rows.into_values().map(cell_row).collect()))
     }
 }
 

@@ -2,10 +2,11 @@
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{BrokenLimit, Fencing};
+use fencepost_report::scope::storage_assumptions;
 use fencepost_search::Limit;
 use fencepost_search::meter::Work;
 use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertyInfo};
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 
 use super::plan::{Plan, Subject, combinations};
 use super::series::{self, Series, UNKNOWN};
@@ -148,7 +149,8 @@ pub struct Grid {
     pub(super) assumes_lockstep: bool,
     /// Whether the model of some cell has an omission.
     pub(super) has_omissions: bool,
-    pub(super) has_storage: bool,
+    /// The remark that `check` tries more faults, if it does.
+    pub(super) without_table: Option<&'static str>,
     pub(super) work: Work,
 }
 
@@ -160,16 +162,24 @@ impl Grid {
             .asked
             .built_in()
             .map(|it| Series::new(info(it.into()), cells.iter().map(|cell| cell.word(it))));
-        let selected = plan.selected.iter().map(|id| {
+        // Under `only-fault`, a cell has a verdict on progress only if that keeps it from passing.
+        let is_asked = |id: &PropertyId| {
+            plan.selected.contains(id)
+                || id
+                    .built_in()
+                    .is_some_and(|known| plan.asked.contains(known))
+        };
+        let all = rows.iter().flatten().map(|row| row.id);
+        let further = IndexSet::<_>::from_iter(all.filter(|id| !is_asked(id)));
+        let selected = plan.selected.iter().chain(&further).map(|id| {
             let found = rows.iter().map(|cell| cell.iter().find(|it| it.id == *id));
             Series::new(info(*id), found.map(|it| it.map_or(UNKNOWN, |it| it.word)))
         });
         let mut series: Vec<_> = built_in.chain(selected).collect();
         for series in &mut series {
             let is_excused = |cell: &usize| {
-                rows[*cell]
-                    .iter()
-                    .any(|it| it.id == series.id && it.is_excused)
+                let row = rows[*cell].iter().find(|row| row.id == series.id);
+                row.map_or(further.contains(&series.id), |row| row.is_excused)
             };
             series.excused = (0..rows.len()).filter(is_excused).collect();
         }
@@ -201,6 +211,7 @@ impl Grid {
         }
         let tolerated = series.iter().filter(|it| {
             !plan.asked_by_name
+                && !further.contains(&it.id)
                 && !plan.first.requires(it.id)
                 && !plan.first.is_note(it.id)
                 && (0..cells.len()).any(|cell| it.counts(cell) == Some(true))
@@ -214,7 +225,7 @@ impl Grid {
             asked_by_name: plan.asked_by_name,
             tolerated: tolerated.map(|it| it.id).collect(),
             has_omissions: !plan.omissions.is_empty(),
-            has_storage: plan.first.storage.is_some(),
+            without_table: storage_assumptions::without_table(&plan.first),
             series,
             work: Work::default(),
             vacuous,

@@ -24,7 +24,7 @@ mod unit;
 
 pub use axis::Axis;
 pub use compare::{Comparison, Prediction};
-pub use compute::{CellFailure, SweepOptions};
+pub use compute::{CellError, CellFailure, SweepOptions};
 pub use csv::csv;
 pub use formula::Formula;
 pub use grid::{Cell, Grid, Kind};

@@ -174,7 +174,7 @@ impl Plan {
         let mut check = self.recipe.check(&self.axes, self.cells.get(cell)?).ok()?;
         let built_in = self.asked.built_in().map(PropertyId::from);
         check.properties = built_in.chain(self.selected.iter().copied()).collect();
-        Some(check)
+        Some(check.for_chosen_faults(&self.recipe.file))
     }
 
     pub(super) fn name_of(&self, cell: usize) -> String {

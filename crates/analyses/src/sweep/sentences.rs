@@ -5,7 +5,6 @@ use fencepost_loader::Fencing;
 use fencepost_report::advice;
 use fencepost_report::closing::warning;
 use fencepost_report::scope::pace;
-use fencepost_report::scope::storage_assumptions::WITHOUT_TABLE;
 use fencepost_semantics::property::Property;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -106,7 +105,7 @@ fn qualifications(grid: &Grid) -> Vec<String> {
     if grid.rounded > 0 {
         all.push(in_cells(grid.rounded) + " a value is rounded; `check --set` shows how.");
     }
-    all.extend(grid.has_storage.then(|| WITHOUT_TABLE.to_owned()));
+    all.extend(grid.without_table.map(str::to_owned));
     if grid.assumes_lockstep {
         all.push(pace::ASSUMES_LOCKSTEP.to_owned());
     }

@@ -80,7 +80,7 @@ fn is_lone_refusal(row: &PropertyResult) -> bool {
 }
 
 /// Adds the lone refusal and the blind writes to a check that has not failed. That changes no verdict, but may add a warning.
-pub fn examine_acceptance(
+pub(crate) fn examine_acceptance(
     check: &mut CheckResult,
     session: &mut Session,
 ) -> Result<(), SearchError> {

@@ -84,6 +84,8 @@ pub struct Effect {
     pub lapsed: Vec<PropertyId>,
     /// The violations that fail the user's command with the fix.
     pub failing: Vec<PropertyId>,
+    /// Whether a row of the storage's table keeps that command from passing.
+    pub has_unsafe_row: bool,
     /// Present if it ends the harm whatever the lock does.
     pub without_lock: Option<WithoutLock>,
 }

@@ -74,8 +74,22 @@ pub struct CheckPlan {
     pub(crate) steps: Steps,
     /// Present if one violation can be answer enough.
     pub(crate) early_end: Option<EarlyEnd>,
+    pub(crate) extent: Extent,
     /// Lists its searches, and those of the plans that are derived from it.
     pub meter: Meter,
+}
+
+/// What a caller needs to know about a configuration. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Extent {
+    /// The verdicts of this one model, which explain a violation but call nothing safe.
+    Verdicts,
+    /// Whether it passes with the faults that the user has configured, or has named in `only-fault`.
+    ChosenFaults,
+    /// The exit code of `check`, which without `only-fault` also depends on every row of a table.
+    ExitCode,
+    /// The warnings and the rows that a report shows, even if they decide nothing.
+    Report,
 }
 
 /// After a violation of one of these properties, the others get only so many states.
@@ -267,6 +281,33 @@ impl CheckPlan {
         let all = self.properties.iter().copied();
         self.properties = all.filter(|id| self.can_fail_on(*id)).collect();
         self
+    }
+
+    /// The same check, for a caller that varies the faults itself. The rows of a storage's table then count only if
+    /// `only-fault` names them. They are loaded from `file`.
+    #[must_use]
+    pub fn for_chosen_faults(self, file: &ModelFile) -> CheckPlan {
+        CheckPlan {
+            extent: Extent::ChosenFaults,
+            file: (self.model.storage_faults.only).map(|_| Arc::new(file.clone())),
+            ..self
+        }
+    }
+
+    /// The same check, for a caller that explains a violation in this one model.
+    #[must_use]
+    pub fn for_verdicts(self) -> CheckPlan {
+        CheckPlan {
+            extent: Extent::Verdicts,
+            ..self
+        }
+    }
+
+    /// Whether the table of a storage helps to decide the check.
+    pub(crate) fn has_storage_table(&self) -> bool {
+        let needed =
+            (self.model.storage_faults.only).map_or(Extent::ExitCode, |_| Extent::ChosenFaults);
+        self.model.storage.is_some() && !self.checks_expectations() && self.extent >= needed
     }
 
     /// The same check, for a caller to whom one violation is answer enough.

@@ -10,7 +10,7 @@ use fencepost_loader::{
 };
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::plan::check_plan::CheckPlan;
+use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::plan::clients::ClientFamily;
 use crate::plan::error::RequestError;
 use crate::run::search::Method;
@@ -243,6 +243,7 @@ impl<'a> Request<'a> {
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,
+            extent: Extent::Report,
             ignored_options: Vec::new(),
             method: Method::Ordinary,
             meter: Default::default(),

@@ -44,6 +44,9 @@ pub struct CheckResult {
     pub without_lock: Option<WithoutLock>,
     pub storage_answer: Option<StorageAnswer>,
     pub job_answer: Option<JobAnswer>,
+    /// The result of the check that was asked for, if its verdicts pass and this one stands in for it: that of progress without
+    /// faults, or of a row that `only-fault` names.
+    replaced: Option<Box<CheckResult>>,
     /// The result of `--try-faults`.
     pub fault_table: Option<FaultTable>,
 }
@@ -83,6 +86,7 @@ impl CheckResult {
             without_lock: None,
             storage_answer: None,
             job_answer: None,
+            replaced: None,
         }
     }
 
@@ -111,6 +115,28 @@ impl CheckResult {
             without_lock: self.without_lock,
             ..CheckResult::new(&self.plan, Vec::new())
         }
+    }
+
+    /// A copy of the verdicts, judged by another plan of the same model.
+    pub(crate) fn judged_by(&self, plan: CheckPlan) -> CheckResult {
+        let mut check = self.only(&plan.properties);
+        check.plan = Arc::new(plan);
+        for row in check.properties.values_mut() {
+            row.plan = Arc::clone(&check.plan);
+            row.status = row.decide();
+        }
+        check
+    }
+
+    /// Lets a further check, which keeps this one from passing, stand in for it.
+    pub(crate) fn replace_by(&mut self, further: CheckResult) {
+        let own = std::mem::replace(self, further);
+        self.replaced = Some(Box::new(own));
+    }
+
+    /// The result for the options that the user has given. It is this one, unless a further check stands in for it.
+    pub fn as_asked(&self) -> &CheckResult {
+        self.replaced.as_deref().map_or(self, CheckResult::as_asked)
     }
 
     /// Adds the results for other properties of the same configuration.

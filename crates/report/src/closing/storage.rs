@@ -218,7 +218,7 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
     let mut column = answer.rows.iter().filter_map(|row| row.with_rule);
     let has_gap = answer.rule == Some(rule)
         && column.any(|cell| !matches!(cell, Cell::Holds | Cell::ForgetsNothing));
-    if has_gap {
+    if has_gap || (check.advice.fix.as_ref()).is_some_and(|fix| fix.effect.has_unsafe_row) {
         text += " It ends this harm, but the table does not call it safe in every row.";
     } else if let Some(fix) = &check.advice.fix {
         let is_open = |(_, now): &(_, Assessment)| {

@@ -32,6 +32,9 @@ pub(crate) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
         block
             .fix
             .extend(first.map(|id| format!("{id} still fails the check.")));
+        if fix.effect.has_unsafe_row {
+            (block.fix).push("But the table does not call it safe in every row.".to_owned());
+        }
         // Another rule of the store can protect the data, but leaves the tokens as they are.
         if first == Some(Property::TokenOrder.into()) {
             let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);

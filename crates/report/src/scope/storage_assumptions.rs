@@ -4,13 +4,17 @@ use fencepost_check::{Cell, CheckResult, StorageAnswer, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::program::Program;
-use fencepost_loader::{SingleFault, Storage, StorageWork};
+use fencepost_loader::{Model, SingleFault, Storage, StorageWork};
 use fencepost_trace::capital;
 
 use super::semantic_rules;
 
-/// What `margin` and `sweep` say of a model with a storage.
-pub const WITHOUT_TABLE: &str = "This answers for the configured faults only; `check` also tries each single fault, and can fail on one.";
+/// What `margin` and `sweep` say of a model with a storage, unless `only-fault` has chosen the rows that count.
+pub fn without_table(model: &Model) -> Option<&'static str> {
+    (model.storage.is_some() && model.storage_faults.only.is_none()).then_some(
+        "This answers for the configured faults only; `check` also tries each single fault, and can fail on one.",
+    )
+}
 
 /// `None` if the model has its own code for the work.
 pub(crate) fn text(check: &CheckResult) -> Option<String> {

@@ -24,6 +24,9 @@ use limits::StateLimit;
 
 pub(crate) use side_by_side::Task;
 
+/// Why a derived check has no result, if its search has failed.
+pub(crate) const FAILED_SEARCH: &str = "the search had an internal error";
+
 pub(crate) struct DerivedCheck<'a> {
     /// The changed model and its properties, with the meter of the check that it serves.
     pub plan: CheckPlan,
@@ -38,6 +41,17 @@ pub(crate) struct DerivedCheck<'a> {
 impl CheckPlan {
     /// This check with further settings, for the configured number of clients.
     pub(crate) fn with_settings(
+        &self,
+        file: &ModelFile,
+        settings: &[String],
+    ) -> Result<CheckPlan, SpecError> {
+        let plan = self.with_settings_despite_omissions(file, settings)?;
+        let omission = plan.model.omissions_beyond(&self.model).next().cloned();
+        omission.map_or(Ok(plan), Err)
+    }
+
+    /// Likewise, even if the settings leave something in the model without effect.
+    pub(crate) fn with_settings_despite_omissions(
         &self,
         file: &ModelFile,
         settings: &[String],
@@ -61,11 +75,9 @@ impl CheckPlan {
         let model = file
             .model(variant, &overrides)
             .map_err(fencepost_loader::first)?;
-        if let Some(omission) = model.omissions_beyond(&self.model).next() {
-            return Err(omission.clone());
-        }
         let variant = variant.and_then(|name| file.variant(name).ok());
-        let plan = Request::new(file, &overrides, named).plan_for(variant, model);
+        let mut plan = Request::new(file, &overrides, named).plan_for(variant, model);
+        plan.extent = self.extent;
         Ok(plan.metered(&self.meter, None))
     }
 }
@@ -78,12 +90,8 @@ impl Session {
         &mut self,
         derived: DerivedCheck<'_>,
     ) -> Result<CheckResult, &'static str> {
-        if let Some(known) = self
-            .remembered
-            .iter()
-            .find(|known| derived.is_answered_by(known))
-        {
-            return Ok(known.only(&derived.plan.properties));
+        if let Some(known) = self.recall(&derived.plan, &derived.decisive) {
+            return Ok(known);
         }
         let (mut plan, limit) = (derived.plan, derived.limit);
         // A derived check takes nothing that a later verdict may need.
@@ -124,7 +132,7 @@ impl Session {
             }
             found
         });
-        let check = check.map_err(|_| "the search had an internal error")?;
+        let check = check.map_err(|_| FAILED_SEARCH)?;
         if limit.is_total {
             let spent = check.statistics().states.saturating_mul(weight);
             limit.states = check
@@ -140,16 +148,22 @@ impl Session {
         self.remembered
             .push(Arc::new(check.only(&check.plan.properties)));
     }
+
+    /// The result for the plan's properties, if one that is remembered answers it.
+    pub(crate) fn recall(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> Option<CheckResult> {
+        let known = (self.remembered.iter()).find(|known| known.answers(plan, decisive))?;
+        Some(known.only(&plan.properties))
+    }
 }
 
-impl DerivedCheck<'_> {
-    /// Whether a check of the same model has finished each property, or has violated a decisive one.
-    fn is_answered_by(&self, known: &CheckResult) -> bool {
-        let (plan, other) = (&self.plan, &known.plan);
+impl CheckResult {
+    /// Whether it is a check of the plan's model, and has finished each property or has violated a decisive one.
+    fn answers(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> bool {
+        let other = &self.plan;
         let of = |id| {
             Some(Assessment::of(
-                known.properties.get(id)?,
-                known.cut_off().is_some(),
+                self.properties.get(id)?,
+                self.cut_off().is_some(),
             ))
         };
         let is_finished = |id| of(id).is_some_and(|found| found != Assessment::Unfinished);
@@ -163,7 +177,7 @@ impl DerivedCheck<'_> {
             }
         };
         (&other.origin, other.has_any_clients()) == (&plan.origin, plan.has_any_clients())
-            && (self.decisive.iter().any(is_violated) || plan.properties.iter().all(is_finished))
+            && (decisive.iter().any(is_violated) || plan.properties.iter().all(is_finished))
             && is_same()
     }
 }

@@ -8,6 +8,7 @@ use crate::advice::derived::DerivedCheck;
 use crate::advice::derived::limits::StateLimit;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
+use crate::verdict::result::CheckResult;
 
 pub(super) struct Assessor<'a> {
     session: &'a mut Session,
@@ -34,15 +35,26 @@ impl<'a> Assessor<'a> {
 
     /// The results for the plan's properties. After a violation among `decisive`, the others may be unfinished.
     pub(super) fn check(&mut self, plan: &CheckPlan, decisive: Vec<PropertyId>) -> Assessments {
+        self.verdicts(plan, decisive).map_or_else(
+            || Assessments::unfinished(&plan.properties),
+            |check| Assessments::of(&check),
+        )
+    }
+
+    /// The result that `check` has for the plan. `None` if it could not be searched.
+    pub(super) fn decide(&mut self, plan: &CheckPlan) -> Option<CheckResult> {
+        let verdicts = self.verdicts(plan, Vec::new())?;
+        let plan = plan.clone().metered(&self.meter, Some(Purpose::Fix));
+        (self.session.decide_derived(&verdicts, plan)).filter(|check| check.error.is_none())
+    }
+
+    fn verdicts(&mut self, plan: &CheckPlan, decisive: Vec<PropertyId>) -> Option<CheckResult> {
         let check = self.session.check_derived(DerivedCheck {
             plan: plan.clone().metered(&self.meter, None),
             decisive,
             purpose: Purpose::Fix,
             limit: &mut self.left,
         });
-        check.map_or_else(
-            |_| Assessments::unfinished(&plan.properties),
-            |check| Assessments::of(&check),
-        )
+        check.ok()
     }
 }

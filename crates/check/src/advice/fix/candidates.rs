@@ -16,7 +16,7 @@ use super::expected::Verdicts;
 use crate::advice::results::{Assessment, Candidate};
 use crate::plan::arguments::fencing_rules;
 use crate::plan::faults;
-use crate::{CheckResult, Request};
+use crate::{CheckPlan, CheckResult, Request};
 
 /// A variant that differs in more is another scenario.
 const MAX_CHANGES: usize = 3;
@@ -215,17 +215,23 @@ impl<'a> Configuration<'a> {
         let plan = &self.check.plan;
         let options = changes.iter().map(|it| self.option(it));
         let options: Vec<_> = options.collect::<Option<_>>()?;
-        let mut overrides = plan.overrides.clone();
-        overrides.retain(|own| options.iter().all(|it| it.key() != own.key()));
-        overrides.extend(options.iter().cloned());
-        overrides.order_by(|it| {
-            (
-                it.key() != STORAGE,
-                it.key() != FENCING,
-                it.key() == CLIENT_COUNT,
-            )
-        });
+        let overrides = with_options(&plan.overrides, &options);
         self.candidate(plan.variant.as_deref(), &overrides, options, changes)
+    }
+
+    /// The user's own command with the candidate's arguments, and only the properties that can fail it.
+    pub(super) fn command_with(&self, candidate: &Candidate) -> Option<CheckPlan> {
+        let (asked, variant) = (
+            &self.check.as_asked().plan,
+            candidate.plan.variant.as_deref(),
+        );
+        let overrides = with_options(&asked.overrides, &candidate.options);
+        let request = Request::new(self.file, &overrides, asked.named_properties());
+        let mut plan = request.with_any_clients(request.plan(variant).ok()?);
+        plan.settings = self.file.settings(variant, &overrides).ok()?;
+        (plan.file, plan.denies_warnings) = (asked.file.clone(), asked.denies_warnings);
+        plan.accept(&[&asked.accepted[..], &candidate.plan.accepted].concat());
+        Some(plan.narrowed())
     }
 
     /// The violations that the source expects, and that the check has not found.
@@ -339,6 +345,18 @@ impl<'a> Configuration<'a> {
         let bare = bare.filter(|it| it.entry().node.text() == Some(text));
         Some(bare.unwrap_or(option))
     }
+}
+
+/// The overrides with further options, in the order in which the command line applies them.
+fn with_options(overrides: &[Override], options: &[Override]) -> Vec<Override> {
+    let mut all = overrides.to_vec();
+    all.retain(|own| options.iter().all(|option| option.key() != own.key()));
+    all.extend_from_slice(options);
+    all.order_by(|option| {
+        let key = option.key();
+        (key != STORAGE, key != FENCING, key == CLIENT_COUNT)
+    });
+    all
 }
 
 /// The variants whose settings may remove a violation, and that a user of the real system can run. The nearest are first.

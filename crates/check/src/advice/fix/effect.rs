@@ -8,7 +8,7 @@ use indexmap::{IndexMap, IndexSet};
 
 use super::is_harm;
 use crate::advice::results::{Assessment, Effect};
-use crate::{CheckResult, PropertyResult, WithoutLock, acceptable};
+use crate::{CheckResult, Conclusion, PropertyResult, Status, WithoutLock, acceptable};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -130,6 +130,28 @@ impl Assessments {
     }
 }
 
+impl Effect {
+    /// Adds what keeps the user's command with the fix from passing, by the result of its deciding steps.
+    pub(super) fn add_decision(&mut self, check: &CheckResult) {
+        let with = |status| check.rows().filter(move |row| row.status == status);
+        let denied = (check.lone_refusal.as_deref()).filter(|_| check.has_denied_warnings());
+        (self.failing).extend(with(Status::Violated).chain(denied).map(|row| row.id));
+        self.add_open(with(Status::Unknown).map(|row| row.id));
+        self.has_unsafe_row = (check.storage_answer.as_ref())
+            .is_some_and(|table| table.conclusion() != Conclusion::Holds);
+    }
+
+    /// Adds required properties without a proof, unless they are listed already.
+    pub(super) fn add_open(&mut self, properties: impl Iterator<Item = PropertyId>) {
+        for id in properties {
+            let is_worse = self.worse.iter().any(|(other, _)| *other == id);
+            if !is_worse && !self.open.contains(&id) && !self.lapsed.contains(&id) {
+                self.open.push(id);
+            }
+        }
+    }
+}
+
 /// The violations to fix in a model.
 pub(super) struct Goal<'a> {
     model: &'a Model,
@@ -217,6 +239,7 @@ impl<'a> Goal<'a> {
         Effect {
             open: all.iter().copied().filter(is_open).collect(),
             failing: after.failing.clone(),
+            has_unsafe_row: false,
             without_lock: after.without_lock,
             lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),
             bounds,

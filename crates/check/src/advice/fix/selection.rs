@@ -133,6 +133,7 @@ impl Selection {
     }
 
     fn offer(&mut self, own: &Configuration, mut fix: CheckedFix, assessor: &mut Assessor) {
+        decide(own, &mut fix, assessor);
         fix.with_pause = fix
             .with_pause
             .or_else(|| pause::assess(&fix, &own.check.plan, assessor));
@@ -142,6 +143,23 @@ impl Selection {
             .into_iter()
             .chain([fix])
             .min_by_key(CheckedFix::rank);
+    }
+}
+
+/// Runs the deciding steps of the user's command with a fix whose verdicts pass. Only a storage and `--deny-warnings` have any.
+fn decide(own: &Configuration, fix: &mut CheckedFix, assessor: &mut Assessor) {
+    let (asked, effect) = (&own.check.as_asked().plan, &mut fix.effect);
+    let has_steps = asked.has_storage_table() || asked.denies_warnings;
+    let is_unfinished = (effect.worse.iter()).any(|(_, now)| *now == Assessment::Unfinished);
+    if !has_steps || asked.checks_expectations() || is_unfinished || !effect.failing.is_empty() {
+        return;
+    }
+    let Some(plan) = own.command_with(&fix.candidate) else {
+        return effect.add_open(asked.deciding.iter().copied());
+    };
+    match assessor.decide(&plan) {
+        Some(check) => effect.add_decision(&check),
+        None => effect.add_open(plan.properties.into_iter()),
     }
 }
 

@@ -34,6 +34,14 @@ impl StorageAnswer {
         let conclusions = self.rows.iter().map(|row| row.conclusion);
         conclusions.max().unwrap_or(Conclusion::Unknown)
     }
+
+    /// The first row that fails the check, with its harm.
+    pub(crate) fn failure(&self) -> Option<(&StorageRow, PropertyId)> {
+        self.rows.iter().find_map(|row| match row.as_it_is {
+            Cell::Violates(harm) if row.conclusion == Conclusion::Fails => Some((row, harm)),
+            _ => None,
+        })
+    }
 }
 
 #[derive(Debug)]

@@ -10,7 +10,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use super::answer::{Cell, StorageRow};
 use crate::advice::derived::{DerivedCheck, limits};
 use crate::advice::results::Assessment;
-use crate::plan::check_plan::{CheckPlan, EarlyEnd};
+use crate::plan::check_plan::{CheckPlan, EarlyEnd, Extent};
 use crate::run::session::Session;
 use crate::run::storage_alone::{self, harms};
 use crate::verdict::result::CheckResult;
@@ -74,6 +74,19 @@ impl<'a> Cells<'a> {
         Some(plan)
     }
 
+    /// Whether the row has the model of the check itself. A later option can weaken the fault of `only-fault`.
+    pub(super) fn is_of_base(&self) -> bool {
+        (self.load(&[], &[])).is_some_and(|row| row.model.program == self.base.model.program)
+    }
+
+    /// The plan of a row without a model of its own. Only its options are right.
+    fn unloaded(&self) -> CheckPlan {
+        let mut plan = self.base.clone();
+        plan.overrides.retain(|own| own.key() != SingleFault::KEY);
+        (plan.overrides).push(Override::new(SingleFault::KEY, self.fault.word()));
+        plan
+    }
+
     /// Whether the work alone is safe with late messages, which cover every other fault.
     pub(super) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
         self.is_safe_alone(settings, storage_alone::plan_for_table)
@@ -122,7 +135,7 @@ impl<'a> Cells<'a> {
         plan.is_some_and(|plan| check(cells.session, &plan, &[repeat], purpose, 1) == Cell::Holds)
     }
 
-    fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
+    pub(super) fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
         Cells {
             session: self.session,
             fault,
@@ -188,17 +201,21 @@ impl<'a> Cells<'a> {
         known: Option<PropertyId>,
     ) -> StorageRow {
         let (base, fault) = (self.base, self.fault);
+        let is_left_out = base.model.storage_faults.leave_out(fault);
+        if is_left_out && base.extent < Extent::Report {
+            return StorageRow {
+                fault: Some(fault),
+                plan: self.unloaded(),
+                as_it_is: Cell::Undecided,
+                conclusion: Conclusion::Holds,
+                with_rule: None,
+            };
+        }
         // A harm that needs no fault is found far sooner with one late request.
         let one = known.filter(|_| fault == SingleFault::LateRequest);
         let loaded = self.load(settings, one.map(|_| ONE_IN_FLIGHT.to_owned()).as_slice());
         let is_loaded = loaded.is_some();
-        let mut plan = loaded.unwrap_or_else(|| {
-            let mut plan = base.clone();
-            plan.overrides.retain(|own| own.key() != SingleFault::KEY);
-            plan.overrides
-                .push(Override::new(SingleFault::KEY, fault.word()));
-            plan
-        });
+        let mut plan = loaded.unwrap_or_else(|| self.unloaded());
         let mut open = harms(&plan.model);
         open.retain(|id| !proved.contains(id));
         // A search ends at its first harm, so an accepted one must not hide a required one.
@@ -225,7 +242,7 @@ impl<'a> Cells<'a> {
             Cell::Holds => cell(&accepted),
             other => other,
         };
-        let conclusion = if base.model.storage_faults.leave_out(fault) {
+        let conclusion = if is_left_out {
             Conclusion::Holds
         } else {
             deciding.conclusion()
@@ -335,8 +352,12 @@ pub(super) fn check(
     check.map_or(Cell::Undecided, |check| cell_of(&check))
 }
 
-/// Checks the required harms of a row within the user's limits alone.
-pub(super) fn check_fully(session: &mut Session, row: &CheckPlan) -> Cell {
+/// Checks the required harms of a row within the caller's limits alone.
+pub(super) fn check_fully(
+    session: &mut Session,
+    row: &CheckPlan,
+    max_states: Option<usize>,
+) -> Cell {
     let mut plan = row.clone();
     plan.properties = harms(&row.model);
     plan.properties.retain(|id| row.requires(*id));
@@ -344,7 +365,7 @@ pub(super) fn check_fully(session: &mut Session, row: &CheckPlan) -> Cell {
         decisive: plan.properties.clone(),
         states: 0,
     });
-    let check = session.check_one(plan, None);
+    let check = session.check_one(plan, max_states);
     check.map_or(Cell::Undecided, |check| cell_of(&check))
 }
 

@@ -10,14 +10,10 @@ use super::cells::{self, Cells, Column};
 use super::configured;
 use crate::advice::derived::Task;
 use crate::advice::results::Assessment;
-use crate::plan::check_plan::CheckPlan;
+use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::session::{Backend, Session};
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
-
-pub(super) fn has_table(plan: &CheckPlan) -> bool {
-    plan.model.storage.is_some() && !plan.checks_expectations()
-}
 
 /// Under a timeout, proves the configured rule before the only check can use up the time. The proof is cheap,
 /// and decides the whole table.
@@ -25,7 +21,7 @@ pub fn prove_rule_first(plans: &[Arc<CheckPlan>], session: &mut Session) {
     // The processes of a cluster need not have the same timeout.
     let is_alone = !matches!(session.backend, Backend::Cluster(..));
     if let [plan] = plans
-        && has_table(plan)
+        && plan.has_storage_table()
         && is_alone
         && session.budget.limits_time()
     {
@@ -37,24 +33,40 @@ pub fn prove_rule_first(plans: &[Arc<CheckPlan>], session: &mut Session) {
 
 /// Gives a configuration with a storage its table. That of a check which has failed stays empty for now, so that
 /// its counterexample need not wait.
-pub fn decide_storage(check: &mut CheckResult, session: &mut Session) {
-    if check.error.is_none() && has_table(&check.plan) {
-        let has_failed = check.conclusion_without_warnings() == Conclusion::Fails;
-        check.storage_answer = Some(StorageAnswer::default());
-        session.remember(check);
-        if !has_failed {
-            complete_storage_table(check, session);
-        }
+pub(crate) fn decide_storage(
+    check: &mut CheckResult,
+    max_states: Option<usize>,
+    session: &mut Session,
+) {
+    if check.error.is_some() || !check.plan.has_storage_table() {
+        return;
     }
+    // The proofs of a rule take seconds, and add nothing if the verdicts are about the only row that counts.
+    if let [fault] = check.plan.model.storage_faults.named[..]
+        && check.plan.extent < Extent::Report
+        && Cells::without_fault(session, &check.plan)
+            .with_fault(fault)
+            .is_of_base()
+    {
+        return;
+    }
+    session.remember(check);
+    check.storage_answer = if check.conclusion_without_warnings() == Conclusion::Fails {
+        (check.plan.extent == Extent::Report).then(StorageAnswer::default)
+    } else {
+        Some(sharing_time(session, |session| {
+            filled(check, max_states, session)
+        }))
+    };
 }
 
-/// Fills a table that is still empty.
+/// Fills the table of a check that has failed.
 pub fn complete_storage_table(check: &mut CheckResult, session: &mut Session) {
-    let Some(mut answer) = check.storage_answer.take_if(|own| own.rows.is_empty()) else {
-        return;
-    };
-    sharing_time(session, |session| fill(&mut answer, check, session));
-    check.storage_answer = Some(answer);
+    if (check.storage_answer.take_if(|own| own.rows.is_empty())).is_some() {
+        check.storage_answer = Some(sharing_time(session, |session| {
+            filled(check, None, session)
+        }));
+    }
 }
 
 /// Leaves half of the time to the searches that are waiting, if there are any.
@@ -74,7 +86,7 @@ fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T
     result
 }
 
-fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) {
+fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session) -> StorageAnswer {
     let base = &*check.plan;
     let mut cells = Cells::without_fault(session, base);
     let needs_no_lock = cells.needs_no_lock(&[]);
@@ -120,16 +132,20 @@ fn fill(answer: &mut StorageAnswer, check: &CheckResult, session: &mut Session) 
             row.as_it_is == Cell::Undecided && row.conclusion == Conclusion::Unknown
         };
         for row in rows.iter_mut().filter(is_open) {
-            settle(row, cells::check_fully(session, &row.plan));
+            settle(row, cells::check_fully(session, &row.plan, max_states));
             if row.conclusion != Conclusion::Holds {
                 break;
             }
         }
     }
     rows.extend(configured::row(check, &rows));
-    (answer.rows, answer.needs_no_lock) = (rows, needs_no_lock);
-    answer.needs_only_tokens = kind.needs_only_tokens;
-    answer.cut_off = session.budget.end();
+    StorageAnswer {
+        rows,
+        needs_no_lock,
+        needs_only_tokens: kind.needs_only_tokens,
+        cut_off: session.budget.end(),
+        ..StorageAnswer::default()
+    }
 }
 
 fn required_harm(row: &StorageRow) -> Option<PropertyId> {

@@ -14,7 +14,7 @@ use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
 use crate::advice::derived::limits::{self, StateLimit};
-use crate::advice::derived::{DerivedCheck, Task};
+use crate::advice::derived::{DerivedCheck, FAILED_SEARCH, Task};
 use crate::advice::results::Assessment;
 use crate::advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::plan::check_plan::CheckPlan;
@@ -53,7 +53,11 @@ pub fn can_try_faults(check: &CheckResult) -> bool {
 fn why_not_passing(check: &CheckResult) -> Option<String> {
     let status = PropertyResult::status_without_expectation;
     if check.conclusion_by(status) == Conclusion::Holds {
-        return None;
+        return match check.storage_answer.as_ref()?.conclusion() {
+            Conclusion::Holds => None,
+            Conclusion::Fails => Some("a single fault already does harm".to_owned()),
+            _ => Some("a single fault is already undecided".to_owned()),
+        };
     }
     let mut rows = check.rows_by_weight();
     Some(
@@ -176,11 +180,26 @@ impl Round<'_> {
             });
             match part.map_err(undecided)? {
                 part if part.error.is_some() => check = part,
-                part => check.extend(part),
+                part => {
+                    check.without_lock = check.without_lock.or(part.without_lock);
+                    check.extend(part);
+                }
             }
         }
 
-        let row = judge(self.base, fault, &check, &excused);
+        let mut row = judge(self.base, fault, &check, &excused);
+        if own.has_storage_table()
+            && matches!(
+                row.outcome,
+                FaultOutcome::Survives | FaultOutcome::PartlyJudged
+            )
+        {
+            let purpose = Purpose::Fault(fault.name.clone());
+            let mut plan = CheckPlan::clone(&plan).metered(&own.meter, Some(purpose));
+            plan.file.clone_from(&own.file);
+            let decided = session.decide_derived(&check, plan);
+            add_decision(&mut row, &decided.ok_or_else(|| undecided(FAILED_SEARCH))?);
+        }
         let is_cut_off = |row: &PropertyResult| {
             let is_limit = matches!(
                 row.verdict,
@@ -339,6 +358,24 @@ fn judge(
         notes,
         trial: Some(trial),
     }
+}
+
+/// Corrects a fault that the verdicts survive, if the deciding steps keep `check` from passing with it. Slowness and bounded
+/// delays last into each row of a storage's table.
+fn add_decision(row: &mut FaultRow, check: &CheckResult) {
+    let (outcome, note) = match check.conclusion_without_warnings() {
+        Conclusion::Holds => return,
+        Conclusion::Fails => (FaultOutcome::Breaks, "with"),
+        Conclusion::Unknown | Conclusion::Mistaken => (FaultOutcome::Undecided, "no verdict with"),
+    };
+    let of_table = (check.storage_answer.iter()).filter_map(|table| table.failure());
+    let failures = check.rows().filter(|row| row.status.is_failure());
+    let broken = (failures.map(|row| row.id)).chain(of_table.map(|(_, harm)| harm));
+    if let (Some(trial), FaultOutcome::Breaks) = (&mut row.trial, outcome) {
+        trial.properties = broken.collect();
+    }
+    row.outcome = outcome;
+    row.notes = vec![format!("{note} the faults of a row in the table below")];
 }
 
 /// The number in a limit on states includes those of earlier searches.
