@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_check::{Backend, Cell, Conclusion, Options, Session};
-use fencepost_loader::Override;
+use fencepost_loader::{ModelFile, Override};
 use fencepost_pipeline::Stage;
 use fencepost_report::formats::text;
 use fencepost_report::{Invocation, ReportOptions};
@@ -39,6 +39,50 @@ fn purposes(settings: &[&str], limits: &Limits) -> Vec<Vec<Purpose>> {
 
 fn only_fault(word: &str) -> Purpose {
     Purpose::Fault(format!("only-fault={word}"))
+}
+
+/// A table can decide, so it must be there before the advice. Only its table fails the first check, and only progress the second.
+#[test]
+#[ignore = "slow"]
+fn advice_changes_no_conclusion() {
+    let job = fencepost_loader::jobs::option(&[
+        "on message: lock; read a; write a; call mail; unlock".to_owned(),
+    ]);
+    let with_job = Options {
+        set: vec![job],
+        ..Options::default()
+    };
+    let (lease, jobs) = (
+        fencepost_catalogue::get("lease").unwrap(),
+        ModelFile::ideal_lock().unwrap(),
+    );
+    let stuck = ["resource.fencing=issued", "ttl=2s", "only-fault=crash"];
+    for (file, options, states, expected) in [
+        (&lease, with_sql(&["pause=0"]), None, Conclusion::Fails),
+        (&lease, with_sql(&stuck), None, Conclusion::Fails),
+        (
+            &lease,
+            with_sql(&["resource.fencing=cas"]),
+            None,
+            Conclusion::Holds,
+        ),
+        (&jobs, with_job.clone(), None, Conclusion::Fails),
+        (&jobs, with_job, Some(1), Conclusion::Unknown),
+    ] {
+        let limits = Limits {
+            states,
+            ..Limits::default()
+        };
+        let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+        let mut stages = Vec::new();
+        let result = fencepost_pipeline::check::<()>(&[file], &options, start, |_, checks| {
+            let has_table = checks[0].storage_answer.is_some() || checks[0].job_answer.is_some();
+            stages.push((checks[0].conclusion(), has_table));
+            Ok(())
+        });
+        result.unwrap();
+        assert_eq!(stages, [(expected, true); 2], "{options:?}");
+    }
 }
 
 #[test]

@@ -1,13 +1,14 @@
-//! [`Session::decide`]: the steps after the verdicts that can keep a check from passing.
+//! Step 4, [`Session::decide`]: the checks after the verdicts that can keep a check from passing.
 //!
 //! Whatever calls a configuration safe runs them: `check`, `margin`, `sweep`, a fix and a tried fault.
 
-use crate::advice::acceptance::examine_acceptance;
-use crate::advice::derived::limits;
-use crate::advice::storage::progress::require_progress;
-use crate::advice::storage::table::decide_storage;
+use crate::acceptance::examine_acceptance;
+use crate::derived::limits;
 use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::session::{SearchError, Session};
+use crate::table::job::decide_jobs;
+use crate::table::storage::progress::require_progress;
+use crate::table::storage::table::decide_storage;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
@@ -26,6 +27,7 @@ impl Session {
             examine_acceptance(check, self)?;
         }
         decide_storage(check, max_states, self);
+        decide_jobs(check, self);
         Ok(())
     }
 

@@ -3,30 +3,30 @@
 //! 1. [`plan`]: [`Options::plan`] expands model files into one [`CheckPlan`] per configuration (a variant plus overrides).
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
-//! 4. [`Session::decide`] runs the further checks that can keep it from passing, such as the table of a storage.
-//! 5. [`advice`]: [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
+//! 4. [`Session::decide`] runs the further checks that can keep it from passing, such as the first column of a table of faults.
+//! 5. [`advice`]: [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the result, and change no exit code.
 //!
 //! [`expectations`] saves the verdicts in the model file.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
+mod acceptance;
 pub mod advice;
 mod decide;
+mod derived;
 pub mod expectations;
 mod place;
 pub mod plan;
 pub mod run;
+mod table;
 pub mod verdict;
 
-pub use advice::acceptance::{acceptable, excluded_harms};
+pub use acceptance::{acceptable, excluded_harms};
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;
-pub use advice::job::answer::{JobAnswer, JobFix, JobRow, LostLock};
-pub use advice::results::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
-pub use advice::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
-pub use advice::storage::remedies::advise_on_storage;
-pub use advice::storage::table::{complete_storage_table, prove_rule_first};
+pub use advice::results::{Advice, Candidate, CheckedFix};
+pub use advice::storage::advise_on_storage;
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};
 pub use advice::try_faults::{can_try_faults, try_faults};
 pub use place::{place, source_line};
@@ -39,7 +39,11 @@ pub use run::budget::Budget;
 pub use run::notice::Notice;
 pub use run::search::{Query, Search, is_progress};
 pub use run::session::{Backend, SearchError, Session};
-pub use verdict::result::{Answer, CheckResult, PropertyResult, harm_first, is_harm};
+pub use table::job::answer::{JobAnswer, JobFix, JobRow, LostLock};
+pub use table::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
+pub use table::storage::table::{complete_storage_table, prove_rule_first};
+pub use verdict::assessment::Assessment;
+pub use verdict::result::{Answer, BlindWrite, CheckResult, PropertyResult, harm_first, is_harm};
 pub use verdict::runtime_error::{RuntimeError, describe_path};
 pub use verdict::status::{Conclusion, Status};
 pub use verdict::warnings::Warning;

@@ -144,7 +144,7 @@ impl Stages {
             Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
             Some(_) => advise_on_storage(first, session),
             None if first.plan.checks_expectations() => {}
-            None if first.plan.model.jobs.is_some() => {
+            None if first.job_answer.is_some() => {
                 advise_on_jobs(first, fixes != WantedFixes::None, session);
             }
             None => advise(checks, fixes, self.is_only_model, session),

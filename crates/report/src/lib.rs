@@ -11,6 +11,7 @@ pub mod html;
 pub mod job;
 pub mod output;
 pub mod scope;
+pub mod storage;
 pub mod tables;
 
 pub use counterexample::case::Replayed;

@@ -7,7 +7,7 @@ use fencepost_report::closing::warning;
 use fencepost_report::counterexample::explanation;
 use fencepost_report::formats::brief;
 use fencepost_report::output::block::{Block, MEASURED};
-use fencepost_report::scope::storage_assumptions::without_table;
+use fencepost_report::storage::assumptions::without_table;
 use fencepost_report::{Paint, ReportOptions, ruled, wrapped};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;

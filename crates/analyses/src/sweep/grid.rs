@@ -2,7 +2,7 @@
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{BrokenLimit, Fencing};
-use fencepost_report::scope::storage_assumptions;
+use fencepost_report::storage::assumptions::without_table;
 use fencepost_search::Limit;
 use fencepost_search::meter::Work;
 use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertyInfo};
@@ -225,7 +225,7 @@ impl Grid {
             asked_by_name: plan.asked_by_name,
             tolerated: tolerated.map(|it| it.id).collect(),
             has_omissions: !plan.omissions.is_empty(),
-            without_table: storage_assumptions::without_table(&plan.first),
+            without_table: without_table(&plan.first),
             series,
             work: Work::default(),
             vacuous,

@@ -1,8 +1,6 @@
-//! Step 4: further checks of changed models, which change no verdict. Only the table of a storage can change the exit code.
+//! Step 5: further checks of changed models, which change no verdict and no exit code.
 
-pub(crate) mod acceptance;
 pub mod compare;
-pub(crate) mod derived;
 pub mod fix;
 pub(crate) mod job;
 pub(crate) mod results;

@@ -1,13 +1,13 @@
-//! The results of the searches for a fix, and for what an acceptance hides.
+//! The results of the searches for a fix.
 
 use std::sync::Arc;
 
 use fencepost_document::wording::for_a_shell;
-use fencepost_language::program::DataId;
 use fencepost_loader::{Change, Override};
 use fencepost_semantics::property::PropertyId;
 
 use crate::plan::arguments;
+use crate::verdict::assessment::Assessment;
 use crate::{CheckPlan, WithoutLock};
 
 /// What to do about the violations of a check.
@@ -109,30 +109,4 @@ impl Effect {
             && self.worse.iter().all(|it| other.worse.contains(it))
             && self.remaining.iter().all(|it| other.remaining.contains(it))
     }
-}
-
-/// What a check says about a property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Assessment {
-    /// A proof that is not vacuous, or a goal that is reached.
-    Holds,
-    /// Also a note that is reached, and a goal that is not.
-    Violated,
-    Vacuous,
-    /// Unknown although the search has finished.
-    Undecided,
-    /// Unknown because of a limit.
-    Unfinished,
-    Inapplicable,
-}
-
-/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
-#[derive(Debug)]
-pub struct BlindWrite {
-    /// All values of the field.
-    pub values: Vec<DataId>,
-    /// Whether some call writes it without any condition.
-    pub is_unconditional: bool,
-    /// Whether a search has found the stale write. Otherwise none could rule it out.
-    pub is_certain: bool,
 }

@@ -7,4 +7,3 @@ pub(crate) mod order;
 pub(crate) mod search;
 pub mod second_checks;
 pub(crate) mod session;
-pub(crate) mod storage_alone;

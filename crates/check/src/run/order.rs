@@ -1,4 +1,4 @@
-//! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
+//! The order of the searches for the verdicts of a check. `margin`, `sweep` and fixes follow it too.
 //!
 //! 1. The rule of a storage may be proved without the lock.
 //! 2. The driver answers the plan's other queries.
@@ -12,7 +12,8 @@ use fencepost_search::Limits;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::budget::Budget;
 use crate::run::search::Query;
-use crate::run::{any_clients, second_checks, storage_alone};
+use crate::run::{any_clients, second_checks};
+use crate::table::storage::alone;
 use crate::verdict::result::{Answer, CheckResult};
 
 type Plans = [Arc<CheckPlan>];
@@ -25,17 +26,17 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     let spent_before = budget.spent_states();
     let (mut rest, mut without_lock) = (plans.to_vec(), None);
     if let [plan] = plans
-        && let Some([work, others]) = storage_alone::split(plan, budget.has_reductions)
+        && let Some([work, others]) = alone::split(plan, budget.has_reductions)
     {
         let work = [work];
         let mut checks = budget.with_further(&work, spent_before, |budget| round(budget, &work))?;
-        if let Some(proof) = checks.pop().filter(storage_alone::is_proof) {
+        if let Some(proof) = checks.pop().filter(alone::is_proof) {
             (rest, without_lock) = (vec![others], Some(proof));
         }
     }
     let mut results = round(budget, &rest)?;
     if let Some(proof) = without_lock {
-        storage_alone::merge(&plans[0], &mut results[0], &proof);
+        alone::merge(&plans[0], &mut results[0], &proof);
     }
     for result in &mut results {
         let mut second = |plan| {

@@ -1,5 +1,6 @@
-//! Step 3: gives each verdict its status, and the check its conclusion. Nothing changes them afterwards.
+//! Step 3: gives each verdict its status, and the check its conclusion.
 
+pub(crate) mod assessment;
 pub(crate) mod passing;
 pub(crate) mod property_result;
 pub(crate) mod result;

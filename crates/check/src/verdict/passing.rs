@@ -7,7 +7,7 @@ use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
 use indexmap::IndexMap;
 
-use crate::advice::storage::answer::StorageAnswer;
+use crate::table::storage::answer::StorageAnswer;
 use crate::verdict::result::{CheckResult, PropertyResult};
 use crate::verdict::status::{Conclusion, Status};
 

@@ -3,17 +3,18 @@
 use std::sync::Arc;
 
 use fencepost_document::collections::OrderBy;
+use fencepost_language::program::DataId;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics};
 use fencepost_semantics::property::PropertyId;
 use indexmap::{IndexMap, IndexSet};
 
-use crate::advice::job::answer::JobAnswer;
-use crate::advice::results::{Advice, BlindWrite};
-use crate::advice::storage::answer::{StorageAnswer, WithoutLock};
+use crate::advice::results::Advice;
 use crate::advice::try_faults::table::FaultTable;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::{Query, Search};
+use crate::table::job::answer::JobAnswer;
+use crate::table::storage::answer::{StorageAnswer, WithoutLock};
 pub use crate::verdict::property_result::{PropertyResult, harm_first, is_harm};
 use crate::verdict::runtime_error::RuntimeError;
 use crate::verdict::status::{Conclusion, Status};
@@ -49,6 +50,17 @@ pub struct CheckResult {
     replaced: Option<Box<CheckResult>>,
     /// The result of `--try-faults`.
     pub fault_table: Option<FaultTable>,
+}
+
+/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
+#[derive(Debug)]
+pub struct BlindWrite {
+    /// All values of the field.
+    pub values: Vec<DataId>,
+    /// Whether some call writes it without any condition.
+    pub is_unconditional: bool,
+    /// Whether a search has found the stale write. Otherwise none could rule it out.
+    pub is_certain: bool,
 }
 
 /// The searches beyond the configured number of clients.

@@ -13,13 +13,13 @@ use crate::job;
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::{assumptions, pace, semantic_rules};
+use crate::storage;
 use crate::tables::harm_table::HarmTable;
 use crate::tables::property_table::violation_in_brief;
-use crate::tables::storage_table;
 
 /// The table of faults that goes with the block. Only a storage and jobs have one.
 pub(crate) fn table(check: &CheckResult) -> Option<HarmTable> {
-    storage_table::of(check).or_else(|| job::table::of(check))
+    storage::table::of(check).or_else(|| job::table::of(check))
 }
 
 pub(crate) fn of_configuration(
@@ -30,7 +30,7 @@ pub(crate) fn of_configuration(
     let mut block = without_commands(check, verbose, |row| Comparison::of_row(check, row));
     if check.model_error().is_none() {
         block.next = job::closing::commands(check, invocation)
-            .or_else(|| crate::closing::storage::commands(check, invocation))
+            .or_else(|| storage::closing::commands(check, invocation))
             .unwrap_or_else(|| commands(check, invocation, verbose));
     }
     block
@@ -77,7 +77,7 @@ pub(crate) fn without_commands(
     {
         *cause += " `bar` is the highest token that the store has seen.";
     }
-    crate::closing::storage::rewrite(&mut block, check, verbose);
+    storage::closing::rewrite(&mut block, check, verbose);
     for sentence in [
         omissions::sentence(std::slice::from_ref(check)),
         accept::blind_values(check),

@@ -1,4 +1,4 @@
-//! The closing block of one configuration, of a storage and of several checks, and its sentences.
+//! The closing block of one configuration and of several checks, and its sentences.
 
 pub mod answer;
 pub(crate) mod conclusion;
@@ -7,7 +7,6 @@ pub(crate) mod harm;
 pub mod omissions;
 pub mod outcome;
 pub(crate) mod pass;
-pub(crate) mod storage;
 pub(crate) mod summary;
 pub mod verdict;
 pub mod warning;

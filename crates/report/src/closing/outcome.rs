@@ -9,7 +9,7 @@ use fencepost_search::Verdict;
 use crate::closing::harm;
 use crate::closing::verdict::names_by;
 use crate::output::colour::Tone;
-use crate::tables::storage_table;
+use crate::storage;
 
 /// How bad the verdicts of a check are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +72,7 @@ impl VariantOutcome<'_> {
             _ if severity == Severity::Undecided => "nothing was checked".to_owned(),
             _ => sound(check) + &survived(check),
         };
-        let text = storage_table::reason(check).unwrap_or(text);
+        let text = storage::table::reason(check).unwrap_or(text);
         let mut others = other_verdicts(check, worst);
         if severity != Severity::Sound && harm::is_ruled_out(check) {
             others.push(format!("the data is safe{}", survived(check)));

@@ -12,8 +12,9 @@ use crate::counterexample::explanation;
 use crate::hints::fix;
 use crate::output::block::Block;
 use crate::output::options::ReportOptions;
+use crate::storage;
+use crate::storage::table::deciding_row;
 use crate::tables::property_table::brief_violation;
-use crate::tables::storage_table::{self, deciding_row};
 use crate::tables::{variant_list, variant_table};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
@@ -197,7 +198,7 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
         _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
-        _ if deciding_row(check).is_some() => storage_table::reason(check)?,
+        _ if deciding_row(check).is_some() => storage::table::reason(check)?,
         Conclusion::Unknown if check.rows().all(|row| row.status != Status::Unknown) => {
             omissions::in_brief(check)?
         }

@@ -13,7 +13,7 @@ use crate::hints::advice;
 use crate::job::timeline::Timeline;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
-use crate::tables::storage_table::deciding_row;
+use crate::storage::table::deciding_row;
 
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {

@@ -9,10 +9,10 @@ use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
 use crate::Invocation;
-use crate::closing::{configuration, harm, omissions, pass, storage, warning};
+use crate::closing::{configuration, harm, omissions, pass, warning};
 use crate::counterexample::explanation;
 use crate::output::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
-use crate::tables::storage_table;
+use crate::storage;
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
@@ -39,8 +39,8 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
             })
     });
     let tables = checks.iter().filter_map(|check| {
-        let title = title(&check.plan, &storage_table::reason(check)?);
-        Some(storage::of_table(check, invocation)?.annotation(
+        let title = title(&check.plan, &storage::table::reason(check)?);
+        Some(storage::closing::of_table(check, invocation)?.annotation(
             title,
             variant_place(&check.plan),
             "",

@@ -208,7 +208,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .map(|row| property_view(check, row, invocation))
             .collect(),
         fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
-        single_faults: crate::tables::storage_table::json(check, invocation),
+        single_faults: crate::storage::table::json(check, invocation),
         job: crate::job::json::of_check(check),
         tried_faults: Table::of(check, invocation),
     }

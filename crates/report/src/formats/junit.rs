@@ -8,9 +8,10 @@ use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
-use crate::closing::{configuration, omissions, pass, storage, warning};
+use crate::closing::{configuration, omissions, pass, warning};
 use crate::counterexample::finding;
 use crate::output::test_suite::{Case, Outcome, Problem, Suite, xml};
+use crate::storage;
 use crate::{Invocation, wrapped};
 
 /// Renders the report, with a trailing newline.
@@ -90,7 +91,7 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
                 Outcome::Passed(format!("notice: {message}\n")),
             )
         }));
-        let table = storage::of_table(check, invocation);
+        let table = storage::closing::of_table(check, invocation);
         cases.extend(
             table.map(|block| of_model(check, "single faults", block.outcome("table", ""))),
         );

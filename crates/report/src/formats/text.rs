@@ -245,7 +245,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
             counted(count, "client")
         ));
     }
-    reasons.splice(..0, crate::tables::storage_table::reason(check));
+    reasons.splice(..0, crate::storage::table::reason(check));
     if !reasons.is_empty() {
         let _ = write!(text, " ({})", reasons.join("; "));
     }

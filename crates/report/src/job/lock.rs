@@ -6,8 +6,8 @@ use fencepost_job::{Design, Job};
 use fencepost_loader::Override;
 
 use crate::counterexample::explanation;
-use crate::scope::storage_assumptions::works;
-use crate::tables::storage_table::condition;
+use crate::storage::assumptions::works;
+use crate::storage::table::condition;
 
 pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     let (name, model) = (&lost.plan.name, &lost.plan.model);

@@ -7,5 +7,4 @@ pub(crate) mod jobs;
 pub mod pace;
 pub mod searches;
 pub(crate) mod semantic_rules;
-pub mod storage_assumptions;
 pub(crate) mod work_assumptions;

@@ -13,7 +13,7 @@ use crate::hints::evidence::line_of;
 pub(crate) const ACTIONS: &str = "each action is atomic, and may happen at any time or never";
 
 /// What the row for a crash assumes of a write that takes less than a second.
-pub(super) fn slow_start_up(model: &Model) -> Option<String> {
+pub(crate) fn slow_start_up(model: &Model) -> Option<String> {
     (model.work.is_some() && model.storage_faults.has_slow_start_up)
         .then(|| "a crashed process comes back only after its write has landed".to_owned())
 }

@@ -3,7 +3,6 @@
 pub(crate) mod fault_table;
 pub(crate) mod harm_table;
 pub(crate) mod property_table;
-pub(crate) mod storage_table;
 pub(crate) mod symbol_table;
 pub(crate) mod variant_list;
 pub(crate) mod variant_table;

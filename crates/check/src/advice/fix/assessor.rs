@@ -4,8 +4,8 @@ use fencepost_search::meter::{Meter, Purpose};
 use fencepost_semantics::property::PropertyId;
 
 use super::effect::Assessments;
-use crate::advice::derived::DerivedCheck;
-use crate::advice::derived::limits::StateLimit;
+use crate::derived::DerivedCheck;
+use crate::derived::limits::StateLimit;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::verdict::result::CheckResult;

@@ -13,9 +13,10 @@ use indexmap::IndexSet;
 
 use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
-use crate::advice::results::{Assessment, Candidate};
+use crate::advice::results::Candidate;
 use crate::plan::arguments::fencing_rules;
 use crate::plan::faults;
+use crate::verdict::assessment::Assessment;
 use crate::{CheckPlan, CheckResult, Request};
 
 /// A variant that differs in more is another scenario.

@@ -2,26 +2,15 @@
 
 use fencepost_document::wording::counted;
 use fencepost_loader::Model;
-use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
 use super::is_harm;
-use crate::advice::results::{Assessment, Effect};
-use crate::{CheckResult, Conclusion, PropertyResult, Status, WithoutLock, acceptable};
+use crate::advice::results::Effect;
+use crate::verdict::assessment::Assessment;
+use crate::{CheckResult, Conclusion, Status, WithoutLock, acceptable};
 
 impl Assessment {
-    pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
-        match (&row.verdict, row.info().is_goal()) {
-            (Verdict::Unknown(_), _) if is_cut_off || row.is_skipped() => Assessment::Unfinished,
-            (Verdict::Unknown(_), _) => Assessment::Undecided,
-            (Verdict::Reached(_), true) => Assessment::Holds,
-            (Verdict::Violated(_) | Verdict::Reached(_), _) | (_, true) => Assessment::Violated,
-            _ if row.vacuity().is_some() => Assessment::Vacuous,
-            _ => Assessment::Holds,
-        }
-    }
-
     fn is_worse_than(self, before: Assessment) -> bool {
         match self {
             Assessment::Holds => false,

@@ -19,8 +19,8 @@ use fencepost_search::Verdict;
 use fencepost_search::meter::Meter;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::advice::derived::limits;
 use crate::advice::results::Advice;
+use crate::derived::limits;
 use crate::plan::options::WantedFixes;
 use crate::run::session::Session;
 use crate::verdict::result::{CheckResult, PropertyResult, is_harm};

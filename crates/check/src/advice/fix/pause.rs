@@ -6,9 +6,10 @@ use fencepost_semantics::property::has_blind_write;
 
 use super::assessor::Assessor;
 use super::is_harm;
-use crate::advice::results::{Assessment, CheckedFix};
+use crate::advice::results::CheckedFix;
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::request::Request;
+use crate::verdict::assessment::Assessment;
 
 const ONE_PAUSE: &str = r#"adversary.pauses={count=1,length="any"}"#;
 

@@ -8,7 +8,8 @@ use fencepost_semantics::property::Property;
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
 use super::{pause, switches};
-use crate::advice::results::{Assessment, Candidate, CheckedFix};
+use crate::advice::results::{Candidate, CheckedFix};
+use crate::verdict::assessment::Assessment;
 
 enum Trial {
     Fixes(Box<CheckedFix>),

@@ -8,8 +8,8 @@ use std::collections::{HashSet, VecDeque};
 use fencepost_job::{Design, Edit, Fault, Harm, Job};
 use fencepost_semantics::property::PropertyId;
 
-use super::answer::{JobAnswer, JobFix};
-use super::assessor::{Assessor, Finding};
+use crate::table::job::answer::{Finding, JobAnswer, JobFix};
+use crate::table::job::assessor::Assessor;
 use crate::verdict::result::CheckResult;
 
 const MAX_EDITS: usize = 4;

@@ -5,10 +5,10 @@ use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use super::answer::{Cell, Restored};
-use super::cells;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
+use crate::table::storage::answer::{Cell, Restored};
+use crate::table::storage::cells;
 use crate::verdict::result::CheckResult;
 
 /// A parameter as it would be without the user's option.

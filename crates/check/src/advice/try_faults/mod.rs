@@ -13,14 +13,14 @@ use fencepost_search::{Limit, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
-use crate::advice::derived::limits::{self, StateLimit};
-use crate::advice::derived::{DerivedCheck, FAILED_SEARCH, Task};
-use crate::advice::results::Assessment;
 use crate::advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
+use crate::derived::limits::{self, StateLimit};
+use crate::derived::{DerivedCheck, FAILED_SEARCH, Task};
 use crate::plan::check_plan::CheckPlan;
 use crate::run::notice::Notice;
 use crate::run::search::is_progress;
 use crate::run::session::Session;
+use crate::verdict::assessment::Assessment;
 use crate::verdict::result::{CheckResult, PropertyResult};
 use crate::verdict::status::Conclusion;
 use kinds::{Fault, Kind};

@@ -1,4 +1,4 @@
-//! Proves a rule of a storage on [the work alone](work_alone), whatever the lock does.
+//! Proves a rule of a storage on [the work alone](Model::work_alone), whatever the lock does.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use fencepost_search::meter::Purpose;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::PropertyId;
 
-use crate::advice::storage::answer::WithoutLock;
+use super::answer::WithoutLock;
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::clients::ClientScope;
 use crate::plan::request::Request;

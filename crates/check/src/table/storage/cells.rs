@@ -7,12 +7,12 @@ use fencepost_loader::{FENCING, HARMS, Override, SingleFault, TokenProof};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
+use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
-use crate::advice::derived::{DerivedCheck, limits};
-use crate::advice::results::Assessment;
+use crate::derived::{DerivedCheck, limits};
 use crate::plan::check_plan::{CheckPlan, EarlyEnd, Extent};
 use crate::run::session::Session;
-use crate::run::storage_alone::{self, harms};
+use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
@@ -36,7 +36,7 @@ const USUAL_SERVERS: usize = 4;
 
 /// What is known before the cells of a column are searched.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Column {
+pub(crate) struct Column {
     /// Whether its cells can no longer change the exit code. A search that is all but certain to be cut off is then left out.
     pub is_advice: bool,
     /// Whether its rule is proved for any lock whose tokens are unique.
@@ -44,7 +44,7 @@ pub(super) struct Column {
 }
 
 /// The checks under one fault.
-pub(super) struct Cells<'a> {
+pub(crate) struct Cells<'a> {
     pub session: &'a mut Session,
     pub base: &'a CheckPlan,
     pub fault: SingleFault,
@@ -52,7 +52,7 @@ pub(super) struct Cells<'a> {
 }
 
 impl<'a> Cells<'a> {
-    pub(super) fn without_fault(session: &'a mut Session, base: &'a CheckPlan) -> Self {
+    pub(crate) fn without_fault(session: &'a mut Session, base: &'a CheckPlan) -> Self {
         Cells {
             session,
             base,
@@ -75,7 +75,7 @@ impl<'a> Cells<'a> {
     }
 
     /// Whether the row has the model of the check itself. A later option can weaken the fault of `only-fault`.
-    pub(super) fn is_of_base(&self) -> bool {
+    pub(crate) fn is_of_base(&self) -> bool {
         (self.load(&[], &[])).is_some_and(|row| row.model.program == self.base.model.program)
     }
 
@@ -88,13 +88,13 @@ impl<'a> Cells<'a> {
     }
 
     /// Whether the work alone is safe with late messages, which cover every other fault.
-    pub(super) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
-        self.is_safe_alone(settings, storage_alone::plan_for_table)
+    pub(crate) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
+        self.is_safe_alone(settings, alone::plan_for_table)
     }
 
     /// Likewise, if the lock's tokens are unique.
-    pub(super) fn needs_only_tokens(&mut self) -> bool {
-        self.is_safe_alone(&[], storage_alone::plan_with_tokens)
+    pub(crate) fn needs_only_tokens(&mut self) -> bool {
+        self.is_safe_alone(&[], alone::plan_with_tokens)
     }
 
     fn is_safe_alone(
@@ -103,16 +103,16 @@ impl<'a> Cells<'a> {
         plan_alone: fn(&CheckPlan) -> Option<CheckPlan>,
     ) -> bool {
         let prompt = self.load(&[settings, &[NO_DELAY.to_owned()]].concat(), &[]);
-        let Some(alone) = prompt.as_ref().and_then(plan_alone) else {
+        let Some(work) = prompt.as_ref().and_then(plan_alone) else {
             return false;
         };
-        let alone = alone.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
-        let harms = harms(&alone.model);
-        check(self.session, &alone, &harms, Purpose::WorkAlone, 1) == Cell::Holds
+        let work = work.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
+        let harms = harms(&work.model);
+        check(self.session, &work, &harms, Purpose::WorkAlone, 1) == Cell::Holds
     }
 
     /// Whether no two runs of a thread present the same token. The faults of the storage only change what the work returns.
-    pub(super) fn has_unique_tokens(&mut self, settings: &[String]) -> bool {
+    pub(crate) fn has_unique_tokens(&mut self, settings: &[String]) -> bool {
         let of_lock = match self.fault {
             SingleFault::LateRequest | SingleFault::LostAnswer => SingleFault::None,
             other => other,
@@ -135,7 +135,7 @@ impl<'a> Cells<'a> {
         plan.is_some_and(|plan| check(cells.session, &plan, &[repeat], purpose, 1) == Cell::Holds)
     }
 
-    pub(super) fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
+    pub(crate) fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
         Cells {
             session: self.session,
             fault,
@@ -166,7 +166,7 @@ impl<'a> Cells<'a> {
 
     /// Whether the lock works, and else the first options with which it does. The `originals`, which undo
     /// the user's options, come after the model's own repairs.
-    pub(super) fn lock_and_repair(
+    pub(crate) fn lock_and_repair(
         &mut self,
         originals: impl Iterator<Item = String>,
     ) -> (Cell, Vec<Override>) {
@@ -194,7 +194,7 @@ impl<'a> Cells<'a> {
     }
 
     /// The harms that are `proved` need no search. A harm that needs no fault is `known` for every row.
-    pub(super) fn row(
+    pub(crate) fn row(
         &mut self,
         settings: &[String],
         proved: &[PropertyId],
@@ -331,7 +331,7 @@ impl<'a> Cells<'a> {
 }
 
 /// Checks the properties that apply, with one attempt's share of a cell's limit.
-pub(super) fn check(
+pub(crate) fn check(
     session: &mut Session,
     plan: &CheckPlan,
     properties: &[PropertyId],

@@ -8,12 +8,12 @@ use fencepost_loader::SingleFault;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
 
-use super::answer::{Cell, StorageRow};
-use super::cells::Cells;
-use crate::advice::derived::{DerivedCheck, Task, limits};
-use crate::advice::job::answer::LostLock;
+use crate::derived::{DerivedCheck, Task, limits};
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
+use crate::table::job::answer::LostLock;
+use crate::table::storage::answer::{Cell, StorageRow};
+use crate::table::storage::cells::Cells;
 
 /// The other rows concern the storage, or a holder that no longer runs.
 const FAULTS: [SingleFault; 3] = [
@@ -23,7 +23,7 @@ const FAULTS: [SingleFault; 3] = [
 ];
 
 /// `plan` has the storage `sql`, without a rule.
-pub(crate) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
+pub(super) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
     let row = |fault| -> Task<'_, StorageRow> {
         Box::new(move |session, base| {
             let mut cells = Cells::without_fault(session, base);

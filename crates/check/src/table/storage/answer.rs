@@ -71,7 +71,7 @@ pub enum Cell {
 
 impl Cell {
     /// For a cell about required harms.
-    pub(super) fn conclusion(self) -> Conclusion {
+    pub(crate) fn conclusion(self) -> Conclusion {
         match self {
             Cell::Holds | Cell::ForgetsNothing => Conclusion::Holds,
             Cell::Undecided | Cell::Error => Conclusion::Unknown,

@@ -8,64 +8,34 @@ use fencepost_loader::{CLIENT_COUNT, SingleFault};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
-use super::answer::JobRow;
-use crate::advice::derived::DerivedCheck;
-use crate::advice::derived::limits::StateLimit;
-use crate::advice::results::Assessment;
+use super::answer::{Finding, Findings, JobRow};
+use crate::derived::DerivedCheck;
+use crate::derived::limits::StateLimit;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::verdict::result::{CheckResult, PropertyResult};
 
 /// The states of all searches for the table, and again of those for the fix. They take a few seconds.
 const MAX_STATES: usize = 6_000_000;
 
-#[derive(Clone)]
-pub(super) enum Finding {
-    Absent,
-    Present(Box<PropertyResult>),
-    Undecided,
-}
-
-impl Finding {
-    fn of(row: &PropertyResult) -> Finding {
-        match Assessment::of(row, false) {
-            Assessment::Holds => Finding::Absent,
-            Assessment::Violated => Finding::Present(Box::new(row.clone())),
-            _ => Finding::Undecided,
-        }
-    }
-}
-
-#[derive(Default)]
-struct Known {
-    plan: Option<CheckPlan>,
-    findings: HashMap<Harm, Finding>,
-}
-
-pub(super) struct Assessor<'a> {
+pub(crate) struct Assessor<'a> {
     base: &'a CheckPlan,
     session: &'a mut Session,
-    known: HashMap<Design, Known>,
+    plans: HashMap<Design, CheckPlan>,
+    pub findings: Findings,
     limit: StateLimit,
 }
 
 impl<'a> Assessor<'a> {
-    pub(super) fn new(check: &'a CheckResult, session: &'a mut Session) -> Assessor<'a> {
-        let finding = |row: &PropertyResult| Some((Harm::named(row.name())?, Finding::of(row)));
-        let own = check.plan.model.jobs.iter().map(|translation| {
-            let findings = check.rows().filter_map(finding).collect();
-            (
-                translation.design.clone(),
-                Known {
-                    plan: None,
-                    findings,
-                },
-            )
-        });
+    pub(crate) fn new(
+        base: &'a CheckPlan,
+        findings: Findings,
+        session: &'a mut Session,
+    ) -> Assessor<'a> {
         Assessor {
-            base: &check.plan,
+            base,
             session,
-            known: own.collect(),
+            plans: HashMap::new(),
+            findings,
             limit: StateLimit {
                 states: MAX_STATES,
                 is_total: true,
@@ -74,19 +44,16 @@ impl<'a> Assessor<'a> {
         }
     }
 
-    pub(super) fn renew_limit(&mut self) {
+    pub(crate) fn renew_limit(&mut self) {
         self.limit.states = MAX_STATES;
     }
 
-    pub(super) fn assess(&mut self, design: &Design, harm: Harm) -> Finding {
+    pub(crate) fn assess(&mut self, design: &Design, harm: Harm) -> Finding {
         if harm.why_inapplicable(&design.jobs).is_some() {
             return Finding::Absent;
         }
-        let known = self
-            .known
-            .get(design)
-            .and_then(|known| known.findings.get(&harm));
-        if let Some(finding) = known {
+        let key = (design.clone(), harm);
+        if let Some(finding) = self.findings.get(&key) {
             return finding.clone();
         }
         // A further worker need not start, so a harm with fewer is found far sooner.
@@ -98,30 +65,30 @@ impl<'a> Assessor<'a> {
             Some(present @ Finding::Present(_)) => present,
             _ => self.search(design, harm).unwrap_or(Finding::Undecided),
         };
-        let known = self.known.entry(design.clone()).or_default();
-        known.findings.insert(harm, finding.clone());
+        self.findings.insert(key, finding.clone());
         finding
     }
 
     fn search(&mut self, design: &Design, harm: Harm) -> Option<Finding> {
-        let (base, known) = (self.base, self.known.entry(design.clone()).or_default());
+        let base = self.base;
         let faults = design.faults.iter().map(|fault| fault.word());
         let faults = Vec::from_iter([NO_FAULT].into_iter().chain(faults)).join(",");
         let only = format!("{}={faults}", SingleFault::KEY);
-        if known.plan.is_none() {
+        if !self.plans.contains_key(design) {
             let lines = Vec::from_iter(design.jobs.iter().map(Job::to_string));
             let settings = [
                 jobs::option(&lines).argument(),
                 format!("{CLIENT_COUNT}={}", design.workers),
                 only.clone(),
             ];
-            known.plan = base.with_settings(base.file.as_deref()?, &settings).ok();
+            let plan = base.with_settings(base.file.as_deref()?, &settings).ok()?;
+            self.plans.insert(design.clone(), plan);
         }
         let is_own = (base.model.jobs.as_ref()).is_some_and(|own| own.design.jobs == design.jobs);
         let check = self.session.check_derived(DerivedCheck {
             plan: CheckPlan {
                 properties: vec![PropertyId::Named(harm.name())],
-                ..known.plan.clone()?
+                ..self.plans[design].clone()
             },
             decisive: Vec::new(),
             purpose: if is_own {
@@ -138,7 +105,7 @@ impl<'a> Assessor<'a> {
     ///
     /// More faults only add executions. So a harm without any fault is in every row, and one that all faults together
     /// cannot do is in none.
-    pub(super) fn table(&mut self, design: &Design, harms: &[Harm]) -> Vec<JobRow> {
+    pub(crate) fn table(&mut self, design: &Design, harms: &[Harm]) -> Vec<JobRow> {
         let with = |faults: &[_]| Design {
             faults: faults.to_vec(),
             ..design.clone()

@@ -1,6 +1,6 @@
 //! [`DerivedCheck`]: does a property hold if the model is changed in this way?
 //!
-//! The table of a storage, the search for a fix and the tried faults list what to try, and word the answers.
+//! The tables of faults, the search for a fix and the tried faults list what to try, and word the answers.
 //! [`Session::check_derived`] limits the search, counts its work and remembers its result.
 
 pub(crate) mod limits;
@@ -14,11 +14,11 @@ use fencepost_search::Fast;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
-use crate::advice::results::Assessment;
 use crate::plan::check_plan::{CheckPlan, EarlyEnd};
 use crate::plan::request::Request;
 use crate::run::budget::limited;
 use crate::run::session::{Backend, Session, answer};
+use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
 use limits::StateLimit;
 

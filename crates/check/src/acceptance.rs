@@ -16,12 +16,11 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::advice::derived::limits;
-use crate::advice::results::BlindWrite;
+use crate::derived::limits;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
 use crate::run::session::{SearchError, Session};
-use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
+use crate::verdict::result::{BlindWrite, CheckResult, PropertyResult, is_harm};
 use crate::verdict::status::Conclusion;
 
 /// The harms that have a proof which is not vacuous.

@@ -5,12 +5,12 @@ use fencepost_loader::{FENCING, STORE, SingleFault};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
 
+use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
 use super::cells;
-use crate::advice::results::Assessment;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::run::storage_alone::{self, harms};
+use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
@@ -36,7 +36,7 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
 }
 
 /// The second cell of the row for the configured faults. `needs_no_lock` says whether the rule is proved on the work alone with late messages.
-pub(super) fn with_rule(
+pub(crate) fn with_rule(
     base: &CheckPlan,
     rule: &str,
     needs_no_lock: bool,
@@ -49,7 +49,7 @@ pub(super) fn with_rule(
     };
     match base.file.as_deref().and_then(load) {
         None => Cell::Error,
-        Some(plan) if needs_no_lock && storage_alone::plan(&plan, true).is_some() => Cell::Holds,
+        Some(plan) if needs_no_lock && alone::plan(&plan, true).is_some() => Cell::Holds,
         Some(plan) => cells::check(
             session,
             &plan,

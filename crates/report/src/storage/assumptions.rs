@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_loader::{Model, SingleFault, Storage, StorageWork};
 use fencepost_trace::capital;
 
-use super::semantic_rules;
+use crate::scope::semantic_rules;
 
 /// What `margin` and `sweep` say of a model with a storage, unless `only-fault` has chosen the rows that count.
 pub fn without_table(model: &Model) -> Option<&'static str> {

@@ -7,10 +7,10 @@ use fencepost_loader::{Override, SingleFault, Storage};
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
-use super::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
+use super::assumptions;
 use crate::output::colour::Tone;
 use crate::output::command::Invocation;
-use crate::scope::storage_assumptions;
+use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
 
 /// "a version column".
 pub(crate) fn rule_in_words(rule: &str) -> &'static str {
@@ -102,7 +102,7 @@ pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
         )
     });
     Some(HarmTable {
-        assumptions: storage_assumptions::text(check),
+        assumptions: assumptions::text(check),
         headings: [own].into_iter().chain(answer.rule.map(with)).collect(),
         rows,
         hint: after_repair.or_else(|| counterexamples(check)),
@@ -153,7 +153,7 @@ pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value
         })
     });
     Some(
-        json!({ "assumptions": storage_assumptions::text(check), "rule": answer.rule, "rows": Value::from_iter(rows) }),
+        json!({ "assumptions": assumptions::text(check), "rule": answer.rule, "rows": Value::from_iter(rows) }),
     )
 }
 

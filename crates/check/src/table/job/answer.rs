@@ -1,12 +1,14 @@
 //! [`JobAnswer`]: the table, the fix and the named lock of a check of jobs.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
-use fencepost_job::{Edit, Fault, Harm, Job};
+use fencepost_job::{Design, Edit, Fault, Harm, Job};
 use fencepost_loader::Override;
 
-use crate::advice::storage::answer::StorageRow;
 use crate::plan::check_plan::CheckPlan;
+use crate::table::storage::answer::StorageRow;
+use crate::verdict::assessment::Assessment;
 use crate::verdict::property_result::PropertyResult;
 
 #[derive(Debug, Default)]
@@ -20,6 +22,28 @@ pub struct JobAnswer {
     /// The first candidate for a whole fix that a limit has kept from being judged.
     pub unchecked: Option<Vec<Job>>,
     pub lock: Option<LostLock>,
+    /// What the rows were made from. The search for a fix begins with it.
+    pub(crate) findings: Findings,
+}
+
+pub(crate) type Findings = HashMap<(Design, Harm), Finding>;
+
+/// Whether a design has a harm.
+#[derive(Clone, Debug)]
+pub(crate) enum Finding {
+    Absent,
+    Present(Box<PropertyResult>),
+    Undecided,
+}
+
+impl Finding {
+    pub(super) fn of(row: &PropertyResult) -> Finding {
+        match Assessment::of(row, false) {
+            Assessment::Holds => Finding::Absent,
+            Assessment::Violated => Finding::Present(Box::new(row.clone())),
+            _ => Finding::Undecided,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]

@@ -8,10 +8,10 @@ use fencepost_semantics::property::PropertyId;
 use super::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 use super::cells::{self, Cells, Column};
 use super::configured;
-use crate::advice::derived::Task;
-use crate::advice::results::Assessment;
+use crate::derived::Task;
 use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::session::{Backend, Session};
+use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
@@ -182,7 +182,7 @@ fn proved_by(check: &CheckResult, fault: SingleFault) -> Vec<PropertyId> {
 }
 
 /// Checks each row with these settings.
-pub(super) fn column(
+pub(crate) fn column(
     session: &mut Session,
     base: &CheckPlan,
     settings: &[String],

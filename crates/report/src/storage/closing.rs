@@ -11,11 +11,11 @@ use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::capital;
 
+use super::table::{self, deciding_row, is_harmful, own_rule, rule_in_words};
 use crate::closing::{harm, pass};
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::assumptions;
-use crate::tables::storage_table::{self, deciding_row, is_harmful, own_rule, rule_in_words};
 
 /// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
 pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
@@ -64,7 +64,7 @@ fn repeated_token(answer: &StorageAnswer) -> Option<String> {
     let row = single.find(|row| answer.needs_only_tokens && is_harmful(row))?;
     Some(format!(
         "The rule needs tokens that never repeat, but the lock can repeat one {}.",
-        storage_table::condition(row)
+        table::condition(row)
     ))
 }
 
@@ -90,10 +90,10 @@ fn data(check: &CheckResult) -> String {
             .rows()
             .any(|row| row.id == harm.into() && row.verdict.is_proof() && row.vacuity().is_none())
     });
-    let rows = || storage_table::rows(check);
+    let rows = || table::rows(check);
     let harmful = rows().filter(|row| is_harmful(row));
     let harm = harmful.min_by_key(|row| row.conclusion != Conclusion::Fails);
-    let finding = |row| storage_table::finding(check, row);
+    let finding = |row| table::finding(check, row);
     let is_open = |row: &&StorageRow| matches!(row.as_it_is, Cell::Undecided | Cell::Error);
     let gap = rows()
         .filter(is_open)
@@ -251,7 +251,7 @@ fn at_bound(check: &CheckResult) -> Option<PropertyId> {
 /// How to get an answer for the deciding row, or to accept it.
 fn way_out(check: &CheckResult) -> Option<String> {
     let (row, faults) = (deciding_row(check)?, &check.plan.model.storage_faults);
-    let passing = storage_table::rows(check).filter(|row| row.conclusion == Conclusion::Holds);
+    let passing = table::rows(check).filter(|row| row.conclusion == Conclusion::Holds);
     let others = passing.filter_map(|row| row.fault).filter(|fault| {
         !faults.leave_out(*fault) && (faults.has_restart || *fault != SingleFault::Restart)
     });
@@ -279,13 +279,13 @@ fn way_out(check: &CheckResult) -> Option<String> {
 /// For the formats of CI, which have one block for each problem: that of the deciding row.
 pub(crate) fn of_table(check: &CheckResult, invocation: &Invocation) -> Option<Block> {
     let (row, answer) = (deciding_row(check)?, check.storage_answer.as_ref()?);
-    let result = capital(&storage_table::finding(check, row)) + ".";
+    let result = capital(&table::finding(check, row)) + ".";
     Some(Block {
         fix: rule(check, answer)
             .into_iter()
             .chain(way_out(check))
             .collect(),
-        next: vec![storage_table::command(row, invocation)],
+        next: vec![table::command(row, invocation)],
         ..Block::new(row.conclusion, result)
     })
 }
@@ -340,7 +340,7 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<V
         .filter(|row| is_harmful(row))
         .into_iter()
         .chain(open);
-    let rows = rows.map(|row| storage_table::command(row, invocation));
+    let rows = rows.map(|row| table::command(row, invocation));
     let recipe = advised(check, answer)
         .or(own_rule(check))
         .map(|rule| format!("{} explain {rule}", invocation.program));

@@ -1,0 +1,33 @@
+//! [`Assessment`]: a verdict as the derived checks compare it, whatever the plan requires.
+
+use fencepost_search::Verdict;
+
+use crate::verdict::property_result::PropertyResult;
+
+/// What a check says about a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Assessment {
+    /// A proof that is not vacuous, or a goal that is reached.
+    Holds,
+    /// Also a note that is reached, and a goal that is not.
+    Violated,
+    Vacuous,
+    /// Unknown although the search has finished.
+    Undecided,
+    /// Unknown because of a limit.
+    Unfinished,
+    Inapplicable,
+}
+
+impl Assessment {
+    pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
+        match (&row.verdict, row.info().is_goal()) {
+            (Verdict::Unknown(_), _) if is_cut_off || row.is_skipped() => Assessment::Unfinished,
+            (Verdict::Unknown(_), _) => Assessment::Undecided,
+            (Verdict::Reached(_), true) => Assessment::Holds,
+            (Verdict::Violated(_) | Verdict::Reached(_), _) | (_, true) => Assessment::Violated,
+            _ if row.vacuity().is_some() => Assessment::Vacuous,
+            _ => Assessment::Holds,
+        }
+    }
+}
