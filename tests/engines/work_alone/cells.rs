@@ -6,7 +6,9 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use fencepost_check::{Cell, CheckPlan, CheckResult, Options, Session, StorageAnswer, WantedFixes};
+use fencepost_check::{
+    Cell, CheckPlan, CheckResult, Options, Proof, Session, StorageAnswer, WantedFixes,
+};
 use fencepost_loader::{HARMS, ModelFile, Override};
 use fencepost_search::{Fast, Limits, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -158,7 +160,7 @@ fn compare(text: &str, proofs: &RuleProofs) -> Result<Counts, String> {
     let (table, mut counts) = (table(text, proofs), Counts::default());
     for row in &table.rows {
         match row.as_it_is {
-            Cell::Holds => {
+            Cell::Holds(proof) => {
                 let full = full_search(&row.plan);
                 if full
                     .iter()
@@ -166,7 +168,8 @@ fn compare(text: &str, proofs: &RuleProofs) -> Result<Counts, String> {
                 {
                     return Err(format!("{:?} is safe, but has a harm\n{text}", row.fault));
                 }
-                let is_confirmed = table.needs_only_tokens && full.iter().all(Verdict::is_proof);
+                let is_confirmed =
+                    proof == Proof::UniqueTokens && full.iter().all(Verdict::is_proof);
                 counts.confirmed += usize::from(is_confirmed);
             }
             Cell::Violates(_) => counts.harmful += 1,

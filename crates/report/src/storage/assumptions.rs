@@ -1,6 +1,6 @@
 //! The sentences above the table: what each "safe" assumes of the job and the faults, with the keys that change it.
 
-use fencepost_check::{Cell, CheckResult, StorageAnswer, StorageRow};
+use fencepost_check::{Cell, CheckResult, Proof, StorageAnswer, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::program::Program;
@@ -62,18 +62,20 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
 fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = String> {
     let model = &check.plan.model;
     let of_row = |row: &StorageRow| match (row.fault?, row.as_it_is) {
-        _ if answer.needs_no_lock => None,
-        (SingleFault::Crash, Cell::Holds) => semantic_rules::slow_start_up(&row.plan.model),
-        (SingleFault::CutOff, Cell::Holds) => longest_delay(&row.plan.model.program)
+        (_, Cell::Holds(Proof::WithoutLock)) => None,
+        (SingleFault::Crash, Cell::Holds(_)) => semantic_rules::slow_start_up(&row.plan.model),
+        (SingleFault::CutOff, Cell::Holds(_)) => longest_delay(&row.plan.model.program)
             .map(|time| format!("a message of the lock is at most {time} late")),
-        (SingleFault::Restart, Cell::Holds) => model.storage_faults.restart_bound.clone(),
+        (SingleFault::Restart, Cell::Holds(_)) => model.storage_faults.restart_bound.clone(),
         (_, Cell::ForgetsNothing) => {
             Some("the lock service is assumed to forget nothing".to_owned())
         }
         _ => None,
     };
     let count = model.program.clients.len();
-    let clients = if count > 2 && (answer.needs_no_lock || answer.rule.is_some()) {
+    let needs_no_lock =
+        (answer.rows.iter()).any(|row| row.as_it_is == Cell::Holds(Proof::WithoutLock));
+    let clients = if count > 2 && (needs_no_lock || answer.rule.is_some()) {
         Some("in the table, the proof of a rule is for 2 clients".to_owned())
     } else {
         (check.plan.has_any_clients())

@@ -60,8 +60,7 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
 
 /// Why a rule that is proved for unique tokens fails in the table.
 fn repeated_token(answer: &StorageAnswer) -> Option<String> {
-    let mut single = answer.rows.iter().filter(|row| row.fault.is_some());
-    let row = single.find(|row| answer.needs_only_tokens && is_harmful(row))?;
+    let row = answer.rows.iter().find(|row| row.repeats_token)?;
     Some(format!(
         "The rule needs tokens that never repeat, but the lock can repeat one {}.",
         table::condition(row)
@@ -142,7 +141,7 @@ fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
         }
         Cell::Violates(_) => "The lock lets two clients in without any fault.",
         _ if stalls => "The work can stop for ever.",
-        Cell::Holds => "The lock works while there is no fault.",
+        Cell::Holds(_) => "The lock works while there is no fault.",
         Cell::Undecided | Cell::ForgetsNothing | Cell::Error => {
             "Whether the lock works is not decided."
         }
@@ -199,7 +198,7 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
             None
         }
         None => (answer.rule)
-            .filter(|_| (answer.rows.iter()).all(|row| row.with_rule == Some(Cell::Holds))),
+            .filter(|_| (answer.rows.iter()).all(|row| row.with_rule.is_some_and(Cell::holds))),
     }
 }
 
@@ -217,7 +216,7 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
     );
     let mut column = answer.rows.iter().filter_map(|row| row.with_rule);
     let has_gap = answer.rule == Some(rule)
-        && column.any(|cell| !matches!(cell, Cell::Holds | Cell::ForgetsNothing));
+        && column.any(|cell| !matches!(cell, Cell::Holds(_) | Cell::ForgetsNothing));
     if has_gap || (check.advice.fix.as_ref()).is_some_and(|fix| fix.effect.has_unsafe_row) {
         text += " It ends this harm, but the table does not call it safe in every row.";
     } else if let Some(fix) = &check.advice.fix {

@@ -63,7 +63,7 @@ fn pause(plan: &CheckPlan) -> String {
 
 fn cell(check: &CheckResult, cell: Cell) -> &'static str {
     match cell {
-        Cell::Holds => "safe",
+        Cell::Holds(_) => "safe",
         Cell::Undecided => "undecided",
         Cell::ForgetsNothing => "forgets nothing",
         Cell::Error => "error",
@@ -81,7 +81,7 @@ pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
     let worded = |result| HarmCell {
         text: cell(check, result).to_owned(),
         tone: match result {
-            Cell::Holds | Cell::ForgetsNothing => Tone::Good,
+            Cell::Holds(_) | Cell::ForgetsNothing => Tone::Good,
             Cell::Undecided | Cell::Error => Tone::Caution,
             Cell::Violates(_) => Tone::Bad,
         },

@@ -11,6 +11,7 @@ use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::table::storage::answer::{Cell, StorageAnswer};
 use crate::table::storage::cells::{Cells, Column};
+use crate::table::storage::proof::Proof;
 use crate::table::storage::{configured, table};
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
@@ -69,7 +70,7 @@ fn add_column(answer: &mut StorageAnswer, base: &CheckPlan, session: &mut Sessio
     let settings = [format!("{FENCING}={rule}")];
     let kind = Column {
         is_advice: true,
-        needs_only_tokens: false,
+        ..Column::default()
     };
     let searched =
         (!is_safe).then(|| table::column(session, base, &settings, kind, &|_| Vec::new(), None));
@@ -77,7 +78,7 @@ fn add_column(answer: &mut StorageAnswer, base: &CheckPlan, session: &mut Sessio
         row.with_rule = Some(match (row.fault, &searched) {
             (None, _) => configured::with_rule(base, rule, is_safe, session),
             (Some(_), Some(searched)) => searched[index].as_it_is,
-            (Some(_), None) => Cell::Holds,
+            (Some(_), None) => Cell::Holds(Proof::WithoutLock),
         });
     }
 }

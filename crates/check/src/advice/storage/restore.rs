@@ -73,13 +73,13 @@ pub(super) fn restored(
                 1,
             )
         };
-        let ends = if repair.is_empty() && cell(&plan, &failures) == Cell::Holds {
+        let ends = if repair.is_empty() && cell(&plan, &failures).holds() {
             failures.clone()
         } else {
             let ends_release = !original.is_number
                 && has_release
                 && matches!(cell(base, &release), Cell::Violates(_))
-                && cell(&plan, &release) == Cell::Holds;
+                && cell(&plan, &release).holds();
             ends_release.then(|| release.to_vec())?
         };
         Some(Restored { option, ends })

@@ -4,6 +4,7 @@ use fencepost_loader::{Override, SingleFault};
 use fencepost_search::Limit;
 use fencepost_semantics::property::PropertyId;
 
+use super::proof::Proof;
 use crate::plan::check_plan::CheckPlan;
 use crate::verdict::status::Conclusion;
 
@@ -12,10 +13,6 @@ use crate::verdict::status::Conclusion;
 #[derive(Debug, Default)]
 pub struct StorageAnswer {
     pub rows: Vec<StorageRow>,
-    /// Whether the configured rule is proved on the work alone, which decides every row.
-    pub needs_no_lock: bool,
-    /// Whether it is proved for every lock whose tokens are unique, so that a harm implies a repeated token.
-    pub needs_only_tokens: bool,
     /// The rule of the second column, if the first has a harm or a gap.
     pub rule: Option<&'static str>,
     /// Whether the lock excludes others and stays available, without any fault.
@@ -54,11 +51,13 @@ pub struct StorageRow {
     /// What that cell means for the check. It holds if the user has accepted the row or its harm.
     pub conclusion: Conclusion,
     pub with_rule: Option<Cell>,
+    /// Whether it has a harm although the rule is proved for unique tokens, so that the lock must repeat one.
+    pub repeats_token: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Cell {
-    Holds,
+    Holds(Proof),
     Violates(PropertyId),
     #[default]
     Undecided,
@@ -70,10 +69,14 @@ pub enum Cell {
 }
 
 impl Cell {
+    pub fn holds(self) -> bool {
+        matches!(self, Cell::Holds(_))
+    }
+
     /// For a cell about required harms.
     pub(crate) fn conclusion(self) -> Conclusion {
         match self {
-            Cell::Holds | Cell::ForgetsNothing => Conclusion::Holds,
+            Cell::Holds(_) | Cell::ForgetsNothing => Conclusion::Holds,
             Cell::Undecided | Cell::Error => Conclusion::Unknown,
             Cell::Violates(_) => Conclusion::Fails,
         }

@@ -9,6 +9,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
+use super::proof::Proof;
 use crate::derived::{DerivedCheck, limits};
 use crate::plan::check_plan::{CheckPlan, EarlyEnd, Extent};
 use crate::run::session::Session;
@@ -39,6 +40,8 @@ const USUAL_SERVERS: usize = 4;
 pub(crate) struct Column {
     /// Whether its cells can no longer change the exit code. A search that is all but certain to be cut off is then left out.
     pub is_advice: bool,
+    /// Whether its rule is proved on the work alone, which decides every row.
+    pub needs_no_lock: bool,
     /// Whether its rule is proved for any lock whose tokens are unique.
     pub needs_only_tokens: bool,
 }
@@ -108,7 +111,7 @@ impl<'a> Cells<'a> {
         };
         let work = work.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
         let harms = harms(&work.model);
-        check(self.session, &work, &harms, Purpose::WorkAlone, 1) == Cell::Holds
+        check(self.session, &work, &harms, Purpose::WorkAlone, 1).holds()
     }
 
     /// Whether no two runs of a thread present the same token. The faults of the storage only change what the work returns.
@@ -132,7 +135,7 @@ impl<'a> Cells<'a> {
             .and_then(with_tokens);
         let plan = plan.filter(|plan| plan.model.why_inapplicable(repeat).is_none());
         let purpose = Purpose::Fault(cells.only());
-        plan.is_some_and(|plan| check(cells.session, &plan, &[repeat], purpose, 1) == Cell::Holds)
+        plan.is_some_and(|plan| check(cells.session, &plan, &[repeat], purpose, 1).holds())
     }
 
     pub(crate) fn with_fault(&mut self, fault: SingleFault) -> Cells<'_> {
@@ -158,7 +161,7 @@ impl<'a> Cells<'a> {
         let attempts = match check(self.session, &fewer, harms, purpose.clone(), attempts) {
             harm @ Cell::Violates(_) => return harm,
             _ if !self.column.is_advice => attempts,
-            Cell::Holds => attempts * ATTEMPTS_WITH_MORE_CLIENTS,
+            Cell::Holds(_) => attempts * ATTEMPTS_WITH_MORE_CLIENTS,
             open => return open,
         };
         check(self.session, plan, harms, purpose, attempts)
@@ -188,7 +191,7 @@ impl<'a> Cells<'a> {
         };
         let own = lock(&[]);
         let is_broken = matches!(own, Cell::Violates(_));
-        let repair = repairs.find(|set| is_broken && lock(set) == Cell::Holds);
+        let repair = repairs.find(|set| is_broken && lock(set).holds());
         let options = repair.iter().flatten();
         (own, options.flat_map(|set| Override::parse(set)).collect())
     }
@@ -209,6 +212,7 @@ impl<'a> Cells<'a> {
                 as_it_is: Cell::Undecided,
                 conclusion: Conclusion::Holds,
                 with_rule: None,
+                repeats_token: false,
             };
         }
         // A harm that needs no fault is found far sooner with one late request.
@@ -217,19 +221,26 @@ impl<'a> Cells<'a> {
         let is_loaded = loaded.is_some();
         let mut plan = loaded.unwrap_or_else(|| self.unloaded());
         let mut open = harms(&plan.model);
-        open.retain(|id| !proved.contains(id));
+        let without_search = if self.column.needs_no_lock {
+            Proof::WithoutLock
+        } else if open.is_empty() {
+            Proof::NoHarm
+        } else {
+            Proof::Verdict
+        };
+        open.retain(|id| !self.column.needs_no_lock && !proved.contains(id));
         // A search ends at its first harm, so an accepted one must not hide a required one.
         let (required, accepted): (Vec<_>, Vec<_>) =
             open.iter().partition(|id| plan.requires(**id));
         let mut cell = |harms: &[PropertyId]| match known {
-            _ if harms.is_empty() => Cell::Holds,
+            _ if harms.is_empty() => Cell::Holds(without_search),
             _ if fault == SingleFault::Restart && !base.model.storage_faults.has_restart => {
                 Cell::ForgetsNothing
             }
             _ if !is_loaded => Cell::Error,
             Some(harm) => Cell::Violates(harm),
             None if self.column.needs_only_tokens && self.has_unique_tokens(settings) => {
-                Cell::Holds
+                Cell::Holds(Proof::UniqueTokens)
             }
             None if fault == SingleFault::LateRequest => {
                 self.late_request(&mut plan, settings, harms)
@@ -239,7 +250,7 @@ impl<'a> Cells<'a> {
         };
         let deciding = cell(&required);
         let as_it_is = match deciding {
-            Cell::Holds => cell(&accepted),
+            Cell::Holds(_) if !accepted.is_empty() => cell(&accepted),
             other => other,
         };
         let conclusion = if is_left_out {
@@ -253,6 +264,7 @@ impl<'a> Cells<'a> {
             as_it_is,
             conclusion,
             with_rule: None,
+            repeats_token: false,
         }
     }
 
@@ -303,9 +315,9 @@ impl<'a> Cells<'a> {
             }
         }
         match self.decide(plan, settings, worst) {
-            first @ (Cell::Holds | Cell::Undecided) if !others.is_empty() => {
+            first @ (Cell::Holds(_) | Cell::Undecided) if !others.is_empty() => {
                 match self.decide(plan, settings, others) {
-                    Cell::Holds => first,
+                    Cell::Holds(_) => first,
                     second => second,
                 }
             }
@@ -374,7 +386,7 @@ fn cell_of(check: &CheckResult) -> Cell {
     match check.rows().find(|row| has(*row, Assessment::Violated)) {
         Some(row) => Cell::Violates(row.id),
         None if check.error.is_some() => Cell::Error,
-        None if check.rows().all(|row| has(row, Assessment::Holds)) => Cell::Holds,
+        None if check.rows().all(|row| has(row, Assessment::Holds)) => Cell::Holds(Proof::Search),
         None => Cell::Undecided,
     }
 }

@@ -8,6 +8,7 @@ use fencepost_semantics::property::Property;
 use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
 use super::cells;
+use super::proof::Proof;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::verdict::assessment::Assessment;
@@ -32,6 +33,7 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
         // The verdict on that harm decides.
         conclusion: Conclusion::Holds,
         with_rule: None,
+        repeats_token: false,
     })
 }
 
@@ -49,7 +51,9 @@ pub(crate) fn with_rule(
     };
     match base.file.as_deref().and_then(load) {
         None => Cell::Error,
-        Some(plan) if needs_no_lock && alone::plan(&plan, true).is_some() => Cell::Holds,
+        Some(plan) if needs_no_lock && alone::plan(&plan, true).is_some() => {
+            Cell::Holds(Proof::WithoutLock)
+        }
         Some(plan) => cells::check(
             session,
             &plan,

@@ -5,4 +5,5 @@ pub(crate) mod answer;
 pub(crate) mod cells;
 pub(crate) mod configured;
 pub(crate) mod progress;
+pub(crate) mod proof;
 pub(crate) mod table;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{HARMS, SingleFault};
+use fencepost_loader::SingleFault;
 use fencepost_semantics::property::PropertyId;
 
 use super::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
@@ -92,6 +92,7 @@ fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session)
     let needs_no_lock = cells.needs_no_lock(&[]);
     let kind = Column {
         is_advice: check.conclusion_by(|row| row.status) == Conclusion::Fails,
+        needs_no_lock,
         needs_only_tokens: cells.needs_only_tokens(),
     };
     cells.column = kind;
@@ -104,13 +105,7 @@ fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session)
     let unlocks_early = (base.model.work.as_ref()).is_some_and(|work| work.unlocks_early);
     let first = (unlocks_early && !needs_no_lock).then(|| cells.row(&[], &[], None));
     let known = first.as_ref().and_then(required_harm);
-    let proved = |fault| {
-        if needs_no_lock {
-            HARMS.map(PropertyId::from).into()
-        } else {
-            proved_by(check, fault)
-        }
-    };
+    let proved = |fault| proved_by(check, fault);
     let mut rows = column(session, base, &[], kind, &proved, known);
 
     // What happens without a fault can happen with one.
@@ -138,11 +133,12 @@ fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session)
             }
         }
     }
+    for row in &mut rows {
+        row.repeats_token = kind.needs_only_tokens && matches!(row.as_it_is, Cell::Violates(_));
+    }
     rows.extend(configured::row(check, &rows));
     StorageAnswer {
         rows,
-        needs_no_lock,
-        needs_only_tokens: kind.needs_only_tokens,
         cut_off: session.budget.end(),
         ..StorageAnswer::default()
     }
