@@ -15,6 +15,7 @@ use super::remarks;
 use super::short;
 use super::storage::branches::{Answers, Chosen};
 use super::storage::procedure::{self, Delivery};
+use super::storage::tokens::TokenProof;
 use super::storage::{self, Storage, StorageFaults};
 use super::{jobs, long, origin, overrides};
 
@@ -28,18 +29,33 @@ pub(super) struct ModelBuilder {
 
 impl ModelBuilder {
     pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.build(root, false)
+        self.build(root, false, None)
     }
 
     pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.build(root, true)
+        self.build(root, true, None)
     }
 
-    fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
+    pub(super) fn for_token_proof(
+        &self,
+        root: &Node,
+        part: TokenProof,
+    ) -> Result<Model, Vec<SpecError>> {
+        self.build(root, false, Some(part))
+    }
+
+    fn build(
+        &self,
+        root: &Node,
+        as_written: bool,
+        proof: Option<TokenProof>,
+    ) -> Result<Model, Vec<SpecError>> {
         let mut model = match storage::chosen(root) {
             _ if jobs::is_form(root) => self.jobs(root)?,
-            Some(chosen) => self.with_storage(root, chosen)?,
-            None if short::is_long(root) => self.long(root, self.directory.as_ref(), as_written)?,
+            Some(chosen) => self.with_storage(root, chosen, proof)?,
+            None if short::is_long(root) => {
+                self.long(root, self.directory.as_ref(), as_written, proof)?
+            }
             None => self.short(root)?,
         };
         model.omissions.extend(model.omissions_in_code());
@@ -63,7 +79,12 @@ impl ModelBuilder {
         model
     }
 
-    fn with_storage(&self, root: &Node, chosen: Storage) -> Result<Model, Vec<SpecError>> {
+    fn with_storage(
+        &self,
+        root: &Node,
+        chosen: Storage,
+        proof: Option<TokenProof>,
+    ) -> Result<Model, Vec<SpecError>> {
         let mut root = root.clone();
         storage::reject_own_switches(&root)
             .and_then(|()| storage::token_settings(&root))
@@ -73,7 +94,7 @@ impl ModelBuilder {
                     .try_for_each(|entry| overrides::apply(&mut root, entry, 0))
             })
             .map_err(|error| vec![error])?;
-        let model = self.long(&root, self.directory.as_ref(), false)?;
+        let model = self.long(&root, self.directory.as_ref(), false, proof)?;
         model
             .with_storage(chosen, &root)
             .map_err(|error| vec![error])
@@ -88,7 +109,7 @@ impl ModelBuilder {
         Ok(Model {
             line: lines.join(" | "),
             jobs: Some(Arc::new(translation)),
-            ..self.long(&long, None, false)?
+            ..self.long(&long, None, false, None)?
         })
     }
 
@@ -98,7 +119,7 @@ impl ModelBuilder {
         let text = SourceText::file(origin::in_full(&self.origin), text);
         let mut long = toml::parse(&text).map_err(|error| vec![error])?;
         short::restore_places(root, &short, &mut long);
-        let model = self.long(&long, None, true)?;
+        let model = self.long(&long, None, true, None)?;
         Ok(Model {
             fencing: Some(short.fencing),
 
@@ -114,8 +135,9 @@ impl ModelBuilder {
         root: &Node,
         directory: Option<&Directory>,
         as_written: bool,
+        proof: Option<TokenProof>,
     ) -> Result<Model, Vec<SpecError>> {
-        let with = |answers| self.resolve(root, directory, as_written, answers);
+        let with = |answers| self.resolve(root, directory, as_written, proof, answers);
         let mut services = root.entries_of("service").iter();
         match with(Answers::Plain) {
             Ok(model) => match (
@@ -146,6 +168,7 @@ impl ModelBuilder {
         root: &Node,
         directory: Option<&Directory>,
         as_written: bool,
+        proof: Option<TokenProof>,
         answers: Answers,
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
@@ -155,6 +178,7 @@ impl ModelBuilder {
             has_unbounded_work: without_work.is_some(),
             unlocks_early: storage::unlock::is_early(root),
             has_slow_start_up: storage::single_fault::start_up_time(root).is_some(),
+            assumes_unique_tokens: proof == Some(TokenProof::OfRule),
             library: None,
         };
         let longest = storage::work::longest(root);
@@ -173,12 +197,12 @@ impl ModelBuilder {
         for (source, parsed) in read.sources.iter_mut().zip(&mut read.decl.sources) {
             let calls = store
                 .and_then(Storage::of_service)
-                .is_some_and(|kind| procedure::append(source, kind, root));
+                .is_some_and(|kind| procedure::append(source, kind, root, proof));
             let is_storage = Storage::ALL
                 .iter()
                 .any(|kind| kind.component().code == source.code());
             has_work |= calls;
-            if calls || is_storage && storage::tokens::assume_unique(source, root) {
+            if calls {
                 parsed.text = source.code().to_owned();
                 parsed.code = self.parse_cache.parse(source.code()).code.clone();
             } else if root.get("storage").is_some() {

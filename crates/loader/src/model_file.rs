@@ -180,16 +180,19 @@ impl ModelFile {
     }
 
     /// The same model, changed for a part of the proof of the rule `reads`.
-    #[must_use]
+    ///
+    /// # Errors
+    /// As [`ModelFile::program`].
     pub fn token_model(
         &self,
         variant: Option<&str>,
         overrides: &[Override],
         part: storage::tokens::TokenProof,
-    ) -> Option<Model> {
-        let mut document = self.changed(variant, overrides).ok()?;
-        part.mark(&mut document)?;
-        self.builder.model(&document).ok()
+    ) -> Result<Model, Vec<SpecError>> {
+        let document = self
+            .changed(variant, overrides)
+            .map_err(|error| vec![error])?;
+        self.builder.for_token_proof(&document, part)
     }
 
     fn model_of<'a>(&self, variant: &'a Variant) -> Option<&'a Model> {

@@ -20,6 +20,12 @@ pub fn is_built_in(origin: &str) -> bool {
     origin.ends_with(BUILT_IN)
 }
 
+/// Whether Fencepost has generated the text, from a short form or from jobs.
+#[must_use]
+pub fn is_expansion(origin: &str) -> bool {
+    origin.ends_with(IN_FULL)
+}
+
 /// The origin of a short form's expansion.
 pub(super) fn in_full(origin: &str) -> String {
     format!("{origin}{IN_FULL}")
@@ -29,7 +35,7 @@ impl Source {
     /// Whether a source is part of the expansion of a short form.
     #[must_use]
     pub fn is_expansion(&self) -> bool {
-        self.origin().ends_with(IN_FULL)
+        is_expansion(self.origin())
     }
 
     /// Where a user finds the lines of a source: the path of a file, or "the output of `fencepost models redlock`".

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use fencepost_check::{
     Cell, CheckPlan, CheckResult, Options, Proof, Session, StorageAnswer, WantedFixes,
 };
-use fencepost_loader::{HARMS, ModelFile, Override};
+use fencepost_loader::{HARMS, ModelFile, Override, TokenProof};
 use fencepost_search::{Fast, Limits, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -194,4 +194,22 @@ fn no_safe_cell_of_the_token_rule_has_a_harm_in_the_full_search() {
         };
         assert!(is_expected, "{tokens:?}: {all:?}");
     }
+}
+
+/// A lock whose code does not fit `token-work.lock` is searched in full, which is much slower and gives no error.
+#[test]
+#[ignore = "slow"]
+fn the_work_that_presents_tokens_fits_each_lock_of_the_catalogue() {
+    let settings = ["resource.storage=sql", "resource.fencing=reads"];
+    let overrides = settings.map(|setting| Override::parse(setting).unwrap());
+    let mut count = 0;
+    for file in fencepost_catalogue::models() {
+        let model = file.model(None, &overrides);
+        if model.is_ok_and(|model| model.work_with_unique_tokens().is_some()) {
+            let model = file.token_model(None, &overrides, TokenProof::OfLock);
+            assert!(model.is_ok(), "{}: {:?}", file.name, model.err());
+            count += 1;
+        }
+    }
+    assert!(count >= 8, "{count}");
 }

@@ -1,6 +1,6 @@
 //! Decides `if storage is …` before names are resolved, because each storage has other operations.
 //! Likewise `if work is unbounded`, since such work has no parameter.
-//! The library has further tests, for its [`Answers`] and for the keys `unlock` and `only-fault`.
+//! The library has further tests, for its [`Answers`], for the keys `unlock` and `only-fault`, and for the proof for unique tokens.
 
 use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Name, Stmt};
 
@@ -15,6 +15,7 @@ pub(crate) struct Chosen {
     pub has_unbounded_work: bool,
     pub unlocks_early: bool,
     pub has_slow_start_up: bool,
+    pub assumes_unique_tokens: bool,
     /// Present for code of the library.
     pub library: Option<Answers>,
 }
@@ -44,6 +45,7 @@ impl Chosen {
         self.library.is_none_or(|answers| match name {
             "job-id" | "last-job" | "finish-storage-job" => answers.has_jobs(),
             "previous-job" | "job-series" | "last-series" => answers == Answers::WithAllJobs,
+            "reader" => self.assumes_unique_tokens,
             "awaits-storage" => self.has_slow_start_up,
             _ => true,
         })
@@ -128,6 +130,9 @@ fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
         "job-record" if word == "whole" => chosen.library? == Answers::WithAllJobs,
         "start-up" if word == "slow" => chosen.library.map(|_| chosen.has_slow_start_up)?,
         "storage-unlock" if word == "early" => chosen.library.map(|_| chosen.unlocks_early)?,
+        "tokens" if word == "assumed-unique" => {
+            chosen.library.map(|_| chosen.assumes_unique_tokens)?
+        }
         "result" if word == "wanted" => chosen.library? == Answers::WithVersion,
         _ => return None,
     };

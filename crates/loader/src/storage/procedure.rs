@@ -8,11 +8,23 @@ use fencepost_language::syntax::ast::{Code, Item};
 
 use super::kinds::Storage;
 use super::single_fault::LATE_MESSAGES;
+use super::tokens::TokenProof;
 use crate::code::{Source, names};
 use crate::origin::BUILT_IN;
 
 const NAME: &str = "work-on-storage";
 const WRITE_WORK: &str = include_str!("../../library/write-work.lock");
+const TOKEN_WORK: &str = include_str!("../../library/token-work.lock");
+const CALL_WORK: &str = include_str!("../../library/call-work.lock");
+const LATE_COMMIT: &str = include_str!("../../library/late-commit.lock");
+
+// The parts of that code which `append` replaces, besides `TIMEOUT`.
+const SHORTEST_WAIT: &str = "shortest-wait";
+const START_UP_TIME: &str = "start-up-time";
+const TOKEN_PARAMETER: &str = "(token: counter)";
+const TOKEN_AS_FIRST_ARGUMENT: &str = "(token,";
+const TOKEN_AS_ONLY_ARGUMENT: &str = "(token)";
+const CALL_OF_COMPUTE: &str = "    compute\n";
 
 /// The names with which a model could interfere with the work.
 pub(crate) const INTERNAL_NAMES: [&str; 7] = [
@@ -50,7 +62,12 @@ pub fn work_on_storage(code: &str) -> Option<Source> {
 }
 
 /// Returns whether the code calls the procedure, and has none of that name itself.
-pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool {
+pub(crate) fn append(
+    source: &mut Source,
+    storage: Storage,
+    root: &Node,
+    proof: Option<TokenProof>,
+) -> bool {
     let code = source.code();
     let defines = |procedure| {
         names(code)
@@ -60,16 +77,17 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         return false;
     };
     let mut text = match storage {
-        Storage::Sql | Storage::S3 => super::tokens::work(root).unwrap_or(WRITE_WORK),
-        Storage::Api => include_str!("../../library/call-work.lock"),
+        Storage::Sql if proof == Some(TokenProof::OfLock) => TOKEN_WORK,
+        Storage::Sql | Storage::S3 => WRITE_WORK,
+        Storage::Api => CALL_WORK,
     }
     .to_owned();
     if super::unlock::is_early(root) {
         let shortest = root.get("time").map_or("1", |_| "0");
-        text += &include_str!("../../library/late-commit.lock").replace("shortest-wait", shortest);
+        text += &LATE_COMMIT.replace(SHORTEST_WAIT, shortest);
     }
     if let Some(time) = super::single_fault::start_up_time(root) {
-        text = text.replace("start-up-time", &duration::literal(time));
+        text = text.replace(START_UP_TIME, &duration::literal(time));
     }
     if root
         .get("parameter")
@@ -89,16 +107,19 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         let token = token.and_then(|token| token.strip_suffix(')'));
         let token = token.filter(|token| !token.trim().is_empty());
         text = text
-            .replace("(token: counter)", "")
-            .replace("(token,", &format!("({},", token.unwrap_or("none")))
-            .replace("(token)", argument);
+            .replace(TOKEN_PARAMETER, "")
+            .replace(
+                TOKEN_AS_FIRST_ARGUMENT,
+                &format!("({},", token.unwrap_or("none")),
+            )
+            .replace(TOKEN_AS_ONLY_ARGUMENT, argument);
         own.replace_range(
             at + NAME.len()..at + NAME.len() + argument.len(),
             &" ".repeat(argument.len()),
         );
     }
     if !defines("compute") {
-        text = text.replace("    compute\n", "");
+        text = text.replace(CALL_OF_COMPUTE, "");
     }
     let first = code
         .lines()
@@ -162,5 +183,30 @@ pub(crate) fn delivery(program: &Program, store: ServiceId, timeout: &str) -> De
         Delivery::Late
     } else {
         Delivery::Reliable
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A pattern that no longer occurs would leave the code as it is, without any error.
+    #[test]
+    fn each_replaced_pattern_occurs_in_the_library() {
+        let of_all = [TOKEN_PARAMETER, TOKEN_AS_ONLY_ARGUMENT, CALL_OF_COMPUTE];
+        let of_writes = [TOKEN_AS_FIRST_ARGUMENT, START_UP_TIME, TIMEOUT];
+        for (code, patterns) in [
+            (WRITE_WORK, [of_all, of_writes].concat()),
+            (
+                TOKEN_WORK,
+                [&of_all[..], &[TOKEN_AS_FIRST_ARGUMENT]].concat(),
+            ),
+            (CALL_WORK, [&of_all[..], &[TIMEOUT]].concat()),
+            (LATE_COMMIT, vec![SHORTEST_WAIT, TIMEOUT]),
+        ] {
+            for pattern in patterns {
+                assert!(code.contains(pattern), "no {pattern:?} in\n{code}");
+            }
+        }
     }
 }

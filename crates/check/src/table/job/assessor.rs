@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use fencepost_job::{Design, Harm, Job};
 use fencepost_loader::jobs::{self, NO_FAULT};
-use fencepost_loader::{CLIENT_COUNT, SingleFault};
+use fencepost_loader::{CLIENT_COUNT, SingleFault, origin};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
@@ -81,7 +81,15 @@ impl<'a> Assessor<'a> {
                 format!("{CLIENT_COUNT}={}", design.workers),
                 only.clone(),
             ];
-            let plan = base.with_settings(base.file.as_deref()?, &settings).ok()?;
+            let plan = match base.with_settings(base.file.as_deref()?, &settings) {
+                Ok(plan) => plan,
+                // The user's lines and keys can forbid an edit. But lines that are accepted must have a valid translation.
+                Err(error) if !error.origin().is_some_and(origin::is_expansion) => return None,
+                Err(error) => panic!(
+                    "the model of {lines:?} does not load: {}",
+                    error.render(false)
+                ),
+            };
             self.plans.insert(design.clone(), plan);
         }
         let is_own = (base.model.jobs.as_ref()).is_some_and(|own| own.design.jobs == design.jobs);

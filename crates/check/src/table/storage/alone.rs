@@ -10,6 +10,7 @@ use fencepost_semantics::property::PropertyId;
 use super::answer::WithoutLock;
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::clients::ClientScope;
+use crate::plan::error::PlanError;
 use crate::plan::request::Request;
 use crate::verdict::result::{CheckResult, PropertyResult};
 
@@ -24,36 +25,48 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
 /// The check of the work alone, if that stands for this one.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
     let has_views = !is_late && own.model.storage != Some(Storage::Api);
-    with_clients(
-        &parse(&own.model.work_alone(is_late)?)?,
-        has_views.then_some("any"),
-    )
+    let file = parse(&own.model.work_alone(is_late)?);
+    Some(with_clients(&file, has_views.then_some("any")))
 }
 
 /// The same with late messages and two clients, for the table. With three, the search needs millions of states.
 pub(crate) fn plan_for_table(own: &CheckPlan) -> Option<CheckPlan> {
-    with_clients(&parse(&own.model.work_alone(true)?)?, Some("2"))
+    Some(with_clients(
+        &parse(&own.model.work_alone(true)?),
+        Some("2"),
+    ))
 }
 
 /// Likewise for a rule that needs the lock's tokens to be unique.
 pub(crate) fn plan_with_tokens(own: &CheckPlan) -> Option<CheckPlan> {
-    let file = parse(&own.model.work_with_unique_tokens()?)?;
-    let plan = with_clients(&file, Some("2"))?;
-    let model = file.token_model(None, &plan.overrides, TokenProof::OfRule)?;
+    let file = parse(&own.model.work_with_unique_tokens()?);
+    let plan = with_clients(&file, Some("2"));
+    let model = loaded(file.token_model(None, &plan.overrides, TokenProof::OfRule));
     Some(CheckPlan { model, ..plan })
 }
 
-fn parse(text: &str) -> Option<ModelFile> {
-    ModelFile::parse("work-alone", text).ok()
+fn parse(text: &str) -> ModelFile {
+    loaded(ModelFile::parse("work-alone", text))
 }
 
-fn with_clients(file: &ModelFile, count: Option<&str>) -> Option<CheckPlan> {
-    let option = |count| Override::parse(&format!("{CLIENT_COUNT}={count}")).ok();
-    let overrides = Vec::from_iter(count.and_then(option));
+fn with_clients(file: &ModelFile, count: Option<&str>) -> CheckPlan {
+    let option = |count| loaded(Override::parse(&format!("{CLIENT_COUNT}={count}")));
+    let overrides = Vec::from_iter(count.map(option));
     let request = Request::new(file, &overrides, &[]);
-    let mut plan = request.with_any_clients(request.plan(None).ok()?);
+    let mut plan =
+        request.with_any_clients(request.plan_for(None, loaded(file.model(None, &overrides))));
     plan.properties = harms(&plan.model);
-    Some(plan)
+    plan
+}
+
+/// The work alone has none of the user's code, so an error in it is a defect of Fencepost.
+fn loaded<T>(result: Result<T, impl Into<PlanError>>) -> T {
+    result.unwrap_or_else(|error| {
+        panic!(
+            "the model of the work alone does not load: {}",
+            error.into()
+        )
+    })
 }
 
 /// That check, and the plan for all other properties. Its search shows whether the work ever runs.

@@ -122,11 +122,11 @@ impl<'a> Cells<'a> {
         };
         let cells = self.with_fault(of_lock);
         let with_tokens = |plan: CheckPlan| {
-            let model = (cells.base.file.as_ref()?).token_model(
-                plan.variant.as_deref(),
-                &plan.overrides,
-                TokenProof::OfLock,
-            )?;
+            let (file, variant) = (cells.base.file.as_ref()?, plan.variant.as_deref());
+            // The user's code need not fit this work: it may pass no token. The cell's own model is then searched.
+            let model = file
+                .token_model(variant, &plan.overrides, TokenProof::OfLock)
+                .ok()?;
             Some(CheckPlan { model, ..plan })
         };
         let repeat = PropertyId::from(Property::DuplicateEffect);
