@@ -23,19 +23,12 @@ use crate::run::session::{SearchError, Session};
 use crate::verdict::result::{BlindWrite, CheckResult, PropertyResult, is_harm};
 use crate::verdict::status::Conclusion;
 
-/// The harms that have a proof which is not vacuous.
-pub fn excluded_harms(check: &CheckResult) -> Vec<PropertyId> {
-    let harms = check.rows().filter(|row| is_harm(row.id));
-    let proved = harms.filter(|row| row.verdict.is_proof() && row.vacuity().is_none());
-    proved.map(|row| row.id).collect()
-}
-
 /// The defects of a check, if a correct design has them too.
 ///
 /// A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
 /// Behind a fence, an idle holder need never learn that it has been replaced.
 pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
-    let excluded = excluded_harms(check);
+    let excluded = check.excluded_harms();
     let keeps_updates = excluded.contains(&Property::LostUpdate.into());
     // A stale write is a defect of its own below, unless the model accepts it.
     let is_harmless = |row: &PropertyResult| {

@@ -21,7 +21,7 @@ pub mod run;
 mod table;
 pub mod verdict;
 
-pub use acceptance::{acceptable, excluded_harms};
+pub use acceptance::acceptable;
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;
@@ -44,6 +44,7 @@ pub use table::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use table::storage::proof::Proof;
 pub use table::storage::table::{complete_storage_table, prove_rule_first};
 pub use verdict::assessment::Assessment;
+pub use verdict::data::{DataClaim, StorageClaim};
 pub use verdict::result::{Answer, BlindWrite, CheckResult, PropertyResult, harm_first, is_harm};
 pub use verdict::runtime_error::{RuntimeError, describe_path};
 pub use verdict::status::{Conclusion, Status};

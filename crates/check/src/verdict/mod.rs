@@ -1,6 +1,7 @@
 //! Step 3: gives each verdict its status, and the check its conclusion.
 
 pub(crate) mod assessment;
+pub(crate) mod data;
 pub(crate) mod passing;
 pub(crate) mod property_result;
 pub(crate) mod result;

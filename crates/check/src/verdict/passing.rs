@@ -60,6 +60,12 @@ impl PropertyResult {
         self.status_without_expectation() == Status::Violated
     }
 
+    /// Whether it is [evidence](PropertyResult::is_evidence), or a vacuous proof that leaves no gap: the variant expects that,
+    /// or the property is not required.
+    pub fn is_sufficient_proof(&self) -> bool {
+        self.verdict.is_proof() && !self.is_vacuous_gap()
+    }
+
     /// Whether it is a vacuous proof that keeps the check from passing.
     pub fn is_vacuous_gap(&self) -> bool {
         self.status == Status::Unknown && self.verdict.is_proof()

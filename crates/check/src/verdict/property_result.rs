@@ -145,6 +145,11 @@ impl PropertyResult {
         }
     }
 
+    /// Whether it is a proof that is not vacuous.
+    pub fn is_evidence(&self) -> bool {
+        self.verdict.is_proof() && self.vacuity().is_none()
+    }
+
     /// Why it is a vacuous proof, if it is one.
     pub fn vacuity(&self) -> Option<String> {
         if !self.verdict.is_proof() || self.info().is_goal() {

@@ -1,6 +1,6 @@
 //! The first words of the closing block: whether the lock works, and whether the data is safe.
 
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, is_harm};
+use fencepost_check::{CheckResult, Conclusion, DataClaim, PropertyResult, is_harm};
 use fencepost_document::wording::joined;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -99,7 +99,7 @@ fn lock(check: &CheckResult) -> Option<Clause> {
     // If the check fails although no two clients compete for a lock, the lock is beside the point.
     let has_failed = check.conclusion() == Conclusion::Fails;
     let exclusion = exclusion.filter(|row| !has_failed || row.vacuity().is_none())?;
-    let is_proved = |row: &&PropertyResult| row.verdict.is_proof() && !row.is_vacuous_gap();
+    let is_proved = |row: &&PropertyResult| row.is_sufficient_proof();
     let is_complete = !check.plan.asked_by_name && rows.iter().all(is_proved);
     let excludes = |row: &&PropertyResult| {
         is_proved(row) || !row.id.built_in().is_some_and(|id| EXCLUSION.contains(&id))
@@ -117,34 +117,24 @@ fn lock(check: &CheckResult) -> Option<Clause> {
 
 fn data(check: &CheckResult) -> Option<Clause> {
     let words = |harms: Vec<&str>| joined(harms.into_iter().map(String::from).collect(), "and");
-    let failing = harm::found(check).filter(|(id, _)| check.properties[id].status.is_failure());
-    let failing = Vec::from_iter(failing.map(|(_, words)| words));
-    if !failing.is_empty() {
-        let harms = words(failing);
-        return Some(Clause::bad(format!(
-            "the data is not safe: {harms} can happen"
-        )));
-    }
-    let ruled_out = harm::ruled_out(check);
-    if ruled_out.is_empty() {
-        if !check.rows().any(|row| is_harm(row.id)) {
+    let claim = || format!("{} cannot happen", words(harm::ruled_out(check)));
+    match check.data_claim() {
+        DataClaim::Harmed => {
+            let failing =
+                harm::found(check).filter(|(id, _)| check.properties[id].status.is_failure());
+            let harms = words(failing.map(|(_, words)| words).collect());
+            Some(Clause::bad(format!(
+                "the data is not safe: {harms} can happen"
+            )))
+        }
+        DataClaim::Unchecked => {
             let has_lock = exclusion(check).is_some() && !check.plan.asked_by_name;
-            return has_lock.then(|| Clause::bad("no data is checked"));
+            has_lock.then(|| Clause::bad("no data is checked"))
         }
         // A sentence of its own names each tolerated harm.
-        let is_open = harm::found(check).next().is_none();
-        return is_open.then(|| Clause::bad("whether the data is safe is not decided"));
+        DataClaim::Tolerated => None,
+        DataClaim::Undecided => Some(Clause::bad("whether the data is safe is not decided")),
+        DataClaim::PartlySafe | DataClaim::NoKnownHarm => Some(Clause::good(claim())),
+        DataClaim::Safe => Some(Clause::good(format!("the data is safe: {}", claim()))),
     }
-    let claim = format!("{} cannot happen", words(ruled_out));
-    // A failing or undecided property of the user's own may be about the data too.
-    let is_safe = harm::is_ruled_out(check)
-        && (check.conclusion() == Conclusion::Holds
-            || check
-                .rows()
-                .all(|row| row.status == Status::Good || row.id.built_in().is_some()));
-    Some(Clause::good(if is_safe {
-        format!("the data is safe: {claim}")
-    } else {
-        claim
-    }))
 }

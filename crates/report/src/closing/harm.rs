@@ -24,7 +24,13 @@ pub(crate) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'
     violated.map(|(row, words)| (row.id, words))
 }
 
-/// Likewise, without stale writes that are accepted and lose no update.
+/// "lost updates".
+pub(crate) fn in_words(id: PropertyId) -> &'static str {
+    let known = HARMS.into_iter().find(|(harm, _)| id == (*harm).into());
+    known.map_or(id.name(), |(_, words)| words)
+}
+
+/// Like [`found`], without stale writes that are accepted and lose no update.
 pub(crate) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
     found(check).filter(|(id, _)| {
         !(*id == Property::StaleOverwrite.into()
@@ -35,7 +41,7 @@ pub(crate) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId,
 
 /// The harms that have a proof which is not vacuous.
 pub(crate) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
-    let proved = rows(check).filter(|(row, _)| row.verdict.is_proof() && row.vacuity().is_none());
+    let proved = rows(check).filter(|(row, _)| row.is_evidence());
     let claim = |(row, words): (&PropertyResult, _)| match row.id.built_in() {
         Some(Property::StaleOverwrite) if has_blind_write(&check.plan.model.program) => {
             "stale writes under an older grant"
@@ -56,8 +62,7 @@ pub(crate) fn has_no_stale_write(check: &CheckResult) -> bool {
 /// Whether the harm has a proof that is not vacuous, and no write is blind.
 fn excludes(check: &CheckResult, harm: Property) -> bool {
     let row = check.properties.get(&PropertyId::from(harm));
-    row.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none())
-        && !has_blind_write(&check.plan.model.program)
+    row.is_some_and(PropertyResult::is_evidence) && !has_blind_write(&check.plan.model.program)
 }
 
 /// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
@@ -86,15 +91,4 @@ pub(crate) fn why_required(check: &CheckResult) -> impl Iterator<Item = String> 
         };
         Some(format!("{reason}, use --accept {}.", row.id))
     })
-}
-
-/// Whether every harm that applies to the model has a proof, and not all of these are vacuous.
-pub(crate) fn is_ruled_out(check: &CheckResult) -> bool {
-    let applicable = HARMS
-        .iter()
-        .filter(|(it, _)| check.plan.model.why_inapplicable((*it).into()).is_none());
-    rows(check).all(|(row, _)| row.verdict.is_proof() && !row.is_vacuous_gap())
-        && rows(check).count() >= applicable.count()
-        && !ruled_out(check).is_empty()
-        && unchecked(check).is_none()
 }

@@ -74,7 +74,7 @@ impl VariantOutcome<'_> {
         };
         let text = storage::table::reason(check).unwrap_or(text);
         let mut others = other_verdicts(check, worst);
-        if severity != Severity::Sound && harm::is_ruled_out(check) {
+        if severity != Severity::Sound && check.data_claim().rules_out_every_harm() {
             others.push(format!("the data is safe{}", survived(check)));
         }
         VariantOutcome {
@@ -117,7 +117,7 @@ pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
     } else {
         " within bounds"
     };
-    if harm::is_ruled_out(check) {
+    if check.data_claim().rules_out_every_harm() {
         all.push(format!("data safe{bounds}"));
     } else if harm::loses_no_update(check) {
         all.push(format!("no lost update{bounds}"));
@@ -140,7 +140,7 @@ pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
 
 /// "Safe" is only said of data, and only if every harm is ruled out.
 fn sound(check: &CheckResult) -> String {
-    if harm::is_ruled_out(check) {
+    if check.data_claim().rules_out_every_harm() {
         return "safe".to_owned();
     }
     if harm::found(check).next().is_some() {

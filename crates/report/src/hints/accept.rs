@@ -1,7 +1,7 @@
 //! Words a failure that a correct conditional write or fence has too, and the line that accepts it.
 
 use fencepost_check::verdict::verdict_words;
-use fencepost_check::{BlindWrite, CheckResult, Status, acceptable, excluded_harms};
+use fencepost_check::{BlindWrite, CheckResult, Status, acceptable};
 use fencepost_document::wording::quoted;
 use fencepost_loader::origin::is_built_in;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -49,7 +49,7 @@ pub(crate) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
     };
     let holds_for_ever = failed.contains(&Property::BeliefWithoutEnd.into());
     let lock = conclusion::of_lock(check).filter(|_| !holds_for_ever);
-    let proved = verdict_words::claims(&excluded_harms(check), &plan.model.program);
+    let proved = verdict_words::claims(&check.excluded_harms(), &plan.model.program);
     let result = format!(
         "{}{}{bounds}. But {}.",
         lock.map(|text| capital(&text) + ". ").unwrap_or_default(),

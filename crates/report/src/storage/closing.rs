@@ -2,11 +2,11 @@
 
 use fencepost_check::plan::faults;
 use fencepost_check::{
-    Assessment, Cell, CheckResult, Conclusion, PropertyResult, Status, StorageAnswer, StorageRow,
+    Assessment, Cell, CheckResult, Conclusion, PropertyResult, Status, StorageAnswer, StorageClaim,
     WithoutLock,
 };
 use fencepost_document::wording::listed;
-use fencepost_loader::{HARMS, Override, SingleFault, Storage};
+use fencepost_loader::{Override, SingleFault, Storage};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::capital;
@@ -76,37 +76,22 @@ fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
 }
 
 fn data(check: &CheckResult) -> String {
-    let is_harm = |id| HARMS.map(PropertyId::from).contains(&id);
-    if let Some((_, harm)) = harm::found(check).find(|(id, _)| is_harm(*id)) {
-        return format!("The data is not safe: {harm} can happen.");
-    }
-    let model = &check.plan.model;
-    let mut harms = fencepost_loader::Model::HARM
-        .into_iter()
-        .filter(|harm| is_harm((*harm).into()) && model.not_asked(*harm).is_none());
-    let is_proved = harms.all(|harm| {
-        check
-            .rows()
-            .any(|row| row.id == harm.into() && row.verdict.is_proof() && row.vacuity().is_none())
-    });
-    let rows = || table::rows(check);
-    let harmful = rows().filter(|row| is_harmful(row));
-    let harm = harmful.min_by_key(|row| row.conclusion != Conclusion::Fails);
     let finding = |row| table::finding(check, row);
-    let is_open = |row: &&StorageRow| matches!(row.as_it_is, Cell::Undecided | Cell::Error);
-    let gap = rows()
-        .filter(is_open)
-        .min_by_key(|row| row.conclusion == Conclusion::Holds);
-    let gap = gap.map_or_else(String::new, |row| format!(" {}.", capital(&finding(row))));
+    let (harmful, open) = match check.storage_claim() {
+        StorageClaim::Harmed(id) => {
+            return format!("The data is not safe: {} can happen.", harm::in_words(id));
+        }
+        StorageClaim::HarmedIn(row) => return format!("The data is not safe: {}.", finding(row)),
+        StorageClaim::Undecided => return "Whether the data is safe is not decided.".to_owned(),
+        StorageClaim::Proved { harmful, open } => (harmful, open),
+    };
+    let gap = open.map_or_else(String::new, |row| format!(" {}.", capital(&finding(row))));
+    let model = &check.plan.model;
     let is_single = |fault: &SingleFault| *fault != SingleFault::None;
     let has_faults =
         !faults::on(&model.program).is_empty() || model.storage_faults.named.iter().any(is_single);
-    match harm {
-        Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
-            format!("The data is not safe: {}.", finding(row))
-        }
-        None if !is_proved => "Whether the data is safe is not decided.".to_owned(),
-        Some(row) if !has_faults && !rows().next().is_some_and(is_harmful) => format!(
+    match harmful {
+        Some(row) if !has_faults && !table::rows(check).next().is_some_and(is_harmful) => format!(
             "The data is safe only while nothing fails: {}.{gap}",
             finding(row)
         ),

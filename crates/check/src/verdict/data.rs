@@ -1,0 +1,126 @@
+//! [`DataClaim`]: what a check knows about the protected data. The reports only put it in words.
+
+use fencepost_loader::{HARMS, Model};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::{PropertyId, has_blind_write};
+
+use crate::table::storage::answer::{Cell, StorageRow};
+use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
+use crate::verdict::status::{Conclusion, Status};
+
+/// What the verdicts say about all harms that apply to the model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DataClaim {
+    /// A harm fails the check.
+    Harmed,
+    /// No harm is checked.
+    Unchecked,
+    /// A harm is tolerated, and none is ruled out.
+    Tolerated,
+    /// No harm is found, and none is ruled out.
+    Undecided,
+    /// Some harms are ruled out, but not all. Or a write is blind, whose order no property checks.
+    PartlySafe,
+    /// Every harm is ruled out, but a property of the user's own is not good. It may be about the data too.
+    NoKnownHarm,
+    /// Every harm is ruled out.
+    Safe,
+}
+
+impl DataClaim {
+    pub fn rules_out_every_harm(self) -> bool {
+        matches!(self, DataClaim::NoKnownHarm | DataClaim::Safe)
+    }
+}
+
+/// What the verdicts and the table together say about the harms that a storage must prevent.
+#[derive(Clone, Copy, Debug)]
+pub enum StorageClaim<'a> {
+    /// The verdicts have this harm.
+    Harmed(PropertyId),
+    /// This row has a harm. It fails the check, or the verdicts prove nothing to set against it.
+    HarmedIn(&'a StorageRow),
+    Undecided,
+    /// The verdicts rule out these harms.
+    Proved {
+        /// A row whose harm the user has accepted.
+        harmful: Option<&'a StorageRow>,
+        /// A row that is undecided.
+        open: Option<&'a StorageRow>,
+    },
+}
+
+impl CheckResult {
+    fn harms(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.rows().filter(|row| is_harm(row.id))
+    }
+
+    /// The harms that have a proof which is not vacuous.
+    pub fn excluded_harms(&self) -> Vec<PropertyId> {
+        let proved = self.harms().filter(|row| row.is_evidence());
+        proved.map(|row| row.id).collect()
+    }
+
+    pub fn data_claim(&self) -> DataClaim {
+        let model = &self.plan.model;
+        let mut found = self.harms().filter(|row| is_violated(row)).peekable();
+        let has_harm = found.peek().is_some();
+        let applicable = (Model::HARM.into_iter())
+            .filter(|harm| model.why_inapplicable((*harm).into()).is_none());
+        let is_complete = self.harms().all(PropertyResult::is_sufficient_proof)
+            && self.harms().count() >= applicable.count()
+            && !has_blind_write(&model.program);
+        let is_harmless =
+            |row: &PropertyResult| row.status == Status::Good || row.id.built_in().is_some();
+        if found.any(|row| row.status.is_failure()) {
+            DataClaim::Harmed
+        } else if self.harms().next().is_none() {
+            DataClaim::Unchecked
+        } else if self.excluded_harms().is_empty() {
+            if has_harm {
+                DataClaim::Tolerated
+            } else {
+                DataClaim::Undecided
+            }
+        } else if !is_complete {
+            DataClaim::PartlySafe
+        } else if self.conclusion() == Conclusion::Holds || self.rows().all(is_harmless) {
+            DataClaim::Safe
+        } else {
+            DataClaim::NoKnownHarm
+        }
+    }
+
+    pub fn storage_claim(&self) -> StorageClaim<'_> {
+        let model = &self.plan.model;
+        let verdict = |harm| self.properties.get(&PropertyId::from(harm));
+        if let Some(row) = HARMS
+            .into_iter()
+            .filter_map(verdict)
+            .find(|row| is_violated(row))
+        {
+            return StorageClaim::Harmed(row.id);
+        }
+        let mut asked = HARMS
+            .into_iter()
+            .filter(|harm| model.not_asked(*harm).is_none());
+        let is_proved = asked.all(|harm| verdict(harm).is_some_and(PropertyResult::is_evidence));
+        let rows = || self.storage_answer.iter().flat_map(|answer| &answer.rows);
+        let harmful = rows().filter(|row| matches!(row.as_it_is, Cell::Violates(_)));
+        let open = rows().filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error));
+        match harmful.min_by_key(|row| row.conclusion != Conclusion::Fails) {
+            Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
+                StorageClaim::HarmedIn(row)
+            }
+            None if !is_proved => StorageClaim::Undecided,
+            harmful => StorageClaim::Proved {
+                harmful,
+                open: open.min_by_key(|row| row.conclusion == Conclusion::Holds),
+            },
+        }
+    }
+}
+
+fn is_violated(row: &PropertyResult) -> bool {
+    matches!(row.verdict, Verdict::Violated(_))
+}
