@@ -1,7 +1,7 @@
 //! The changes other than durations that may remove a violation: flags, choices and variants.
 
 use fencepost_language::resolve::declaration::{Constant, Parameter};
-use fencepost_loader::{Change, Model, Variant, VariantKind};
+use fencepost_loader::{Change, Expectation, Model, Variant, VariantKind};
 use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
@@ -61,7 +61,7 @@ impl Plan<'_> {
             .find_map(|property| {
                 let variant = self.file.variants.iter().find(|it| {
                     let expected = it.expectations.get(&property.into());
-                    expected.is_some_and(|it| it.word.starts_with("proved"))
+                    expected.is_some_and(Expectation::holds)
                         && it.kind.is_none_or(VariantKind::is_available)
                         && has_any_pause(it)
                 });

@@ -1,8 +1,8 @@
 //! Fills the closing block for one configuration, and for one property in a CI report.
 
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
-use fencepost_search::{Stop, Verdict};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, RuntimeError, Status};
+use fencepost_search::{Limit, Stop, Verdict};
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
@@ -252,49 +252,73 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     sentences.join(" ")
 }
 
-/// Whether the verdicts cover every schedule, without bounds.
-pub(crate) fn is_exhaustive(check: &CheckResult) -> bool {
-    covered(check) == EXHAUSTIVE
+/// How far the searches of a check went.
+#[derive(Clone, Copy)]
+enum Reach<'a> {
+    ModelError(&'a RuntimeError),
+    CutOffAfterSafety(Limit),
+    CutOff(Limit),
+    NoProperty,
+    EndedAfterFailure,
+    Undecidable,
+    Answered,
+    EverySchedule,
 }
 
-const EXHAUSTIVE: &str =
-    "Every schedule was explored; the verdicts hold for executions of any length";
+impl Reach<'_> {
+    fn of(check: &CheckResult) -> Reach<'_> {
+        if let Some(error) = check.model_error() {
+            return Reach::ModelError(error);
+        }
+        let findings = || check.searches.iter().map(|search| &search.found);
+        let is_unknown = |row: &PropertyResult| matches!(row.verdict, Verdict::Unknown(_));
+        match check.cut_off() {
+            Some(limit)
+                if findings()
+                    .any(|found| !found.finished.is_empty() && found.limit().is_some()) =>
+            {
+                Reach::CutOffAfterSafety(limit)
+            }
+            Some(limit) => Reach::CutOff(limit),
+            None if check.rows().next().is_none() => Reach::NoProperty,
+            None if check.rows().any(PropertyResult::is_skipped) => Reach::EndedAfterFailure,
+            None if check.rows().any(is_unknown) => Reach::Undecidable,
+            None if findings().all(|found| found.stop == Stop::Answered) => Reach::Answered,
+            None => Reach::EverySchedule,
+        }
+    }
+}
+
+/// Whether the verdicts cover every schedule, without bounds.
+pub(crate) fn is_exhaustive(check: &CheckResult) -> bool {
+    matches!(Reach::of(check), Reach::EverySchedule) && check.bounds().is_empty()
+}
 
 /// The scope of the search and hence of its verdicts, without a full stop.
 pub(crate) fn covered(check: &CheckResult) -> String {
-    if let Some(error) = check.model_error() {
-        return format!("Model error: {}", error.error.title());
-    }
     let bounds = check.bounds();
-    let findings = || check.searches.iter().map(|it| &it.found);
     let within = String::from_iter(bounds.iter().map(|bound| format!("; bound: {bound}")));
-    match check.cut_off() {
-        Some(limit) if findings().any(|it| !it.finished.is_empty() && it.limit().is_some()) => {
-            format!(
-                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{within}"
-            )
-        }
-        Some(limit) => format!(
+    match Reach::of(check) {
+        Reach::ModelError(error) => format!("Model error: {}", error.error.title()),
+        Reach::CutOffAfterSafety(limit) => format!(
+            "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{within}"
+        ),
+        Reach::CutOff(limit) => format!(
             "CUT OFF by {limit}: some states were not visited, so properties without a \
              counterexample are unknown"
         ),
-
-        None if check.rows().next().is_none() => "No property was checked".to_string(),
-
-        None if check.rows().any(PropertyResult::is_skipped) => {
+        Reach::NoProperty => "No property was checked".to_owned(),
+        Reach::EndedAfterFailure => {
             format!("The search stopped soon after the check had failed{within}")
         }
-        None if check
-            .rows()
-            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
-        {
+        Reach::Undecidable => {
             format!("The search finished, but cannot decide the properties marked unknown{within}")
         }
-        None if findings().all(|it| it.stop == Stop::Answered) => {
-            format!("The search stopped when every property had its answer{within}")
+        Reach::Answered => format!("The search stopped when every property had its answer{within}"),
+        Reach::EverySchedule if bounds.is_empty() => {
+            "Every schedule was explored; the verdicts hold for executions of any length".to_owned()
         }
-        None if bounds.is_empty() => EXHAUSTIVE.to_owned(),
-        None => format!(
+        Reach::EverySchedule => format!(
             "Every schedule within the bounds was explored: {}; the verdicts hold within them",
             bounds.join("; ")
         ),

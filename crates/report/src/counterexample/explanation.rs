@@ -74,6 +74,11 @@ pub fn cause(row: &PropertyResult) -> Option<String> {
     Some(of_row(row, &row.trace()?).cause)
 }
 
+/// The part of the cause that says what happens to the lock, if there is one.
+pub(crate) fn loss_of_lock(row: &PropertyResult) -> Option<String> {
+    Some(of_row(row, &row.trace()?).loss_of_lock).filter(|text| !text.is_empty())
+}
+
 /// The defects of the design that the counterexample shows, if there is one.
 pub(crate) fn symptoms(row: &PropertyResult) -> Vec<Symptom> {
     row.trace()

@@ -28,19 +28,11 @@ pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
         None => format!("no fault that was decided loses {name}."),
     };
     // The later sentences of the cause are about the row of `--storage`, which the job may not have.
-    let cause = lost
+    let loss = lost
         .without_fault
         .as_ref()
-        .and_then(explanation::cause)
-        .unwrap_or_default();
-    let is_about_lock =
-        |sentence: &&str| !sentence.contains("write") && !sentence.contains(" reads ");
-    text.extend(
-        cause
-            .split_inclusive(". ")
-            .take_while(is_about_lock)
-            .map(|sentence| format!(" {}", sentence.trim_end())),
-    );
+        .and_then(explanation::loss_of_lock);
+    text.extend(loss.map(|sentences| format!(" {sentences}")));
     if !lost.repair.is_empty() {
         let options = Vec::from_iter(lost.repair.iter().map(Override::argument));
         text += &format!(

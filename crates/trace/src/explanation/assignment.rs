@@ -83,7 +83,7 @@ impl Assignment {
                 context.cite(self.at)
             ),
         };
-        Fact::new(rank, self.position, text)
+        Fact::new(rank, self.position, text).of_access(context.reaches_storage(self.position))
     }
 }
 

@@ -27,7 +27,8 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
             context.actor(action.step),
             sent.unwrap_or_default()
         );
-        return Some(Fact::new(Rank::Cause, lost, text).about(Some(Subject::Delay)));
+        let fact = Fact::new(Rank::Cause, lost, text).of_access(true);
+        return Some(fact.about(Some(Subject::Delay)));
     }
     let believes = |at| trace.before(at).believes[usize::from(party.client)][usize::from(lock)];
     let dropped = (party.acquired?..until).rfind(|it| believes(*it) && !believes(it + 1));
@@ -335,7 +336,8 @@ pub(super) fn writes_without_grant(
         phrase::prefixed(" ", &context.value_name(data).unwrap_or_default()),
         phrase::of_lock(context.program, lock)
     );
-    Some(Fact::new(Rank::Cause, last.step, text).about(Some(Subject::NoGrant)))
+    let fact = Fact::new(Rank::Cause, last.step, text).of_access(true);
+    Some(fact.about(Some(Subject::NoGrant)))
 }
 
 /// Who sent the notice that a step takes.

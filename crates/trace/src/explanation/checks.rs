@@ -93,9 +93,7 @@ fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact>
 /// How the operation that a step executes decides, or that it has no test.
 fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
     // The library's other tests only keep track of jobs.
-    let store = context.program.storage;
-    let is_of_library =
-        (context.executed(position).iter()).any(|known| Some(known.call.service) == store);
+    let is_of_library = context.reaches_storage(position);
     let test = Test::of_request(context, position);
     let text = match test.filter(|test| test.can_refuse() || !is_of_library) {
         Some(test) => answer(context, test)?,
@@ -106,7 +104,7 @@ fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> 
         }
         None => format!("{} is executed without a check", context.actor(position)),
     };
-    Some(Fact::new(rank, position, text))
+    Some(Fact::new(rank, position, text).of_access(is_of_library))
 }
 
 /// The answer of an operation with the test before it, unless its servers disagree.
@@ -172,9 +170,6 @@ fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -
         context.initiator(context.issued(request)),
         context.cite(context.call_site(request)),
     );
-    Some(Fact::new(
-        Rank::Reason,
-        read,
-        format!("{reader} {reads}{line} {when}"),
-    ))
+    let text = format!("{reader} {reads}{line} {when}");
+    Some(Fact::new(Rank::Reason, read, text).of_access(true))
 }

@@ -64,6 +64,12 @@ impl<'a> Context<'a> {
         self.program.storage.is_some()
     }
 
+    /// Whether the storage executes a request in this step.
+    pub(super) fn reaches_storage(&self, position: usize) -> bool {
+        (self.executed(position).iter())
+            .any(|known| Some(known.call.service) == self.program.storage)
+    }
+
     pub(super) fn name(&self, client: ClientId) -> String {
         phrase::name(self.program, client)
     }

@@ -53,6 +53,8 @@ pub(super) struct Fact {
     /// A sentence without its full stop.
     text: String,
     subject: Option<Subject>,
+    /// Whether it tells of a read or write of the protected data, and not of the lock.
+    is_access: bool,
 }
 
 impl Fact {
@@ -62,11 +64,16 @@ impl Fact {
             position,
             text,
             subject: None,
+            is_access: false,
         }
     }
 
     pub(super) fn about(self, subject: Option<Subject>) -> Fact {
         Fact { subject, ..self }
+    }
+
+    pub(super) fn of_access(self, is_access: bool) -> Fact {
+        Fact { is_access, ..self }
     }
 
     pub(super) fn text(&self) -> &str {
@@ -83,9 +90,15 @@ impl Fact {
     }
 }
 
+pub(super) struct Paragraph {
+    pub whole: String,
+    /// Its sentences up to the first about a read or write.
+    pub before_access: String,
+}
+
 /// The best fact about each subject, and the best others that fit into `room` characters, each followed by a space.
 /// The best of all always fits.
-pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
+pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> Paragraph {
     let mut by_rank: Vec<_> = facts.iter().enumerate().collect();
     by_rank.order_by(|(_, it)| it.rank);
     let (mut chosen, mut named) = (BTreeMap::new(), Vec::new());
@@ -94,12 +107,16 @@ pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
         let length = sentence.chars().count();
         let is_needed = chosen.is_empty() || fact.subject.is_some_and(|it| !named.contains(&it));
         named.extend(fact.subject);
-        if (is_needed || length <= room) && chosen.values().all(|it| *it != sentence) {
+        if (is_needed || length <= room) && chosen.values().all(|(_, other)| *other != sentence) {
             room = room.saturating_sub(length);
-            chosen.insert((fact.position, index), sentence);
+            chosen.insert((fact.position, index), (fact, sentence));
         }
     }
-    chosen.into_values().collect()
+    let early = chosen.values().take_while(|(fact, _)| !fact.is_access);
+    Paragraph {
+        before_access: early.map(|(_, sentence)| sentence.as_str()).collect(),
+        whole: chosen.into_values().map(|(_, sentence)| sentence).collect(),
+    }
 }
 
 /// Capitalises an article or the "server" of "server 2", but no name from the model.

@@ -52,6 +52,8 @@ const MIN_ROOM: usize = 150;
 pub struct Explanation {
     /// The cause and the harm, in about four rows.
     pub cause: String,
+    /// The beginning of the cause, which says what happens to the lock. It names no read or write of a storage.
+    pub loss_of_lock: String,
     /// The lines of the model file that the cause names, by number.
     pub lines: BTreeMap<usize, String>,
     /// Further sentences, such as what to write if the model does not say what its author means.
@@ -68,6 +70,7 @@ impl Explanation {
     pub fn new(cause: String) -> Explanation {
         Explanation {
             cause,
+            loss_of_lock: String::new(),
             lines: BTreeMap::new(),
             notes: Vec::new(),
             symptoms: Vec::new(),
@@ -125,10 +128,12 @@ impl Explanation {
         }
         facts.retain(|fact| fact.is_essential() || !context.has_hidden_time(fact.text()));
         let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
-        let cause = facts::paragraph(&facts, room) + &harm;
+        let paragraph = facts::paragraph(&facts, room);
+        let cause = paragraph.whole + &harm;
         Explanation {
             lines: context.lines_in(&cause),
             cause,
+            loss_of_lock: paragraph.before_access.trim_end().to_owned(),
             notes,
             symptoms: match &deadlock {
                 Some(cycle) => symptoms::of_deadlock(&context, cycle),

@@ -112,7 +112,7 @@ fn next_call(
         context.quote(place)?
     );
     (call.service != program.locks[usize::from(party.lock?)].service)
-        .then(|| Fact::new(Rank::Reason, released, text))
+        .then(|| Fact::new(Rank::Reason, released, text).of_access(true))
 }
 
 /// The wait before a party's `hold`, which is meant to outlast another holder.
