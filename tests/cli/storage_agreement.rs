@@ -201,7 +201,13 @@ fn no_pause_is_not_the_shortest_pause_of_its_row() {
     );
     shows(&sweep, 0, &["lost update (2 cells)"]);
     let margin = run("margin m.toml pause --resolution 100ms");
-    shows(&margin, 0, &["safe up to"]);
+    shows(&margin, 0, &["safe up to 600 ms; violated from 700 ms"]);
+    let line = "check m.toml --set only-fault=pause --set adversary.pauses.length=600ms";
+    shows(
+        &run_in(&directory, line),
+        0,
+        &["pauses for up to 600 ms safe"],
+    );
 }
 
 /// A slow holder outlasts its lease, also without the crash.

@@ -70,9 +70,14 @@ impl<'a> Cells<'a> {
 
     /// `restrictions` apply to the fault itself, and so come after it.
     fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
-        let all = [settings, &[self.only()], restrictions].concat();
         let file = self.base.file.as_deref()?;
-        let mut plan = self.base.with_settings(file, &all).ok()?;
+        let with = |only: &[String]| {
+            let all = [settings, only, restrictions].concat();
+            self.base.with_settings(file, &all).ok()
+        };
+        // An option that completes the check's own fault, such as the length of its pause, is valid only after that.
+        let is_own = self.base.model.storage_faults.only == Some(self.fault);
+        let mut plan = with(&[self.only()]).or_else(|| is_own.then(|| with(&[]))?)?;
         plan.accept(&self.base.accepted);
         Some(plan)
     }
