@@ -26,7 +26,7 @@ pub enum Verdict {
     /// There is a counterexample, or no execution reaches a `sometimes` condition. This fails a check, unless it is
     /// [tolerated](Report::exit_code).
     Violated,
-    /// Its events are too rare to violate it, so it says nothing about the system. This fails a check.
+    /// Its events are too rare to violate it, so it says nothing about the system. A check then cannot pass.
     Vacuous,
     /// Something prevented a proof, such as a limit. The report names it.
     Unknown,
@@ -266,18 +266,18 @@ impl Report {
         self.states
     }
 
-    /// 1 if a property is violated or vacuous, or else 3 if one is unknown, or else 0.
+    /// 1 if a property is violated, or else 3 if one is vacuous or unknown, or else 0.
     ///
     /// A violation of `belief-overlap` is *tolerated*, and does not count, if another property would show its harm:
     /// `lost-update`, or `stale-overwrite` with a resource that refuses some write. A fence is there to make it harmless.
     /// To require it, use [`assert_proved`](Self::assert_proved), or `--property`.
     pub fn exit_code(&self) -> u8 {
-        if self.has(Verdict::Violated) || self.has(Verdict::Vacuous) {
-            1
-        } else if self.has(Verdict::Unknown) {
-            3
-        } else {
+        if self.entries.iter().all(Entry::passes) {
             0
+        } else if self.has(Verdict::Violated) {
+            1
+        } else {
+            3
         }
     }
 

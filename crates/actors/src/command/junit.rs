@@ -71,8 +71,8 @@ fn cases(result: &Result<Report, Error>) -> Vec<Case<'_>> {
             name: &entry.name,
             element: match entry.verdict {
                 _ if entry.passes() => "system-out",
-                Verdict::Unknown => "error",
-                _ => "failure",
+                Verdict::Violated => "failure",
+                _ => "error",
             },
             message: &entry.summary,
             details: format!("{}\n{timeline}\n{}", entry.summary, report.assumptions),

@@ -62,7 +62,7 @@ pub struct Command<O: Args>(Verb<O>);
 /// Checks a system of actors
 #[derive(Debug, Parser)]
 enum Verb<O: Args> {
-    /// Check the properties. Exits with 1 if one is vacuous, or violated and not tolerated, or else 3 if one is unknown
+    /// Check the properties. Exits with 1 if one is violated and not tolerated, or else 3 if one is vacuous or unknown
     Check {
         #[command(flatten)]
         options: O,

@@ -10,7 +10,7 @@ use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
 use stateright::actor::Id;
 
 use crate::designs::beliefs::{overlapping_without_data, writing};
-use crate::toy::{Toy, assert_contains, counter, idle, system, toy};
+use crate::toy::{SECOND, Toy, assert_contains, counter, idle, system, toy};
 
 fn program(arguments: &[&str]) -> process::Command {
     let system = system([idle()])
@@ -184,6 +184,27 @@ fn check_has_an_exit_code_and_a_test_case_for_each_result() {
         run(&["check", "--junit", env!("CARGO_TARGET_TMPDIR")]),
         Some(2)
     );
+}
+
+#[test]
+fn a_vacuous_property_leaves_the_check_unknown_unless_another_is_violated() {
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/actors-vacuous.xml");
+    for (other, code, status, totals) in [
+        ("good", 3, "UNKNOWN", r#"failures="0" errors="1""#),
+        ("up", 1, "FAILED", r#"failures="1" errors="1""#),
+    ] {
+        let system = system([idle()])
+            .crashes([0], 1)
+            .invariant("up", |state| state.actor(0).is_some())
+            .never_longer_than("waits", SECOND, |_| false);
+        let properties = ["--property", "waits", "--property", other];
+        let arguments = [&["check", "--junit", file], &properties[..]].concat();
+        let (text, found) = output(system, &arguments);
+        assert_eq!(found, Some(code), "{text}");
+        assert_contains(&text, &format!("{status} after"));
+        assert_contains(&text, "waits  vacuous");
+        assert_contains(fs::read_to_string(file).unwrap(), totals);
+    }
 }
 
 #[test]

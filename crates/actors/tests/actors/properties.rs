@@ -373,7 +373,14 @@ fn one_grant_and_one_write_prove_nothing() {
         Vec::from_iter(report.verdicts().map(|it| it.1)),
         [Verdict::Vacuous; 5]
     );
-    assert_eq!(report.exit_code(), 1);
+    assert_eq!(report.exit_code(), 3);
+}
+
+#[test]
+#[should_panic = "not every property is proved"]
+fn a_vacuous_property_does_not_pass_beside_a_proof() {
+    let report = handover(&[(2, A, STORE, Write)]).check().unwrap();
+    report.assert_passed();
 }
 
 #[test]
