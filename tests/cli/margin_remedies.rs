@@ -83,6 +83,69 @@ fn every_kind_of_unneeded_fault_is_turned_off() {
     }
 }
 
+/// The lock can lose its holder. That loses no update, because each client changes the value in one step.
+const EVICTING: &str = r#"
+name = "evicting"
+time.step = "10ms"
+accept = ["stale-overwrite"]
+adversary.lock.evict = 1
+
+[service.lock]
+code = '''
+state
+  owner: grant
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for 3s
+fault evict
+  owner = nobody
+'''
+
+[service.store]
+code = '''
+state
+  value: data
+operation increment
+  read value
+  write value
+'''
+
+[client.worker]
+copies = 2
+code = '''
+wait any
+want
+if lock.acquire
+  hold
+  work: store.increment
+  wait 1s
+drop
+'''
+"#;
+
+#[test]
+fn a_declared_fault_can_have_the_name_of_a_built_in_key() {
+    for name in ["evict", "jump", "loss"] {
+        let cause = format!("through the fault adversary.lock.{name}.");
+        assert_says(&EVICTING.replace("evict", name), OVERLAP, &cause);
+    }
+}
+
+/// Only a wrong clock excuses an overlap of grants enough for the data to get a margin of its own.
+#[test]
+fn a_clock_fault_that_is_off_or_has_no_effect_does_not_count() {
+    for (setting, counts) in [
+        ("drift=1%", true),
+        ("drift=0", false),
+        ("drift=0%", false),
+        ("rate=['1']", false),
+        ("offset=1s", false),
+    ] {
+        let found = report(EVICTING, &format!("MODEL pause --set clock.{setting}"));
+        assert_eq!(!found["data"].is_null(), counts, "{setting}");
+    }
+}
+
 #[test]
 fn a_duration_of_zero_can_be_the_remedy() {
     let found = report(

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use fencepost_document::SpecError;
 use fencepost_job::Translation;
 use fencepost_language::analysis::shared_data::SharedData;
+use fencepost_language::program::faults::FaultKind;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::PropertyId;
 
@@ -172,8 +173,7 @@ impl Model {
     /// Whether any pause is allowed.
     #[must_use]
     pub fn has_pauses(&self) -> bool {
-        let mut rules = self.program.adversary.pauses.iter();
-        rules.any(|rule| rule.count != Some(0) && !rule.of.is_empty())
+        self.program.allows(FaultKind::Pause)
     }
 
     /// Whether the adversary may pause the client, or a thread of it.

@@ -1,6 +1,7 @@
 //! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
 
 use fencepost_check::{CheckResult, is_progress};
+use fencepost_language::program::faults::FaultKind::{ClockDrift, ClockJump, ClockOffset};
 use fencepost_loader::{Model, Tunable};
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -152,7 +153,9 @@ impl<'a> Margin<'a> {
         check: &CheckResult,
         search: &mut Searcher<E>,
     ) -> Result<Option<Margin<'a>>, E> {
-        let has_clock_fault = self.plan.faults(check).iter().any(Fault::is_of_clocks);
+        let has_clock_fault = [ClockOffset, ClockDrift, ClockJump]
+            .into_iter()
+            .any(|kind| check.plan.model.program.allows(kind));
         let early_expiry = [Property::GrantOverlap, Property::DoubleGrant].map(PropertyId::from);
         let spares_data = |id| is_progress(id) || has_clock_fault && early_expiry.contains(&id);
         let mut harms = Model::HARM.map(PropertyId::from).to_vec();

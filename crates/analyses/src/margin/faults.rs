@@ -1,107 +1,103 @@
 //! Finds the faults that are enough for a violation, by turning the others off.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use fencepost_check::CheckResult;
-use fencepost_loader::Override;
+use fencepost_language::program::faults::FaultKind::{self, *};
+use fencepost_loader::{Override, Settings};
 use fencepost_semantics::property::PropertyId;
-use indexmap::IndexSet;
 
 use super::plan::{Plan, with_setting};
 use super::schedule::sketch_of;
 use super::trials::Trials;
 use super::verdict::Probe;
 
-/// The values of a fault that is off.
-const OFF: [&str; 3] = ["none", "0", "false"];
+/// The table and the last part of a fault's keys. `clock.rate` is another way to write a drift.
+fn keys(kind: FaultKind) -> (&'static str, &'static [&'static str]) {
+    match kind {
+        Declared => ("adversary", &[]),
+        Pause => ("adversary", &["pauses"]),
+        Crash => ("adversary", &["crash"]),
+        Restart => ("adversary", &["restart"]),
+        Partition => ("network", &["partition"]),
+        Duplicate => ("network", &["duplicates"]),
+        LostAnswer => ("network", &["lost-answers"]),
+        LostRequest => ("network", &["loss"]),
+        ClockJump => ("clock", &["jump"]),
+        Reordering => ("network", &["reorder"]),
+        ClockOffset => ("clock", &["offset"]),
+        ClockDrift => ("clock", &["drift", "rate"]),
+        MessageDelay => ("network", &["delay"]),
+    }
+}
 
-/// The built-in faults by the last part of their key, in the order in which they are turned off. A counterexample has the
-/// fewest counted faults, so those go first.
-const KINDS: [(&str, &str); 13] = [
-    ("pauses", "pauses"),
-    ("crash", "crashes"),
-    ("restart", "restarts"),
-    ("partition", "partitions"),
-    ("duplicates", "duplicates"),
-    ("lost-answers", "lost answers"),
-    ("loss", "lost requests"),
-    ("jump", "clock jumps"),
-    ("reorder", "reordering"),
-    ("offset", "clock offsets"),
-    ("rate", "clock drift"),
-    ("drift", "clock drift"),
-    ("delay", "message delay"),
-];
-
-/// A fault that a configuration allows.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+/// A fault that a configuration allows. A counterexample has the fewest counted faults, so those sort first.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Fault {
+    kind: FaultKind,
     pub(super) key: String,
-    /// Its position in [`KINDS`], unless the model declares it.
-    kind: Option<usize>,
 }
 
 impl Fault {
-    /// A setting such as `network.partition.length` belongs to the fault `network.partition`.
-    fn of(setting: &str) -> Fault {
+    /// The fault of a setting, if it has this kind. `network.partition.length` belongs to `network.partition`.
+    fn of(setting: &str, kind: FaultKind) -> Option<Fault> {
+        let (table, names) = keys(kind);
         let parts = Vec::from_iter(setting.split('.'));
-        let kind = |part: &str| KINDS.iter().position(|it| it.0 == part);
-        let last = parts.iter().rposition(|it| kind(it).is_some());
-        let last = last.unwrap_or(parts.len() - 1);
-        Fault {
-            key: parts[..=last].join("."),
-            kind: kind(parts[last]),
-        }
+        let last = parts.iter().rposition(|part| names.contains(part))?;
+        let key = parts[..=last].join(".");
+        (parts[0] == table).then_some(Fault { kind, key })
     }
 
     /// The settings that turn it off, the preferred one first.
-    fn turned_off(&self) -> Vec<Override> {
+    fn turned_off(&self) -> impl Iterator<Item = Override> {
         let (table, name) = self.key.rsplit_once('.').unwrap_or_default();
-        let (name, values): (_, &[_]) = match name {
-            "reorder" => (name, &["false"]),
-            "jump" => (name, &["{ahead=0,times=0}"]),
-            "offset" => (name, &["0"]),
-            "rate" | "drift" => ("drift", &["0"]),
+        let (name, values): (_, &[_]) = match self.kind {
+            Reordering => (name, &["false"]),
+            ClockJump => (name, &["{ahead=0,times=0}"]),
+            ClockOffset => (name, &["0"]),
+            ClockDrift => ("drift", &["0"]),
             // Other keys of the network can require a delay, which is then as short as possible.
-            "delay" => (name, &["none", "0"]),
+            MessageDelay => (name, &["none", "0"]),
             _ => (name, &["none"]),
         };
-        values
-            .iter()
-            .flat_map(|it| Override::parse(&format!("{table}.{name}={it}")))
-            .collect()
-    }
-
-    pub(super) fn is_of_clocks(&self) -> bool {
-        self.key.starts_with("clock.")
+        (values.iter()).flat_map(move |value| Override::parse(&format!("{table}.{name}={value}")))
     }
 
     /// "lost requests (network.lock.loss)".
     pub(super) fn describe(&self) -> String {
         match self.kind {
-            Some(kind) => format!("{} ({})", KINDS[kind].1, self.key),
-            None => format!("the fault {}", self.key),
+            Declared => format!("the fault {}", self.key),
+            kind => format!("{} ({})", kind.label(), self.key),
         }
     }
 }
 
 impl Plan<'_> {
-    /// The faults that a check allows.
-    pub(super) fn faults(&self, check: &CheckResult) -> Vec<Fault> {
-        let settings = self.file.settings(self.variant, &check.plan.overrides);
-        let all = settings.iter().flat_map(fencepost_loader::Settings::faults);
-        let allowed = all.filter(|(key, value)| {
-            !OFF.contains(&value.trim_matches('"')) && !key.ends_with(".under-way")
-        });
+    /// The faults that a check allows, by the keys that turn them on.
+    fn faults(&self, check: &CheckResult, property: PropertyId) -> BTreeSet<Fault> {
+        let (program, overrides) = (&check.plan.model.program, &check.plan.overrides);
+        let settings = self.file.settings(self.variant, overrides);
+        let stated = settings.iter().flat_map(Settings::faults);
         // Pauses can be on without a key.
-        let pauses = check.plan.model.has_pauses().then_some("adversary.pauses");
-        let mut faults: IndexSet<_> = allowed
-            .map(|it| it.0)
-            .chain(pauses)
-            .map(Fault::of)
-            .collect();
-        faults.sort_by_key(|it| it.kind);
-        Vec::from_iter(faults)
+        let stated = stated.map(|(key, _)| key).chain(["adversary.pauses"]);
+        let kinds = program.faults();
+        let built_in = stated.filter_map(|setting| {
+            let all = kinds.iter().flat_map(|(kind, _)| Fault::of(setting, *kind));
+            all.max_by_key(|fault| fault.key.len())
+        });
+        let declared = program.affected_by(Declared).map(|target| Fault {
+            kind: Declared,
+            key: format!("adversary.{}", target.name),
+        });
+        let changes_nothing = |setting| {
+            let plan = self.check_for(&with_setting(overrides, setting), &[property]);
+            matches!(plan, Ok(Some(plan)) if plan.model.program == *program)
+        };
+        let mut faults = BTreeSet::from_iter(built_in.chain(declared));
+        faults.retain(|fault| program.allows(fault.kind));
+        // A key can be off although another has turned its kind on.
+        faults.retain(|fault| !fault.turned_off().any(changes_nothing));
+        faults
     }
 
     /// Some faults of a check with which the property is still violated when all others are off.
@@ -113,15 +109,14 @@ impl Plan<'_> {
     ) -> Result<Vec<Fault>, E> {
         let (mut overrides, sketch) = (check.plan.overrides.clone(), sketch_of(check));
         let without = |overrides: &[Override], fault: &Fault| {
-            let mut settings = fault.turned_off().into_iter();
-            settings.find_map(|it| {
-                self.check_for(&with_setting(overrides, it), &[property])
+            fault.turned_off().find_map(|setting| {
+                self.check_for(&with_setting(overrides, setting), &[property])
                     .ok()?
             })
         };
         // The faults that the reported counterexample does not use need no search.
         let mut used = Vec::new();
-        for fault in self.faults(check) {
+        for fault in self.faults(check, property) {
             match without(&overrides, &fault) {
                 Some(plan) if sketch.is_some_and(|it| it.replays(&plan.model.program)) => {
                     overrides = plan.overrides;

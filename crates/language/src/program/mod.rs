@@ -8,6 +8,7 @@ pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
+pub mod faults;
 pub mod initial_state;
 pub mod mode;
 pub mod network;

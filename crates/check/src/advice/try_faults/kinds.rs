@@ -3,7 +3,7 @@
 use fencepost_document::collections::IntoTree;
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::faults::FaultKind;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{Instruction, LossKind, Machine, Program, ServiceId};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -219,7 +219,8 @@ impl Kind {
 
     /// How much of this fault a program allows. A setting that does not raise it adds nothing.
     pub(super) fn extent(&self, program: &Program) -> i64 {
-        let (adversary, clocks) = (&program.adversary, &program.adversary.clocks.all);
+        let adversary = &program.adversary;
+        let targets = |kind| program.affected_by(kind).count();
         let count = match self {
             Kind::Slowness => {
                 let is_slow = |kind: u8| program.kinds[usize::from(kind)].any_pace;
@@ -238,8 +239,8 @@ impl Kind {
                     .into_set()
                     .len()
             }
-            Kind::Crash(of) => of.iter().filter(|it| adversary.can_be_down(**it)).count(),
-            Kind::Restart(of) => of.iter().filter(|it| adversary.can_restart(**it)).count(),
+            Kind::Crash(_) => targets(FaultKind::Crash),
+            Kind::Restart(_) => targets(FaultKind::Restart),
             Kind::Message(service, kind) => {
                 let mut rules = adversary.losses.iter();
                 rules
@@ -258,12 +259,9 @@ impl Kind {
                 let unlimited = adversary.partition.iter().filter(|it| it.length.is_none());
                 unlimited.map(|it| it.of.len()).sum()
             }
-            Kind::Drift => clocks
-                .iter()
-                .filter(|it| it.beats.iter().any(|it| it.rate != Rate::TRUE))
-                .count(),
-            Kind::Offset => clocks.iter().filter(|it| it.ahead != [0]).count(),
-            Kind::Jump => adversary.clocks.jumps.iter().map(|it| it.of.len()).sum(),
+            Kind::Drift => targets(FaultKind::ClockDrift),
+            Kind::Offset => targets(FaultKind::ClockOffset),
+            Kind::Jump => targets(FaultKind::ClockJump),
         };
         i64::try_from(count).unwrap_or(i64::MAX)
     }

@@ -1,6 +1,7 @@
 //! The row for the configured faults, which keeps the table from contradicting the check.
 
-use fencepost_language::program::{LossKind, Machine, Program};
+use fencepost_language::program::Program;
+use fencepost_language::program::faults::FaultKind::*;
 use fencepost_loader::{FENCING, STORE, SingleFault};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
@@ -23,8 +24,9 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
         row.is_some_and(|row| Assessment::of(row, false) == Assessment::Violated)
     })?;
     let as_bad = [harm, Property::LostUpdate.into()].map(Cell::Violates);
+    let own = own_rows(&model.program);
     let is_shown = rows.iter().any(|row| {
-        as_bad.contains(&row.as_it_is) && row.fault.is_some_and(|fault| has(&model.program, fault))
+        as_bad.contains(&row.as_it_is) && row.fault.is_some_and(|fault| own.contains(&fault))
     });
     (!is_shown).then(|| StorageRow {
         fault: None,
@@ -64,35 +66,86 @@ pub(crate) fn with_rule(
     }
 }
 
-/// Whether the program allows a fault of this kind.
-fn has(program: &Program, fault: SingleFault) -> bool {
-    let (adversary, mut services) = (&program.adversary, (0..).zip(&program.services));
-    let store = (services.clone()).find_map(|(id, service)| (service.name == STORE).then_some(id));
-    let mut losses = adversary
-        .losses
-        .iter()
-        .filter(|rule| rule.budget != Some(0));
-    match fault {
-        SingleFault::None => true,
-        SingleFault::Pause => adversary.pauses.iter().any(|rule| rule.count != Some(0)),
-        SingleFault::Crash => {
-            (adversary.machines().iter()).any(|machine| matches!(machine, Machine::Node(_)))
+/// The rows whose kind of fault the program allows.
+fn own_rows(program: &Program) -> Vec<SingleFault> {
+    let is_store = |id| program.services[usize::from(id)].name == STORE;
+    let is_endless = |id| program.network.delay(id).is_some_and(|delay| delay.endless);
+    let row = |kind, service| match (kind, service) {
+        (Pause, _) => Some(SingleFault::Pause),
+        (Restart, None) => Some(SingleFault::Crash),
+        (Restart | Declared, Some(id)) if !is_store(id) => Some(SingleFault::Restart),
+        (LostRequest | LostAnswer, Some(id)) if !is_store(id) => Some(SingleFault::CutOff),
+        (LostAnswer, _) => Some(SingleFault::LostAnswer),
+        (MessageDelay, Some(id)) if is_store(id) && is_endless(id) => {
+            Some(SingleFault::LateRequest)
         }
-        SingleFault::CutOff
-        | SingleFault::LostRenewals
-        | SingleFault::LostMessages
-        | SingleFault::LateMessages => {
-            losses.any(|rule| Some(rule.service) != store && rule.what != LossKind::Nothing)
-        }
-        SingleFault::Restart => services.any(|(id, service)| {
-            let has_own = service.faults.iter().any(|own| own.budget != Some(0));
-            Some(id) != store && (has_own || adversary.can_restart(Machine::Server(id, 0)))
-        }),
-        SingleFault::LateRequest => {
-            (store.and_then(|id| program.network.delay(id))).is_some_and(|delay| delay.endless)
-        }
-        SingleFault::LostAnswer => {
-            losses.any(|rule| Some(rule.service) == store && rule.what == LossKind::Answer)
+        _ => None,
+    };
+    let mut rows = vec![SingleFault::None];
+    for (kind, targets) in program.faults() {
+        let affected = targets.iter().filter(|target| target.is_on);
+        rows.extend(affected.filter_map(|target| row(kind, target.service)));
+    }
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_loader::{ModelFile, Override};
+
+    use super::{SingleFault, own_rows};
+
+    const MODEL: &str = "
+        name = 'm'
+        service.store = { use = 'library/store', fencing = 'off' }
+        [service.lock]
+        code = '''
+          state
+            owner: grant
+          operation acquire
+            owner = caller
+          fault evict
+            owner = nobody
+        '''
+        [client.worker]
+        code = '''
+          thread main
+            lock.acquire
+            work: store.write
+        '''
+    ";
+
+    #[test]
+    fn each_fault_belongs_to_the_row_for_its_kind_and_its_place() {
+        let file = ModelFile::parse("m.toml", MODEL).unwrap();
+        for (settings, expected) in [
+            ("adversary.pauses=any", Some(SingleFault::Pause)),
+            (
+                "adversary.pauses=any adversary.worker.main.pauses=none",
+                None,
+            ),
+            ("adversary.worker.crash=1", Some(SingleFault::Crash)),
+            ("adversary.lock.crash=1", Some(SingleFault::Restart)),
+            ("adversary.lock.evict=1", Some(SingleFault::Restart)),
+            ("adversary.store.restart=1", None),
+            ("network.lock.acquire.loss=1", Some(SingleFault::CutOff)),
+            ("network.lock.lost-answers=1", Some(SingleFault::CutOff)),
+            ("network.store.loss=1", None),
+            (
+                "network.store.lost-answers=1",
+                Some(SingleFault::LostAnswer),
+            ),
+            ("network.store.delay=2", None),
+            (
+                "network.delay=any network.under-way=1",
+                Some(SingleFault::LateRequest),
+            ),
+        ] {
+            let parse = |setting| Override::parse(setting).unwrap();
+            let overrides = Vec::from_iter(settings.split(' ').map(parse));
+            let mut rows = own_rows(&file.model(None, &overrides).unwrap().program);
+            rows.dedup();
+            assert_eq!(rows[1..], *expected.as_slice(), "{settings}");
         }
     }
 }
