@@ -1,6 +1,6 @@
 //! Files of earlier releases open and get today's rules, and their flags and JSON keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0 and 0.7.0.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0, 0.7.0 and 0.12.0.
 //! Never edit them.
 
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 10] = [
+const RELEASED_MODELS: [(&str, usize); 11] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
@@ -29,6 +29,7 @@ const RELEASED_MODELS: [(&str, usize); 10] = [
     ("format-7/models", 7),
     ("format-8/models", 8),
     ("format-9/models", 8),
+    ("0.12.0/models", 1),
 ];
 
 fn released(path: &str) -> String {
@@ -224,6 +225,16 @@ fn small_released_models_pass_without_warnings() {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
         assert!(!text.contains("warning"), "{text}");
+    }
+}
+
+#[test]
+fn released_schedules_of_jobs_show_their_harm() {
+    for (name, harm) in [("job-line", "lost-update"), ("mailer", "duplicate-effect")] {
+        let path = released(&format!("0.12.0/schedules/{name}.toml"));
+        let text = stdout(&fencepost(&["run", &path]));
+        let is_violation = |line: &str| line.contains(harm) && line.contains("violated");
+        assert!(text.lines().any(is_violation), "{text}");
     }
 }
 
