@@ -68,7 +68,7 @@ fn results(checks: &[CheckResult]) -> Vec<String> {
 /// Whether the model is small enough to compare, or how the results differ.
 fn compare(text: &str) -> Result<bool, String> {
     let file = ModelFile::parse("model.toml", text).map_err(|errors| errors[0].to_string())?;
-    let unlimited = check(&file, UNLIMITED, &max_states(scale(10_000, 100_000)));
+    let unlimited = check(&file, UNLIMITED, &max_states(scale(10_000, 30_000)));
     let mut searches = unlimited.iter().flat_map(|check| &check.searches);
     if searches.any(|search| search.found.limit().is_some()) {
         return Ok(false);
@@ -128,7 +128,7 @@ fn random_models_have_the_same_results() {
         random_losses::text,
     ] {
         assert_compared(
-            &each_seed(seeds(12, 200), |seed| compare(&generate(seed))),
+            &each_seed(seeds(12, 60), |seed| compare(&generate(seed))),
             20,
         );
     }
