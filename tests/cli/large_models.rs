@@ -2,10 +2,9 @@
 
 use super::fixtures::model;
 use super::saved_schedules::round_trip;
-use crate::process::{check_text, shows};
+use crate::process::{check_text, directory_with, shows};
 use crate::server::{browse, request};
 
-const RETRY_FILE: &str = "tests/soundness/retry-fills-a-link.toml";
 const RETRY: &str =
     "loop\n  ask: if bank.charge within 2   # the retry pays again\n         stop\n  wait 2\n";
 const PAID_TWICE: &str = "FAILED (violated: duplicate-effect";
@@ -113,8 +112,13 @@ fn an_error_that_needs_a_larger_link_has_its_path() {
 
 #[test]
 fn a_counterexample_that_needs_a_larger_link_runs_and_opens_in_the_explorer() {
-    assert_eq!(round_trip(&[RETRY_FILE]), 1);
-    let (server, link) = browse(RETRY_FILE);
+    // `run` joins the ticks of a long wait, so its steps would differ from those of `check`.
+    let text = model("soundness/retry-fills-a-link").replace("wait 60", "wait 6");
+    let directory = directory_with(&[("model.toml", &text)]);
+    let file = directory.path().join("model.toml");
+    assert_eq!(round_trip(&[file.to_str().unwrap()]), 1);
+
+    let (server, link) = browse("tests/soundness/retry-fills-a-link.toml");
     let (_, path) = link.split_once(&server.addr.to_string()).unwrap();
     let redirect = request(server.addr, "GET", path);
     let (_, steps) = redirect.split_once("#/steps").unwrap();
