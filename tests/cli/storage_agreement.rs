@@ -188,6 +188,17 @@ fn the_fix_for_a_lease_that_is_never_released_says_that_no_work_gets_done() {
     shows(&fixed, 1, &["violated: work-done"]);
 }
 
+/// The renewal outlives the work, so the lock is stuck whatever the storage does.
+#[test]
+#[ignore = "slow"]
+fn a_rule_from_the_table_says_that_the_lock_stays_stuck() {
+    let line = "check tests/cli/leaky-renewal.toml --storage api --set only-fault=crash";
+    let fix = ["`--fencing idempotency-key`", "but stuck-lock still fails"];
+    shows(&run(line), 1, &fix);
+    let fixed = run(&format!("{line} --fencing idempotency-key"));
+    shows(&fixed, 1, &["The lock can get stuck"]);
+}
+
 /// Without a configured pause, the row has one of any length. A lease of 3 s leaves less than 1 s for a pause.
 #[test]
 #[ignore = "slow"]

@@ -4,7 +4,6 @@
 //! dynamic programming over a thread's yield points. It is capped, and operations can wait longer
 //! than estimated, so execution must still detect a full link.
 
-use std::cell::Cell;
 use std::collections::BTreeMap;
 
 use fencepost_document::collections::IntoTree;
@@ -20,10 +19,6 @@ use crate::program::{
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
-/// The capacities to which a search enlarges full links. A timed program begins with the first, because its threads can
-/// take any number of steps at one instant, so that no estimate follows from the delay.
-pub(crate) const CAPACITIES: [u8; 3] = [4, 8, MAX_IN_FLIGHT];
-
 /// With fast steps, a loop can send without end in one tick. It gets room for this many more messages than in lockstep.
 const BURST: u8 = 2;
 
@@ -33,29 +28,21 @@ const ESTIMATED_WAIT: Ticks = 2;
 /// Messages caused by one call of each operation; zero if absent.
 type Weights = BTreeMap<(ServiceId, u8), u8>;
 
-/// The fields of a [`Link`](crate::program::Link) with these names.
-#[derive(Default)]
-pub(crate) struct Capacity {
-    pub(crate) room: u8,
-    pub(crate) is_bounded: bool,
-}
-
-/// The capacity of the link from a sender to each server of a service. It has no room if nothing is sent on it.
-pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> Capacity {
+/// The capacity of the link from a sender to each server of a service.
+pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
     let Some(delay) = program.network.delay(service) else {
-        return Capacity::default();
+        return 0;
     };
-    let has_burst = &Cell::new(false);
     let (asked, more) = match from.server {
         None => (unit_weights(program, service), 0),
         // A server may forward a new message before an earlier one is delivered in the same tick.
         Some((by, _)) => (forwarded_operations(program, by, service), 1),
     };
     let sent_in = |ticks| match from.server {
-        None => sent(program, from.thread, &asked, ticks, has_burst),
+        None => sent(program, from.thread, &asked, ticks),
         Some((by, _)) => {
             let weights = forwarding_weights(program, by, &asked);
-            executed(program, from.thread, by, &weights, ticks, 0, has_burst)
+            executed(program, from.thread, by, &weights, ticks, 0)
         }
     };
     let is_timed = program.timing.is_some();
@@ -65,22 +52,18 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> Capacit
         false => delay.most + longest_at_server(program, &asked, |_| true) + more,
     };
     let all = sent_in(ticks);
-    let estimate = || {
-        // A duplicate stays in flight for one more delay.
-        let copies = match program.adversary.doubles(service) {
-            Some(0) => 0,
-            doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
-        };
-        capped(all + copies)
+    if let Some(under_way) = delay
+        .under_way
+        .or(program.timing.as_ref().map(|it| it.in_flight))
+    {
+        return if all > 0 { under_way } else { 0 };
+    }
+    // A duplicate stays in flight for one more delay.
+    let copies = match program.adversary.doubles(service) {
+        Some(0) => 0,
+        doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
     };
-    let room = match delay.under_way {
-        _ if all == 0 => 0,
-        Some(under_way) => under_way,
-        None if is_timed => CAPACITIES[0].max(program.network.least_room),
-        None => estimate().max(program.network.least_room),
-    };
-    let is_bounded = is_timed || delay.under_way.is_some() || has_burst.get();
-    Capacity { room, is_bounded }
+    capped(all + copies)
 }
 
 fn capped(messages: usize) -> u8 {
@@ -128,7 +111,6 @@ fn executed(
     weights: &Weights,
     ticks: Ticks,
     depth: usize,
-    has_burst: &Cell<bool>,
 ) -> usize {
     if weights.is_empty() {
         return 0;
@@ -151,19 +133,11 @@ fn executed(
     let backlog = delay.filter(|delay| delay.endless);
     let backlog = backlog.and_then(|delay| delay.under_way).unwrap_or(0);
     let backlog = usize::from(backlog) * usize::from(weights.values().copied().max().unwrap_or(0));
-    let mut all = sent(program, thread, weights, ticks, has_burst) + backlog;
+    let mut all = sent(program, thread, weights, ticks) + backlog;
     for (other, known) in (0..).zip(&program.services) {
         if all < MAX_IN_FLIGHT.into() {
             let weights = forwarding_weights(program, other, weights);
-            let each = executed(
-                program,
-                thread,
-                other,
-                &weights,
-                ticks,
-                depth + 1,
-                has_burst,
-            );
+            let each = executed(program, thread, other, &weights, ticks, depth + 1);
             all += usize::from(known.servers) * each;
         }
     }
@@ -174,14 +148,8 @@ fn executed(
     (all * times).min(MAX_IN_FLIGHT.into())
 }
 
-/// The weight that a thread can send within `ticks`. Sets `has_burst` if fast steps can send more than any link holds.
-fn sent(
-    program: &Program,
-    thread: ThreadId,
-    weights: &Weights,
-    ticks: Ticks,
-    has_burst: &Cell<bool>,
-) -> usize {
+/// The weight that a thread can send within `ticks`.
+fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
     let it = &program.threads[usize::from(thread)];
     let client = &program.clients[usize::from(it.client)];
     let sent_by = |code| sent_by(program, code, weights);
@@ -196,10 +164,7 @@ fn sent(
     let with_steps_of = |step| max_sent(program, thread, weights, ticks, restarts, step);
     let own = match program.mode.has_fast_steps.then(|| with_steps_of(0)) {
         None => with_steps_of(1),
-        Some(MAX_IN_FLIGHT) => {
-            has_burst.set(true);
-            with_steps_of(1) + BURST
-        }
+        Some(MAX_IN_FLIGHT) => with_steps_of(1) + BURST,
         Some(fast) => fast,
     };
     usize::from(own).max(at_least) + by_handlers * usize::from(ticks)

@@ -51,11 +51,7 @@ impl Program {
             fast.mode.has_slow_handlers = true;
         }
         // If larger links do not fit, the old ones stay. A search that fills one reports that as a bound.
-        if fast.allocate_links().is_err() {
-            for link in &mut fast.network.links {
-                link.is_bounded = true;
-            }
-        }
+        let _ = fast.allocate_links();
         fast
     }
 

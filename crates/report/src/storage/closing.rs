@@ -219,6 +219,9 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
                 open.map_or(".".to_owned(), |id| format!(", but {id} may stay unknown."))
             }
         };
+    } else if answer.lock == Cell::Violates(Property::StuckLock.into()) && answer.repair.is_empty()
+    {
+        text += " It ends this harm, but stuck-lock still fails.";
     }
     Some(text + &instruction(check, "store.fencing", rule))
 }
