@@ -223,11 +223,7 @@ fn links_grow_until_the_search_is_exact() {
         "violated"
     );
     let cut = run("--set messages=13 --set fails=yes");
-    assert_ne!(verdict(&cut), "proved");
-    assert_eq!(
-        cut["bounds"][0],
-        "at most 12 messages in flight from a thread to a server"
-    );
+    assert_eq!(verdict(&cut), "unknown");
 }
 
 #[test]

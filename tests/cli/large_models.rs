@@ -49,8 +49,40 @@ fn a_link_that_always_fills_gives_no_proof() {
     let status = "operation status\n  wait until settled\n\noperation charge";
     let text = instead_of_retries(retries).replace("operation charge", status);
     assert_at_any_size(&text, 3, "messages pile up");
-    // With faster steps, this loop reaches a stated bound first.
+    // With faster steps, this loop fills any link in one tick.
     assert_at_any_size(&text.replace("  wait 4\n", ""), 3, "messages pile up");
+}
+
+/// Only four requests in one tick pay twice.
+#[test]
+#[ignore = "slow"]
+fn a_burst_of_messages_gets_more_room() {
+    let charge = "  if burst is over\n    count = 0\n    start burst for 1\n  if count < 4\n    count = count + 1\n  \
+                  if count is 4\n    effect pay\n    effect pay\n";
+    for calls in [
+        "repeat 12\n  ask: send bank.charge\n",
+        "loop\n  ask: send bank.charge\n  wait any\n",
+    ] {
+        let text = instead_of_retries(calls)
+            .replace("  effect pay\n  wait until settled\n", charge)
+            .replace("  settled: yes/no\n", "  count:   0..4\n  burst:   timer\n");
+        assert_at_any_size(&text, 1, PAID_TWICE);
+    }
+}
+
+/// Only the sixth request pays again. The counters make the search large, as timers would not in a timed model.
+#[test]
+#[ignore = "slow"]
+fn a_link_of_a_large_timed_model_grows() {
+    let text = "name = 'm'\nparameter.size = 1\ntime.step = '10ms'\nnetwork.delay = '1s'\nclient.other.code = 'stop'\n\
+        service.bank.code = '''\nstate\n  begun: yes/no\n  pad: 0..size per 1..3\n  count: 0..6\n\
+        action grow for any n in 1..3, when not begun and pad[n] < size\n  pad[n] = pad[n] + 1\n\
+        operation begin\n  begun = yes\n  for each n in 1..3\n    pad[n] = 0\n\
+        operation charge\n  if count < 6\n    count = count + 1\n  if count is 1 or count is 6\n    effect pay\n  wait until not begun\n'''\n\
+        client.worker.code = '''\nwait any\nbank.begin\nloop\n  ask: bank.charge within 3s\n  wait 2s\n'''\n";
+    for size in ["size=1", "size=18"] {
+        shows(&check_text(text, &["--set", size]), 1, &[PAID_TWICE]);
+    }
 }
 
 /// The first request waits for 4 ticks. Only faster steps send the second before it ends.

@@ -139,7 +139,7 @@ fn a_wait_keeps_its_length_and_a_step_does_not() {
 }
 
 #[test]
-fn only_an_endless_burst_of_messages_bounds_the_proof() {
+fn an_endless_burst_of_messages_needs_a_stated_bound() {
     let tables = "[network]\ndelay = 1\n[property.p]\nalways = 's.n <= 3'";
     let burst = with_code(
         "a: send s.add\nb: send s.add\nc: send s.add\nd: send s.add",
@@ -147,11 +147,9 @@ fn only_an_endless_burst_of_messages_bounds_the_proof() {
     );
     assert_check(&burst, 0, &["Every schedule was explored"]);
     let endless = with_code("loop\n  a: send s.add", tables);
-    assert_check(
-        &endless,
-        0,
-        &["within bounds", "at most 3 messages in flight"],
-    );
+    assert_check(&endless, 3, &["messages pile up"]);
+    let bounded = endless.replace("delay = 1", "delay = 1\nunder-way = 3");
+    assert_check(&bounded, 0, &["within bounds", "at most 3 messages"]);
 }
 
 #[test]

@@ -162,8 +162,6 @@ pub enum Restart {
     MergedNotices,
     /// A client may have used a grant that was assumed to be dead.
     ForgottenGrant,
-    /// A link had less room than its messages need.
-    FullLink,
 }
 
 impl Restart {
@@ -176,7 +174,6 @@ impl Restart {
             Restart::InexactRanks(_) => "again, because the ranks of counters were inexact",
             Restart::MergedNotices => "again, because a proof may depend on merged notices",
             Restart::ForgottenGrant => "again, because a grant was used after `want`",
-            Restart::FullLink => "again, because a link was full",
         }
     }
 }

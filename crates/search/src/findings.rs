@@ -183,15 +183,12 @@ impl fmt::Display for Undecided {
 pub enum Bound {
     /// These counters are real numbers up to a maximum, because their ranks were inexact.
     Counters(Vec<String>, i64),
-    /// A bound that a library user's engine describes.
-    Other(String),
 }
 
 impl fmt::Display for Bound {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Bound::Counters(names, max) => write!(f, "{} counts up to {max}", names.join(", ")),
-            Bound::Other(text) => f.write_str(text),
         }
     }
 }

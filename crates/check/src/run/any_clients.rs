@@ -115,7 +115,7 @@ pub(crate) fn extend<E>(
             proved: vec![configured],
             is_finished: false,
             stopped: None,
-            bounds: all.views.bounds.iter().map(ToString::to_string).collect(),
+            bounds: IndexSet::new(),
         };
         (id, open)
     });

@@ -87,7 +87,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn overflow(&mut self, link: usize) {
-        let cutoff = Cutoff::of_full(self.program.network.links[link]);
+        let cutoff = Cutoff::of_full(&self.program.network, link);
         self.emit(Stmt::Discard(Some(cutoff)));
     }
 

@@ -19,7 +19,11 @@ use crate::program::{
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
-/// With fast steps, a loop can send without end in one tick. It gets room for this many more messages than in lockstep.
+/// The capacities to which a search enlarges full links. A timed program begins with the first, because its threads can
+/// take any number of steps at one instant, so that no estimate follows from the delay.
+pub(crate) const CAPACITIES: [u8; 3] = [4, 8, MAX_IN_FLIGHT];
+
+/// With fast steps, a loop can send without end in one tick. It begins with room for this many more messages than in lockstep.
 const BURST: u8 = 2;
 
 /// The estimated duration of a wait without a constant bound.
@@ -52,18 +56,21 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
         false => delay.most + longest_at_server(program, &asked, |_| true) + more,
     };
     let all = sent_in(ticks);
-    if let Some(under_way) = delay
-        .under_way
-        .or(program.timing.as_ref().map(|it| it.in_flight))
-    {
-        return if all > 0 { under_way } else { 0 };
+    let least = program.network.least_room;
+    let timed = is_timed.then_some(least.max(CAPACITIES[0]));
+    if let Some(room) = delay.under_way.or(timed) {
+        return if all > 0 { room } else { 0 };
     }
     // A duplicate stays in flight for one more delay.
     let copies = match program.adversary.doubles(service) {
         Some(0) => 0,
         doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
     };
-    capped(all + copies)
+    if all > 0 {
+        capped(all + copies).max(least)
+    } else {
+        0
+    }
 }
 
 fn capped(messages: usize) -> u8 {

@@ -1075,8 +1075,6 @@ pub struct Link {
     pub first: ThreadId,
     /// The capacity: the number of message slots.
     pub room: u8,
-    /// Whether the capacity is a bound that proofs state. Otherwise it is an estimate, and a full link prevents them.
-    pub is_bounded: bool,
 }
 
 /// The allowed faults.

@@ -1,6 +1,6 @@
 //! Applies the network settings to a resolved program: delays its notifications and allocates its links.
 
-use crate::analysis::capacity::{self, CAPACITIES, Capacity};
+use crate::analysis::capacity::{self, CAPACITIES};
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
 use crate::syntax::limits;
 
@@ -45,7 +45,7 @@ impl Program {
         let mut next = ThreadId::try_from(self.threads.len()).unwrap_or(ThreadId::MAX);
         for from in senders {
             for (service, known) in (0..).zip(&self.services) {
-                let Capacity { room, is_bounded } = capacity::of(self, from, service);
+                let room = capacity::of(self, from, service);
                 for server in (0..known.servers).filter(|_| room > 0) {
                     if from.server == Some((service, server)) && !self.sends_to_itself(service) {
                         continue;
@@ -56,7 +56,6 @@ impl Program {
                         server,
                         first: next,
                         room,
-                        is_bounded,
                     });
                     next = next.checked_add(room).ok_or(service)?;
                 }

@@ -50,7 +50,7 @@ impl Program {
             fast.kinds.iter_mut().for_each(|it| it.any_pace = true);
             fast.mode.has_slow_handlers = true;
         }
-        // If larger links do not fit, the old ones stay. A search that fills one reports that as a bound.
+        // If larger links do not fit, the old ones stay. A search that fills one proves nothing.
         let _ = fast.allocate_links();
         fast
     }

@@ -6,7 +6,6 @@ use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
-use super::in_flight;
 use super::sizes::Sizes;
 use crate::engine::Restart;
 use crate::exercise::exercises;
@@ -177,21 +176,20 @@ impl<'a> Board<'a> {
         Ok(())
     }
 
-    /// Whether a proof with faster steps could hide a defect that an unfinished search in lockstep would show. Its bound
-    /// on a burst of messages hides a link that fills in lockstep too, and its further steps hide that time stops.
-    pub(super) fn awaits_lockstep(&self, proof: usize) -> bool {
-        let (model, (_, wider)) = (self.programs.program(Width::Model), &self.searches[proof]);
-        let is_lockstep_complete = (self.searches.iter()).any(|(attempt, found)| {
+    /// Whether a proof with faster steps could hide that time stops, which the unfinished search in lockstep would show.
+    /// A thread that can always step again looks like progress, while handlers or operations keep the tick from ending.
+    pub(super) fn awaits_lockstep(&self) -> bool {
+        let is_complete = |(attempt, found): &(Attempt, Findings)| {
             attempt.width == Width::Lockstep && found.stop == Stop::Complete
-        });
+        };
         self.programs.narrowest == Width::Lockstep
-            && !is_lockstep_complete
-            && (in_flight::bound(model, wider).is_some() || !only_rules_can_stop_time(model))
+            && !self.searches.iter().any(is_complete)
+            && !only_rules_can_stop_time(self.programs.program(Width::Model))
     }
 
     /// Compares a proof with the real executions so far.
     fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
-        if self.awaits_lockstep(proof) {
+        if self.awaits_lockstep() {
             return Ok(Status::Unconfirmed(proof));
         }
         let (attempt, wider) = &self.searches[proof];

@@ -1,49 +1,33 @@
-//! Finds out how many messages a timed program keeps in flight. In ticks, the driver [restarts](crate::Restart::FullLink) instead.
+//! Finds out how many messages a program keeps in flight, where its model sets no `under-way`.
 //!
-//! Its links start small. A search that never fills one is exact. One that does is repeated with larger links, as long
-//! as that is cheap. The last complete search counts, and states its bound if it has reached it.
+//! Its links start small. A search that never fills one is exact. One that does proves nothing, and is repeated with
+//! larger links, within a limit.
 //!
-//! Likewise, its notices are merged only if a search without merging fills a queue.
+//! Likewise, the notices of a timed program are merged only if a search without merging fills a queue.
 
 use std::sync::Arc;
 
-use fencepost_language::program::{Link, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::CheckSet;
 
 use super::Checked;
 use crate::engine::Task;
 use crate::failure::Failure;
-use crate::findings::{Bound, Findings, Stop};
-use crate::limits::Limits;
+use crate::hints::STATES_PER_ZONE;
+use crate::limits::{Limit, Limits};
 
-/// The zones that a repeated search may use. Their number grows exponentially with the messages in flight.
-const BUDGET: usize = 20_000;
+/// The states that any repeated search may use. It needs a limit, because they grow exponentially with the messages in flight.
+const LEAST_STATES: usize = 1 << 20;
 
-/// The bound that the search has assumed, if it has left out executions.
-pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
-    let is_cut = findings.cutoffs.contains(&Cutoff::InFlightBound);
-    let network = &program.network;
-    let is_stated =
-        |link: &Link| (network.delay(link.service)).is_some_and(|delay| delay.under_way.is_some());
-    let assumed =
-        (network.links.iter()).filter(|link| is_cut && link.is_bounded && !is_stated(link));
-    let rooms = assumed.map(|link| link.room);
-    let (least, most) = rooms.clone().min().zip(rooms.max())?;
-    let capacity = match least == most {
-        true => most.to_string(),
-        false => format!("{least} to {most}"),
-    };
-    Some(Bound::Other(format!(
-        "at most {capacity} messages in flight from a thread to a server"
-    )))
-}
+/// After a large search, the next may be this many times as large.
+const GROWTH: usize = 8;
 
 pub(super) fn with_enough_room(
     task: &Task,
     limits: &Limits,
     search: impl Fn(&Task, &Limits) -> Result<Checked, Failure>,
 ) -> Result<Checked, Failure> {
-    let mut limits = limits.begun();
+    let limits = limits.begun();
     let (mut task, mut checked) = match without_merging(task, &limits, &search) {
         Some(exact) => exact,
         None => (task.clone(), search(task, &limits)?),
@@ -52,20 +36,52 @@ pub(super) fn with_enough_room(
         && let Some(larger) = task.program.with_larger_links()
     {
         task.program = Arc::new(larger);
-        let spent = limits.spent.states.saturating_add(BUDGET);
-        limits.states = Some(limits.states.map_or(spent, |max| max.min(spent)));
-        let next = search(&task, &limits)?;
-        if next.findings.limit().is_some() {
-            // A new counterexample counts even if the search is incomplete.
-            let mut violated = next.findings.violations.keys();
-            if violated.any(|id| !checked.findings.violations.contains_key(id)) {
-                checked.earlier = vec![next];
+        let own = for_repetition(&checked, &limits);
+        let next = search(&task, &own)?;
+        match next.findings.limit() {
+            None => checked = next,
+            // Only the caller's limits are reported. After its own, the full link is why the verdicts are unknown.
+            Some(Limit::States(_)) if own.states != limits.states => {
+                return Ok(with_counterexamples(checked, next));
             }
-            break;
+            Some(_) => return Ok(with_counterexamples(next, checked)),
         }
-        checked = next;
     }
     Ok(checked)
+}
+
+/// Adds those of another search, which count even if it is incomplete or has filled a link.
+fn with_counterexamples(mut checked: Checked, mut other: Checked) -> Checked {
+    let known = violated(&checked);
+    let earlier = std::mem::take(&mut other.earlier);
+    for mut part in earlier.into_iter().chain([other]) {
+        let violations = &mut part.findings.violations;
+        violations.retain(|id, _| !known.contains(*id));
+        if !violations.is_empty() {
+            checked.earlier.push(part);
+        }
+    }
+    checked
+}
+
+fn for_repetition(last: &Checked, limits: &Limits) -> Limits {
+    let weight = if last.program.timing.is_some() {
+        STATES_PER_ZONE
+    } else {
+        1
+    };
+    let own = (last.findings.statistics.states.saturating_mul(GROWTH)).max(LEAST_STATES / weight);
+    let most = limits.spent.states.saturating_add(own);
+    Limits {
+        states: Some(limits.states.map_or(most, |given| given.min(most))),
+        ..limits.clone()
+    }
+}
+
+fn violated(checked: &Checked) -> CheckSet {
+    let all = [checked].into_iter().chain(&checked.earlier);
+    all.flat_map(|part| part.findings.violations.keys().copied())
+        .collect()
 }
 
 /// The search of a timed program without merged notices, unless it needs them. That saves the search with repeated
@@ -84,17 +100,9 @@ fn without_merging(
     is_final.then_some((task, checked))
 }
 
-fn is_worth_repeating(
-    Checked {
-        program, findings, ..
-    }: &Checked,
-) -> bool {
-    program.timing.is_some()
-        && bound(program, findings).is_some()
-        && findings.stop == Stop::Complete
-        && findings.statistics.states < BUDGET
-        && findings
-            .asked
-            .iter()
-            .any(|it| !findings.violations.contains_key(&it))
+fn is_worth_repeating(checked: &Checked) -> bool {
+    let (findings, violated) = (&checked.findings, violated(checked));
+    findings.cutoffs.contains(&Cutoff::FullLink)
+        && findings.limit().is_none()
+        && findings.asked.iter().any(|id| !violated.contains(id))
 }

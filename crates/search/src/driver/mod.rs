@@ -13,7 +13,7 @@ mod alternatives;
 mod approximations;
 mod board;
 mod groups;
-pub(crate) mod in_flight;
+mod in_flight;
 mod lost_calls;
 pub(crate) mod pauses;
 pub(crate) mod sizes;
@@ -222,10 +222,10 @@ impl<'a> Driver<'a> {
         loop {
             let keyed = self.task.program.keyed_classes().next();
             match self.all_properties() {
-                Ok(findings) => match self.needed_restart(&findings) {
-                    Some(reason) => self.restart(reason)?,
-                    None => return Ok(self.finish(findings)),
-                },
+                Ok(findings) if findings.cutoffs.contains(&Cutoff::ForgottenGrant) => {
+                    self.restart(Restart::ForgottenGrant)?;
+                }
+                Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
                 Err(Abort::Failure(failure))
@@ -242,15 +242,6 @@ impl<'a> Driver<'a> {
                 Err(Abort::Failure(failure)) => return Err(failure),
             }
         }
-    }
-
-    /// The restart that removes one of the cutoffs.
-    fn needed_restart(&self, findings: &Findings) -> Option<Restart> {
-        if findings.cutoffs.contains(&Cutoff::ForgottenGrant) {
-            return Some(Restart::ForgottenGrant);
-        }
-        let is_full = findings.cutoffs.contains(&Cutoff::FullLink);
-        (is_full && self.task.program.with_larger_links().is_some()).then_some(Restart::FullLink)
     }
 
     /// Searches for leaks separately if their facts leave no room for those of the other liveness properties.
@@ -324,7 +315,8 @@ impl<'a> Driver<'a> {
                 && found.statistics.states >= board.sizes.first_zone_probe();
             board.record(attempt, found)?;
             strategy.charge(&board);
-            if is_answered || self.needed_restart(&board.common).is_some() {
+            let is_void = board.common.cutoffs.contains(&Cutoff::ForgottenGrant);
+            if is_answered || is_void {
                 break;
             }
         }
@@ -513,7 +505,6 @@ impl<'a> Driver<'a> {
                     .remove(&Property::TokenOrder.into());
                 self.task.program.with_kept_grants()
             }
-            Restart::FullLink => self.task.program.with_larger_links(),
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
         };
         let recurred = || Failure::new(Cause::Internal, REPEATED_RESTART);
@@ -541,9 +532,6 @@ impl<'a> Driver<'a> {
             findings.coverage = None;
         }
         findings.bounds.extend(self.bounds.iter().cloned());
-        let in_flight = in_flight::bound(program, &findings);
-        let in_flight = in_flight.filter(|bound| !findings.bounds.contains(bound));
-        findings.bounds.extend(in_flight);
         if findings.unviolated.contains(Property::BeliefOverlap)
             && let Some(coverage) = &findings.coverage
             && coverage.pruned(program).instant_section().is_some()

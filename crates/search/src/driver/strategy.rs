@@ -164,7 +164,7 @@ impl Strategy {
             }
             _ if is_stopped && row.holds_at.is_none() => upwards(Aim::Probe),
             _ if is_stopped && self.demand.total_states.is_none() => None,
-            Status::Unconfirmed(proof) if board.awaits_lockstep(proof) => {
+            Status::Unconfirmed(_) if board.awaits_lockstep() => {
                 need(Aim::Proof, Width::Lockstep, None)
             }
             // The slice can reach code that the model never does, so its proof is given up after a while.

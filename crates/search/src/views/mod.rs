@@ -69,9 +69,9 @@ use self::cross_check::cross_check;
 use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::{self, Deadline};
-use crate::driver::{in_flight, pauses};
+use crate::driver::pauses;
 use crate::failure::{Cause, Failure};
-use crate::findings::{Bound, Findings};
+use crate::findings::Findings;
 use crate::limits::{Limit, Limits};
 use crate::meter::{self, End, Meter, Unit};
 use crate::plain_search::guarded;
@@ -109,8 +109,6 @@ pub struct ViewFindings {
     pub limit: Option<Limit>,
     /// The ways in which executions were left out, or not judged.
     pub cutoffs: BTreeSet<Cutoff>,
-    /// The bounds of the proofs, beyond those of the model.
-    pub bounds: Vec<Bound>,
     /// What the proofs assume, to be printed with them: "`line` has room for every client".
     pub assumptions: Vec<String>,
 }
@@ -307,9 +305,6 @@ fn search(
                 .filter(|it| findings.verdict(*it, &[]).is_proof());
             result.proved_if_time_passes = proved.collect();
             result.cutoffs.extend(&findings.cutoffs);
-            result
-                .bounds
-                .extend(in_flight::bound(&family.programs[0], &findings));
             traps::exclude(closure.candidates)?;
             result.proved = result.proved_if_time_passes;
             let queue = given.scope.queue.iter();

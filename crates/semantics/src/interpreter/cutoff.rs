@@ -4,7 +4,7 @@
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use fencepost_language::program::Link;
+use fencepost_language::program::Network;
 use serde::{Deserialize, Serialize};
 
 /// Why some executions were not explored, or not checked.
@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 pub enum Cutoff {
     /// A counter reached its bound.
     CounterBound,
-    /// More messages were in flight than a bound allows.
+    /// More messages were in flight than `under-way` allows.
     InFlightBound,
-    /// More messages were in flight than was estimated. The search is repeated with larger links, if there are any.
+    /// A link without `under-way` was full. The search is repeated with larger links, as far as that is affordable.
     FullLink,
     /// An instant left the exactly tracked range.
     InstantRange,
@@ -98,9 +98,10 @@ impl Cutoff {
         Cutoff::LiveIds,
     ];
 
-    /// The one for a message that a link has no room for.
-    pub fn of_full(link: Link) -> Cutoff {
-        if link.is_bounded {
+    /// The one for a message that a link has no room for. Only the model's own `under-way` is a bound.
+    pub fn of_full(network: &Network, link: usize) -> Cutoff {
+        let delay = network.delay(network.links[link].service);
+        if delay.is_some_and(|delay| delay.under_way.is_some()) {
             Cutoff::InFlightBound
         } else {
             Cutoff::FullLink
@@ -117,7 +118,7 @@ impl Cutoff {
                 "`under-way` cuts executions off; raise it, or send fewer messages"
             }
             Cutoff::FullLink => {
-                "messages pile up between a thread and a server; send fewer, or leave such executions out with `under-way` beside the `delay`"
+                "messages pile up between a thread and a server; send fewer, or set `under-way` beside the `delay` to the most that the search should cover"
             }
             Cutoff::InstantRange => {
                 "an instant leaves the range that is tracked exactly; compute it from `now`, with smaller offsets"

@@ -327,9 +327,9 @@ impl Run<'_> {
 
     /// Cuts the execution off if a link has no room for another message.
     pub(super) fn check_capacity(&mut self, at: usize) {
-        let link = self.program().network.links[at];
-        if self.state.letters[at].len() >= usize::from(link.room) {
-            self.cut(Cutoff::of_full(link));
+        let network = &self.program().network;
+        if self.state.letters[at].len() >= usize::from(network.links[at].room) {
+            self.cut(Cutoff::of_full(network, at));
         }
     }
 

@@ -96,7 +96,10 @@ pub(super) fn in_own_automaton(
     let witness = catch(|| build(&mut automaton)).ok()??;
     // After any other cutoff, a monitor may be wrong without the driver's knowledge.
     let is_harmless = |it| {
-        matches!(it, Cutoff::InFlightBound | Cutoff::CounterBound) || product.cutoffs.contains(it)
+        matches!(
+            it,
+            Cutoff::InFlightBound | Cutoff::FullLink | Cutoff::CounterBound
+        ) || product.cutoffs.contains(it)
     };
     let is_exact = automaton.product.cutoffs.met().all(is_harmless);
     (is_exact && automaton.inexact_ranks.is_none()).then_some(witness)
