@@ -151,13 +151,11 @@ fn a_counterexample_that_needs_a_larger_link_runs_and_opens_in_the_explorer() {
     assert_eq!(round_trip(&[file.to_str().unwrap()]), 1);
 
     let (server, link) = browse("tests/soundness/retry-fills-a-link.toml");
-    let (_, path) = link.split_once(&server.addr.to_string()).unwrap();
-    let redirect = request(server.addr, "GET", path);
-    let (_, steps) = redirect.split_once("#/steps").unwrap();
-    let (before_last, _) = steps.lines().next().unwrap().rsplit_once('/').unwrap();
+    let (_, steps) = link.split_once("#/steps").unwrap();
+    let (before_last, _) = steps.rsplit_once('/').unwrap();
     let states = request(server.addr, "GET", &format!("/.states{before_last}"));
     assert!(
-        states.contains("200 OK") && states.contains("charge"),
+        states.contains("200 OK") && states.contains("charge arrives"),
         "{states}"
     );
 }

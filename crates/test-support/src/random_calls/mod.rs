@@ -62,7 +62,7 @@ const FAULTS: [&str; 8] = [
     "[network.lock.note]\nlost-answers = 1",
 ];
 
-/// A tick model. Every second seed has the next of the [`FEATURES`].
+/// A tick model. Every second seed has the next of the features.
 pub fn text(seed: u64) -> String {
     let rng = &mut Rng::new(seed);
     let feature = if seed.is_multiple_of(2) {

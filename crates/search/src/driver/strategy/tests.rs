@@ -7,8 +7,14 @@ use fencepost_test_support::catalogue;
 
 use super::super::approximations::{Approximations, Steps};
 use super::*;
-use crate::{Counterexample, Findings, Limit, Verdict};
+use crate::{AFTER_FAILURE, Counterexample, Findings, Limit, Verdict};
 use Width::{Lockstep, Model, WithoutPauses};
+
+/// Those of the product, to which the limits of a [`Demand`] are matched.
+const SIZES: Sizes = Sizes {
+    large: 1 << 19,
+    many_zones: 8_000,
+};
 
 #[derive(Clone, Copy)]
 enum Answer {
@@ -46,7 +52,7 @@ fn play_in(
     );
     let mut board = Board::new(
         &programs,
-        Sizes::default(),
+        SIZES,
         Findings {
             asked,
             ..Findings::default()
@@ -147,7 +153,7 @@ fn after_a_limit_only_a_smaller_program_that_may_fit_is_searched() {
 fn a_decisive_violation_limits_all_later_searches() {
     let demand = Demand {
         decisive: [LostUpdate].into_iter().collect(),
-        states_after_failure: Sizes::default().large,
+        states_after_failure: AFTER_FAILURE,
         ..Demand::default()
     };
     let script = [(Lockstep, Violates(LostUpdate)), (WithoutPauses, TooLarge)];
@@ -191,7 +197,7 @@ fn a_timed_program_is_searched_only_as_it_is() {
 fn after_a_decisive_violation_a_timed_program_gets_one_search_for_progress_and_none_for_safety() {
     let demand = Demand {
         decisive: [LostUpdate].into_iter().collect(),
-        states_after_failure: Sizes::default().large,
+        states_after_failure: AFTER_FAILURE,
         ..Demand::default()
     };
     let failure = (Model, Violates(LostUpdate));
