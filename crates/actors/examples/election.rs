@@ -19,7 +19,7 @@ const DELAY: Duration = Duration::from_millis(100);
 #[derive(Clone, Copy, Parser)]
 struct Options {
     /// How long a leader goes on without a renewal
-    #[arg(long, default_value = "10s", value_parser = humantime::parse_duration)]
+    #[arg(long, default_value = "10s", value_parser = parse_duration)]
     renew_deadline: Duration,
     /// How many updates the API server accepts
     #[arg(long, default_value_t = 3)]
@@ -28,8 +28,12 @@ struct Options {
     #[arg(long, default_value_t = 0)]
     drift: u32,
     /// The resolution of time
-    #[arg(long, default_value = "100ms", value_parser = humantime::parse_duration)]
+    #[arg(long, default_value = "100ms", value_parser = parse_duration)]
     tick: Duration,
+}
+
+fn parse_duration(text: &str) -> Result<Duration, jiff::Error> {
+    jiff::fmt::friendly::SpanParser::new().parse_unsigned_duration(text)
 }
 
 struct Node {

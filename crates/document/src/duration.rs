@@ -1,5 +1,9 @@
 //! Parses and formats durations with units.
 
+use std::time::Duration;
+
+use jiff::fmt::friendly::SpanParser;
+
 use crate::fraction::Fraction;
 use crate::wording::quoted;
 
@@ -28,54 +32,75 @@ pub fn has_unit(text: &str) -> bool {
 /// # Errors
 /// The cause, as a sentence without a final stop.
 pub fn parse(text: &str) -> Result<Nanos, String> {
-    let text = text.trim();
+    let nanos = sum(text.trim())?.as_nanos();
+    checked(Nanos::try_from(nanos).unwrap_or(Nanos::MAX))
+}
+
+/// Unlike [`parse`], accepts spaces within a number, and more than 365 days.
+///
+/// # Errors
+/// The cause, as a sentence without a final stop.
+pub fn parse_lenient(text: &str) -> Result<Duration, String> {
+    sum(&text.replace(char::is_whitespace, ""))
+}
+
+/// Adds the terms one by one, because jiff rounds fractions, and takes them only in the last term and below a day.
+fn sum(text: &str) -> Result<Duration, String> {
+    let error = |cause: &str| format!("{} {cause}", quoted(text));
     if text.starts_with('-') {
         return Err(format!("a duration cannot be negative: {}", quoted(text)));
     }
-    // Term by term, because humantime can panic on a sum near 2^64 seconds.
-    let (mut rest, mut sum) = (text, 0);
+    if text == "0" {
+        return Ok(Duration::ZERO);
+    }
+    let (mut rest, mut nanos) = (text, 0_u128);
     loop {
-        let unit = rest.trim_start_matches(is_numeral);
-        let after = unit.trim_start_matches(|c| !is_numeral(c));
-        // humantime reads this as months.
-        if unit[..unit.len() - after.len()].trim() == "M" {
-            return Err(format!("unknown unit `M`: {UNITS}"));
+        let (number, after) = rest.split_at(rest.find(|c| !is_numeral(c)).unwrap_or(rest.len()));
+        let (unit, after) = after.split_at(after.find(is_numeral).unwrap_or(after.len()));
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
+        if whole.is_empty() || fraction.is_empty() || fraction.contains('.') {
+            return Err(error("is not a duration such as `30s` or `1m30s`"));
         }
-        let term = humantime::parse_duration(&rest[..rest.len() - after.len()]);
-        sum += term.map_err(|error| cause(text, &error))?.as_nanos();
+        if unit.trim().is_empty() {
+            return Err(error(&format!("needs a unit: {UNITS}")));
+        }
+        let length = unit_length(unit.trim())?.as_nanos();
+        let times_length = |digits: &str| digits.parse::<u128>().ok()?.checked_mul(length);
+        let part = (times_length(fraction).zip(scale_of(fraction)))
+            .and_then(|(scaled, scale)| scaled.is_multiple_of(scale).then(|| scaled / scale))
+            .ok_or_else(|| error("has too many digits: use a whole number of a smaller unit"))?;
+        nanos = (times_length(whole).and_then(|term| term.checked_add(nanos + part)))
+            .filter(|total| *total <= Duration::MAX.as_nanos())
+            .ok_or_else(too_long)?;
         rest = after;
         if rest.is_empty() {
-            return checked(Nanos::try_from(sum).unwrap_or(Nanos::MAX));
+            return Ok(Duration::from_nanos_u128(nanos));
         }
     }
-}
-
-/// Unlike [`parse`], accepts all that `humantime` does: months, spaces within a number, and more than 365 days.
-///
-/// # Errors
-/// If the text is no duration, or too long for the type.
-pub fn parse_lenient(text: &str) -> Result<std::time::Duration, humantime::DurationError> {
-    // humantime panics on a sum of exactly 2^64 seconds.
-    std::panic::catch_unwind(|| humantime::parse_duration(text))
-        .unwrap_or(Err(humantime::DurationError::NumberOverflow))
 }
 
 fn is_numeral(c: char) -> bool {
     c.is_ascii_digit() || c == '.'
 }
 
-fn cause(text: &str, error: &humantime::DurationError) -> String {
-    use humantime::DurationError::{NumberOverflow, UnknownUnit};
-    let shown = quoted(text);
-    match error {
-        UnknownUnit { unit, .. } if unit.is_empty() => format!("{shown} needs a unit: {UNITS}"),
-        UnknownUnit { unit, .. } => format!("unknown unit {}: {UNITS}", quoted(unit)),
-        NumberOverflow if text.contains('.') => {
-            format!("{shown} has too many digits: use a whole number of a smaller unit")
-        }
-        NumberOverflow => too_long(),
-        _ => format!("{shown} is not a duration such as `30s` or `1m30s`"),
-    }
+/// The denominator of the digits after a decimal point.
+fn scale_of(fraction: &str) -> Option<u128> {
+    10_u128.checked_pow(fraction.len().try_into().ok()?)
+}
+
+/// A month has 30.44 days, and a year 365.25.
+fn unit_length(unit: &str) -> Result<Duration, String> {
+    let span = (SpanParser::new().parse_span(format!("1{unit}")).ok())
+        .filter(|_| unit.chars().all(char::is_alphabetic))
+        .ok_or_else(|| format!("unknown unit {}: {UNITS}", quoted(unit)))?;
+    Ok(if span.get_years() == 1 {
+        Duration::from_secs(31_557_600)
+    } else if span.get_months() == 1 {
+        Duration::from_secs(2_630_016)
+    } else {
+        let length = span.to_duration(jiff::SpanRelativeTo::days_are_24_hours());
+        length.expect("at most a week").unsigned_abs()
+    })
 }
 
 fn too_long() -> String {
@@ -139,6 +164,22 @@ mod tests {
     }
 
     #[test]
+    fn each_term_has_any_unit_and_an_exact_fraction() {
+        for (text, same) in [
+            ("0", "0s"),
+            ("0.5d", "12h"),
+            ("1.5w", "10d 12 hours"),
+            ("1month", "30.44d"),
+            ("0.5y", "182.625 days"),
+            ("30s1.5m", "2min"),
+            ("1.001µs", "1001ns"),
+            ("1.000000000000s", "1 sec"),
+        ] {
+            assert_eq!(parse(text).expect(text), parse(same).expect(same));
+        }
+    }
+
+    #[test]
     fn lenient_parsing_reports_an_overflow() {
         assert_eq!(parse_lenient("1 000d").unwrap().as_secs(), 86_400_000);
         assert!(parse_lenient("18446744073709551615s1000ms").is_err());
@@ -165,6 +206,9 @@ mod tests {
             ("1m30", "needs a unit"),
             ("1 0s", "needs a unit"),
             ("0.0000000001s", "too many digits"),
+            ("1.0001us", "too many digits"),
+            ("1s ago", "unknown unit `s ago`"),
+            ("1.5.2s", "not a duration"),
             ("", "not a duration"),
         ] {
             let error = parse(text).expect_err(text);

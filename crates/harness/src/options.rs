@@ -240,8 +240,7 @@ pub struct Options {
 
 /// `None` unless it is a whole number of milliseconds within the range.
 fn millis(text: &str, range: RangeInclusive<Millis>) -> Result<Option<Millis>, String> {
-    let duration =
-        fencepost_document::duration::parse_lenient(text).map_err(|error| error.to_string())?;
+    let duration = fencepost_document::duration::parse_lenient(text)?;
     let whole = Millis::try_from(duration.as_millis()).ok();
     Ok(whole.filter(|it| Duration::from_millis(*it) == duration && range.contains(it)))
 }
@@ -259,9 +258,7 @@ fn recovery(text: &str) -> Result<Millis, String> {
 /// A bare number is seconds, as in the other commands.
 fn timeout(text: &str) -> Result<Duration, String> {
     let seconds = text.parse().map(Duration::from_secs);
-    seconds.or_else(|_| {
-        fencepost_document::duration::parse_lenient(text).map_err(|error| error.to_string())
-    })
+    seconds.or_else(|_| fencepost_document::duration::parse_lenient(text))
 }
 
 impl Options {

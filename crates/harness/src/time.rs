@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
+use jiff::fmt::friendly::{Spacing, SpanPrinter};
+
 /// Milliseconds of virtual time.
 pub(crate) type Millis = u64;
 
 /// As in `2m30s`, which files and options accept too.
 pub(crate) fn duration_literal(duration: Millis) -> String {
-    let text = humantime::format_duration(Duration::from_millis(duration));
-    text.to_string().replace(' ', "")
+    let printer = SpanPrinter::new().spacing(Spacing::None);
+    printer.unsigned_duration_to_string(&Duration::from_millis(duration))
 }
 
 /// As in `150 s`.

@@ -94,12 +94,18 @@ struct SearchOptions {
     #[arg(long, value_name = "N")]
     max_states: Option<usize>,
     /// Stop after this time, such as 30s
-    #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     timeout: Option<Duration>,
     #[command(flatten)]
     max_memory: memory::MaxMemory,
     #[command(flatten)]
     flags: flags::Flags,
+}
+
+fn parse_duration(text: &str) -> Result<Duration, jiff::Error> {
+    let span: jiff::Span = text.parse()?;
+    span.to_duration(jiff::SpanRelativeTo::days_are_24_hours())?
+        .try_into()
 }
 
 impl SearchOptions {
