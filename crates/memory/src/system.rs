@@ -70,8 +70,10 @@ struct Hierarchy {
     controller: &'static str,
     limit: &'static str,
     usage: &'static str,
-    /// The line of `memory.stat` with the page cache, which is reclaimable.
+    /// The line of `memory.stat` with the page cache.
     cache: &'static str,
+    /// The line with its part for tmpfs and shared memory. Only the rest can be reclaimed without swap.
+    shared: &'static str,
 }
 
 const HIERARCHIES: [Hierarchy; 2] = [
@@ -80,12 +82,14 @@ const HIERARCHIES: [Hierarchy; 2] = [
         limit: "memory.limit_in_bytes",
         usage: "memory.usage_in_bytes",
         cache: "total_cache",
+        shared: "total_shmem",
     },
     Hierarchy {
         controller: "",
         limit: "memory.max",
         usage: "memory.current",
         cache: "file",
+        shared: "shmem",
     },
 ];
 
@@ -119,8 +123,10 @@ impl Hierarchy {
         let read = |file| fs::read_to_string(group.join(file)).ok();
         let bytes = |file| read(file)?.trim().parse::<usize>().ok();
         let limit = bytes(self.limit).filter(|limit| (*limit as u64) < UNLIMITED)?;
-        let cache = read("memory.stat").and_then(|stat| number(&stat, self.cache));
-        Some(limit.saturating_sub(bytes(self.usage)?.saturating_sub(cache.unwrap_or(0))))
+        let statistics = read("memory.stat").unwrap_or_default();
+        let amount = |name| number(&statistics, name).unwrap_or(0);
+        let reclaimable = amount(self.cache).saturating_sub(amount(self.shared));
+        Some(limit.saturating_sub(bytes(self.usage)?.saturating_sub(reclaimable)))
     }
 }
 
@@ -162,13 +168,17 @@ mod tests {
             fs::create_dir_all(&group).unwrap();
             fs::write(group.join("memory.max"), max).unwrap();
             fs::write(group.join("memory.current"), current).unwrap();
-            let stat = format!("anon 5\nfile {files}\nfile_mapped 7\n");
+            let stat = format!("anon 5\nfile {files}\nfile_mapped 7\nshmem 30\n");
             fs::write(group.join("memory.stat"), stat).unwrap();
         };
         group("job", "1000\n", "600\n", "100");
         group("job/step", "max\n", "500\n", "100");
         let left = |own| left_in_groups(root.path(), own);
-        assert_eq!(left("0::/job/step\n"), Some(500), "1000 - (600 - 100)");
+        assert_eq!(
+            left("0::/job/step\n"),
+            Some(470),
+            "1000 - (600 - (100 - 30))"
+        );
         assert_eq!(left("0::/\n"), None, "the outermost has no limit");
         assert_eq!(left("4:cpu:/job\n"), None, "another controller");
     }
@@ -181,15 +191,16 @@ mod tests {
             fs::create_dir_all(&group).unwrap();
             fs::write(group.join("memory.limit_in_bytes"), limit).unwrap();
             fs::write(group.join("memory.usage_in_bytes"), "600\n").unwrap();
-            fs::write(group.join("memory.stat"), "cache 7\ntotal_cache 100\n").unwrap();
+            let stat = "cache 7\nshmem 2\ntotal_cache 100\ntotal_shmem 30\n";
+            fs::write(group.join("memory.stat"), stat).unwrap();
         };
         let left = |own| left_in_groups(root.path(), own);
         group("", "9223372036854771712\n");
         group("job", "1000\n");
         assert_eq!(left("4:memory:/\n0::/\n"), None);
-        assert_eq!(left("5:pids:/\n4:memory:/job/step\n0::/\n"), Some(500));
+        assert_eq!(left("5:pids:/\n4:memory:/job/step\n0::/\n"), Some(470));
         // A container sees its group at the root, but under the name that the host uses.
         group("", "800\n");
-        assert_eq!(left("4:hugetlb,memory:/docker/0a1b\n"), Some(300));
+        assert_eq!(left("4:hugetlb,memory:/docker/0a1b\n"), Some(270));
     }
 }
