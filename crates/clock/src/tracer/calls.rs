@@ -6,12 +6,12 @@ use nix::libc;
 use nix::sys::signal::Signal;
 use seccompiler::{BpfProgram, SeccompAction, SeccompCmpOp};
 
-use super::files;
 use super::go::POLLED_EVENTS;
 use super::page::SECOND;
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
 use super::waits::{TIMED_CALLS, is_processor_clock};
+use super::{files, frequency};
 use crate::filter;
 
 /// `/dev/random` and `/dev/urandom`.
@@ -36,8 +36,10 @@ pub(super) fn filter(is_server: bool, logs_files: bool) -> BpfProgram {
         libc::SYS_getsockopt,
         libc::SYS_restart_syscall,
     ];
-    // A traced server has no seed and, being written in Go, no socket timeouts.
+    // A traced server has no seed and, being written in Go, no socket timeouts and no Abseil.
     let input = [
+        libc::SYS_open,
+        libc::SYS_openat,
         libc::SYS_read,
         libc::SYS_readv,
         libc::SYS_recvfrom,
@@ -104,6 +106,8 @@ impl State {
             libc::SYS_read | libc::SYS_readv | libc::SYS_recvfrom | libc::SYS_recvmsg => {
                 self.on_input(tracee, call)
             }
+            libc::SYS_open => Ok(frequency::on_open(tracee, first)),
+            libc::SYS_openat => Ok(frequency::on_open(tracee, second)),
             libc::SYS_restart_syscall => self.restart_wait(tracee, call),
             _ => self.on_timed_call(tracee, call),
         }

@@ -13,7 +13,7 @@ use nix::unistd::Pid;
 
 use super::state::{State, Thread};
 use super::tracee::{Action, Failure, Outcome, Tracee};
-use super::{WAKE_SIGNAL, lock};
+use super::{WAKE_SIGNAL, frequency, lock};
 use crate::sys::tracing::{deliver, next_event};
 
 const OPTIONS: Options = Options::PTRACE_O_EXITKILL
@@ -119,6 +119,10 @@ impl State {
             Some(wait) => Some(self.end_wait(tracee, wait, result)?),
             None if call.number == libc::SYS_connect => {
                 self.check_connect(tracee, call, result == 0)?
+            }
+            None if [libc::SYS_open, libc::SYS_openat].contains(&call.number) => {
+                frequency::fill(tracee, result);
+                Some(result)
             }
             None => Some(result),
         };

@@ -7,6 +7,7 @@
 mod calls;
 mod events;
 mod files;
+mod frequency;
 mod go;
 mod page;
 mod sockets;
