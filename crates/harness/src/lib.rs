@@ -83,7 +83,7 @@ fn test(
     _: &mut dyn FnMut(Update),
 ) -> Result<findings::Findings> {
     Err(Error::new(
-        "`fencepost test` needs Linux with glibc 2.30 or later on x86-64 or AArch64, because it preloads a virtual clock \
-         and reads /proc; run it in a container such as `rust:1-bookworm`",
+        "this build lacks the virtual clock of `fencepost test`. It needs Linux with glibc 2.30 or later on x86-64 or \
+         AArch64, and a compiler for C23: use a released binary for Linux, or build Fencepost there with GCC 16 as `cc`",
     ))
 }
