@@ -6,7 +6,7 @@ cd "$(dirname "$0")/${1:?name a directory: kafka or hdfs}"
 
 rm -rf build
 mvn -q -B -DoutputDirectory=build/lib org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
-javac -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp 'build/lib/*' -d build/classes ./*.java
+javac --release 25 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp 'build/lib/*' -d build/classes ./*.java
 jar --create --file build/programs.jar -C build/classes .
 printf '%s\n' "$PWD"/build/programs.jar "$PWD"/build/lib/*.jar >build/jars
 

@@ -32,7 +32,7 @@ build_java() {
     rm -rf "$jars"
     MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -q -B -f "$source/java" -DoutputDirectory="$jars" \
         ${release:+"-Dcurator-recipes=$release"} org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
-    javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$scratch/classes" "$source"/java/*.java
+    javac --release 25 -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$scratch/classes" "$source"/java/*.java
     jar cf "$jars/workers.jar" -C "$scratch/classes" .
     # An archive of classes is valid only while the jars keep their times.
     touch -d "@$(stat -L -c %Y "$source"/java/*.{java,xml} | sort -n | tail -1)" "$jars"/*.jar

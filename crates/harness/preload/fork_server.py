@@ -7,7 +7,6 @@ If FENCEPOST_IMPORT_LOG names a file, each child adds the installed modules that
 FENCEPOST_IMPORTS, and imports them too.
 
 Standard input is a socket. Each byte that arrives starts the worker, and its exit status is sent back as a line.
-This file must run on Python 3.6.
 """
 
 import ast
@@ -67,7 +66,7 @@ def warm_up() -> None:
     "localhost".encode("idna")
     metadata = sys.modules.get("importlib.metadata")
     if metadata:
-        version = vars(metadata)["version"] = functools.lru_cache(maxsize=None)(metadata.version)
+        version = vars(metadata)["version"] = functools.cache(metadata.version)
         for name in [name for name, it in sys.modules.copy().items() if "." not in name and hasattr(it, "__path__")]:
             with contextlib.suppress(Exception):
                 version(name)
@@ -142,8 +141,7 @@ def main() -> None:
     if threading.active_count() > 1:
         sys.exit("An import starts a thread, which a fork would lose. Leave out --fork.")
     # Keeps the garbage collector from copying the pages of the imported modules.
-    if hasattr(gc, "freeze"):
-        gc.freeze()
+    gc.freeze()
     if log:
         sys.meta_path.insert(0, ImportLog(log))
     serve()

@@ -110,7 +110,7 @@ const JAVA: Runtime = Runtime {
     next_steps: &[
         (
             "Build it:",
-            "javac -XDstringConcat=inline -d {stem} {file} FencepostJob.java",
+            "javac --release 25 -XDstringConcat=inline -d {stem} {file} FencepostJob.java",
         ),
         (
             "Test it:",
@@ -132,7 +132,7 @@ const RUST: Runtime = Runtime {
         include_str!("../templates/fencepost_job.rs"),
     ),
     next_steps: &[
-        ("Build it:", "rustc --edition 2021 {file}"),
+        ("Build it:", "rustc --edition 2024 {file}"),
         ("Test it:", "fencepost test -- ./{stem}"),
     ],
     settings: &[],

@@ -1,7 +1,5 @@
 """The worker contract of `fencepost test`: rounds, retries, the work, a lost lock, cancellation and shutdown."""
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import os

@@ -5,7 +5,7 @@ cd "$(dirname "$0")"
 
 rm -rf build
 mvn -q -B -DoutputDirectory=build/lib org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
-javac -Xlint:all,-classfile,-path -Werror -cp 'build/lib/*' -d build/classes ./*.java
+javac --release 25 -Xlint:all,-classfile,-path -Werror -cp 'build/lib/*' -d build/classes ./*.java
 (cd build && echo 'Class-Path: ' && printf '  %s\n' lib/*.jar) >build/manifest
 jar --create --file build/shop.jar --main-class shop.Shop --manifest build/manifest application.properties -C build/classes .
 

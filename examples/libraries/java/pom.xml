@@ -6,8 +6,8 @@
   <version>1</version>
   <properties>
     <curator-recipes>5.9.0</curator-recipes>
-    <redisson>4.8.0</redisson>
-    <shedlock-provider-jdbc-template>7.10.1</shedlock-provider-jdbc-template>
+    <redisson>4.9.0</redisson>
+    <shedlock-provider-jdbc-template>7.12.0</shedlock-provider-jdbc-template>
     <postgresql>42.7.15</postgresql>
   </properties>
   <dependencies>

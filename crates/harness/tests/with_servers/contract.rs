@@ -144,15 +144,6 @@ fn a_worker_that_fails_in_another_protocol_is_told_so() {
 }
 
 #[test]
-#[ignore = "needs Python"]
-fn the_fork_server_has_the_syntax_of_python_3_6() {
-    let source = include_str!("../../preload/fork_server.py");
-    let parse = "import ast, sys; ast.parse(sys.argv[1], feature_version=(3, 6))";
-    let status = Command::new("python3").args(["-c", parse, source]).status();
-    assert!(status.unwrap().success() && !source.contains("__future__"));
-}
-
-#[test]
 #[ignore = "needs Redis and Python"]
 fn a_worker_that_does_not_wait_for_the_lock_makes_the_test_unknown() {
     for (habit, start) in [

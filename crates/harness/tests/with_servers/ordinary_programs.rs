@@ -105,7 +105,7 @@ fn keys_can_hold_a_process_id_or_a_random_value() {
 #[test]
 #[ignore = "needs Redis and Node"]
 fn the_uuids_of_node_follow_the_seed() {
-    let node = "node -p 'require(`crypto`).randomUUID()'";
+    let node = "node -p 'require(`crypto`).randomUUID() + require(`crypto`).randomUUIDv7()'";
     let lines =
         format!("a=$({node}); b=$({node}); test $a != $b; $redis MSET n 1 id $a; sleep 9999");
     let file = script(":", &lines);

@@ -140,7 +140,7 @@ fn rust_threads() {
     check(
         ["worker.rs", "fencepost_job.rs"],
         &edits,
-        Some("rustc --edition 2021 -D warnings worker.rs"),
+        Some("rustc --edition 2024 -D warnings worker.rs"),
         "$/worker",
     );
 }
