@@ -20,7 +20,7 @@ const MANUAL: &[&str] = &[
 ];
 
 /// The limits of a check that an editor starts.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 const MAX_MEMORY: usize = 2 << 30;
 
 /// Run the language server, for editors

@@ -220,9 +220,7 @@ impl Inputs {
             .filter(|it| old.get(*it) != new.get(*it))
             .partition(|it| old.contains_key(*it) && new.contains_key(*it));
         let changed = if edited.is_empty() { others } else { edited };
-        let relative = changed
-            .iter()
-            .map(|it| it.strip_prefix(&self.base).unwrap_or(it));
+        let relative = changed.iter().map(|it| it.trim_prefix(&self.base));
         relative.map(|it| it.display().to_string()).collect()
     }
 }

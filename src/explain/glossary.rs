@@ -29,10 +29,7 @@ pub(super) fn terms() -> Vec<Term> {
 }
 
 fn from_row(row: &str) -> Option<Term> {
-    let (names, meaning) = row
-        .strip_prefix("| ")?
-        .strip_suffix(" |")?
-        .split_once(" | ")?;
+    let (names, meaning) = row.strip_circumfix("| ", " |")?.split_once(" | ")?;
     Some(Term {
         names: names.split(", ").map(as_name).collect(),
         meaning: meaning.to_owned(),

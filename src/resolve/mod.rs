@@ -93,7 +93,7 @@ fn from_catalogue(name: &str) -> Result<ModelFile, Vec<SpecError>> {
 }
 
 fn not_found(name: &str) -> SpecError {
-    let stem = name.strip_suffix(".toml").unwrap_or(name);
+    let stem = name.trim_suffix(".toml");
     let stem = stem.rsplit(['/', '\\']).next().unwrap_or(stem);
     SpecError::new(format!("there is no model {}", quoted(name)))
         .note("there is neither a file nor a directory of this name")

@@ -146,7 +146,6 @@ macro_rules! actor_names {
                 .duplicates(Limit::Unlimited)
                 .reordering()
                 .crashes([0], 1)
-                .crashes_before_saves()
                 .drift([0], 1)
                 .events(event)
                 .quorum(2)

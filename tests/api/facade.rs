@@ -1,5 +1,6 @@
 //! The documented API, used as a downstream test would use it.
 
+use std::assert_matches;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
@@ -81,7 +82,7 @@ fn no_assertion_passes_after_a_limit() {
         checker().cancel_on(Arc::new(true.into())),
     ] {
         let report = checker.run().unwrap();
-        assert!(matches!(report.verdict(LostUpdate), Verdict::Unknown(_)));
+        assert_matches!(report.verdict(LostUpdate), Verdict::Unknown(_));
         assert_eq!(accepted(&report, LostUpdate), [false; 3]);
         assert!(panic_message(|| report.assert_passed()).is_some());
     }
@@ -91,7 +92,7 @@ fn no_assertion_passes_after_a_limit() {
 fn no_assertion_passes_on_an_unchecked_property() {
     let report = guide("reads").property(GrantOverlap).run().unwrap();
     for property in [LostUpdate, DuplicateEffect] {
-        assert!(matches!(report.verdict(property), Verdict::NotChecked(_)));
+        assert_matches!(report.verdict(property), Verdict::NotChecked(_));
         assert_eq!(accepted(&report, property), [false; 3]);
     }
 }
@@ -99,7 +100,7 @@ fn no_assertion_passes_on_an_unchecked_property() {
 #[test]
 fn no_assertion_passes_on_a_vacuous_proof() {
     let report = lock("refuse if owner is nobody", "").run().unwrap();
-    assert!(matches!(report.verdict(GrantOverlap), Verdict::Vacuous(_)));
+    assert_matches!(report.verdict(GrantOverlap), Verdict::Vacuous(_));
     assert_eq!(accepted(&report, GrantOverlap), [false; 3]);
     assert!(!report.passed());
 }

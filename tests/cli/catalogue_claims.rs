@@ -197,7 +197,7 @@ fn three_clients(model: &str, claim: &Value) -> Vec<String> {
     let mut settings = vec!["clients=3".to_string()];
     if has_any_pause {
         let mut lines = catalogue::text(model).unwrap().lines();
-        let client = lines.find_map(|it| it.strip_prefix("[client.")?.strip_suffix(']'));
+        let client = lines.find_map(|it| it.strip_circumfix("[client.", ']'));
         settings.push(format!("client.{}.pace=any", client.unwrap()));
         settings.push("adversary.pauses=none".to_string());
         // A slow client handles notices promptly, but a paused one does not.

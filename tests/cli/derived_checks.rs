@@ -140,7 +140,7 @@ fn the_proof_of_the_rule_and_the_fix_come_before_the_faults() {
 #[ignore = "slow"]
 fn under_a_timeout_the_configured_rule_is_proved_before_the_check_and_only_once() {
     let timeout = Limits {
-        time: Some(std::time::Duration::from_secs(3600)),
+        time: Some(std::time::Duration::from_hours(1)),
         ..Limits::default()
     };
     let [early, late] =

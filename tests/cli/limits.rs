@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+use std::assert_matches;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
@@ -158,7 +159,7 @@ fn a_signal_stops_every_subcommand_with_partial_results() {
                 printed.contains(expected),
                 "{arguments:?} {sent}: {printed}"
             );
-            assert!(matches!(output.status.code(), Some(1 | 3)), "{printed}");
+            assert_matches!(output.status.code(), Some(1 | 3), "{printed}");
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Counterexamples saved as schedules, and schedules with a `path`.
 
+use std::assert_matches;
 use std::fs;
 use std::path::Path;
 use std::process::Output;
@@ -27,8 +28,9 @@ pub(super) fn round_trip(arguments: &[&str]) -> usize {
             ]
             .concat(),
         );
-        assert!(
-            matches!(output.status.code(), Some(0 | 1)),
+        assert_matches!(
+            output.status.code(),
+            Some(0 | 1),
             "{arguments:?}: {}",
             stderr(&output)
         );

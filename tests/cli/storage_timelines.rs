@@ -72,7 +72,10 @@ fn assert_one_story(arguments: &str) -> String {
     let rows = rows(&lines);
     let times = rows.iter().map(|row| &row[0]);
     let times = Vec::from_iter(times.filter(|time| time.ends_with('s')));
-    assert!(times.windows(2).all(|pair| pair[0] != pair[1]), "{text}");
+    assert!(
+        times.array_windows().all(|[one, next]| one != next),
+        "{text}"
+    );
     let first_holder = rows.iter().find_map(|row| {
         row.iter()
             .position(|cell| cell.starts_with("takes the lock"))
@@ -263,9 +266,9 @@ fn cause_with_shown_times(arguments: &str) -> String {
     let report = stdout(&run(&format!("check {arguments}"))).replace('\u{a0}', " ");
     let cause = field(&report, "Cause").expect(&report);
     let (timeline, _) = report.split_once("Browse it").expect(&report);
-    for words in words_of(&cause).windows(3) {
-        if ["at", "from", "to"].contains(&words[0]) && words[1].parse::<f64>().is_ok() {
-            let time = format!("{} {}", words[1], words[2].trim_end_matches([',', '.']));
+    for [before, number, unit] in words_of(&cause).array_windows() {
+        if ["at", "from", "to"].contains(before) && number.parse::<f64>().is_ok() {
+            let time = format!("{number} {}", unit.trim_end_matches([',', '.']));
             let is_shown = [format!("\n{time} "), format!(" {time}")];
             assert!(
                 is_shown.iter().any(|text| timeline.contains(text)),

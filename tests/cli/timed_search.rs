@@ -128,12 +128,12 @@ fn timers_of_one_clock_drift_together_up_to_the_threshold() {
 fn a_margin_follows_its_counterexample_to_the_edge() {
     let report = json("margin redis-single pause --variant defaults --property lost-update");
     let points = report["points"].as_array().unwrap();
-    let edge = points
-        .windows(2)
-        .find(|it| it[0]["verdict"] != it[1]["verdict"])
+    let [before, after] = points
+        .array_windows()
+        .find(|[one, next]| one["verdict"] != next["verdict"])
         .unwrap();
     let value = |point: &Value| point["value"].as_i64().unwrap();
-    assert_eq!(value(&edge[1]) - value(&edge[0]), 1_000_000);
+    assert_eq!(value(after) - value(before), 1_000_000);
     // Halving alone takes 13 checks after the 4 that enclose the edge.
     assert!(points.len() <= 12, "{points:?}");
 }

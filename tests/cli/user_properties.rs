@@ -1,5 +1,6 @@
 //! User properties in every command, report format and entry point.
 
+use std::assert_matches;
 use std::fs;
 use std::process::Output;
 
@@ -329,10 +330,7 @@ fn the_facade_accepts_user_property_names() {
     two.assert_passed();
     two.assert_holds("full");
     assert!(two.assert_violated("reused").cycle_start().is_some());
-    assert!(matches!(
-        two.verdict(Property::GrantOverlap),
-        Verdict::NotChecked(_)
-    ));
+    assert_matches!(two.verdict(Property::GrantOverlap), Verdict::NotChecked(_));
     one.assert_proved("exclusive");
     assert_eq!(one.verdict("full"), Verdict::Unreachable(Vec::new()));
     assert!(!checker.run().unwrap().passed());

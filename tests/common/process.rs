@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 /// How long a test waits for another process. It only keeps a hung test from blocking the suite.
-pub(crate) const WATCHDOG: Duration = Duration::from_secs(120);
+pub(crate) const WATCHDOG: Duration = Duration::from_mins(2);
 
 /// The `fencepost` command with these arguments and without colour.
 pub(crate) fn command(arguments: &[&str]) -> Command {

@@ -115,7 +115,7 @@ fn every_system_accepts_a_third_client() {
     for name in sample(systems) {
         let mut lines = catalogue::text(&name).unwrap().lines();
         let client = lines
-            .find_map(|line| line.strip_prefix("[client.")?.strip_suffix(']'))
+            .find_map(|line| line.strip_circumfix("[client.", ']'))
             .unwrap();
         let three = Override::parse(&format!("client.{client}.copies=3")).unwrap();
         let model = catalogue::get(&name)

@@ -1,5 +1,6 @@
 //! Analyses have the oracle confirm the counterexamples of an engine, as a check does.
 
+use std::assert_matches;
 use std::sync::atomic::AtomicBool;
 
 use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError};
@@ -55,6 +56,6 @@ fn the_study_confirms_its_counterexamples() {
         .compute(&options, &searches)
         .err()
         .unwrap();
-    assert!(matches!(error, StudyError::Defect(_)));
+    assert_matches!(error, StudyError::Defect(_));
     assert!(error.to_string().contains("does not confirm"), "{error}");
 }

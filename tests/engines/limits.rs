@@ -166,7 +166,7 @@ fn earlier_usage_counts_against_shared_limits() {
     let all = fast(&model, &Limits::default(), 1).statistics.states;
     let mut limits = Limits {
         states: Some(2 * all),
-        time: Some(Duration::from_secs(3600)),
+        time: Some(Duration::from_hours(1)),
         ..Limits::default()
     }
     .begun();

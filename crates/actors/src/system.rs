@@ -73,7 +73,7 @@ impl<A: Checkable> System<A> {
             repairs: BTreeMap::new(),
             max_states: Limit::AtMost(2_000_000),
             max_in_flight: 16,
-            timeout: Limit::AtMost(Duration::from_secs(300)),
+            timeout: Limit::AtMost(Duration::from_mins(5)),
         };
         System {
             actors: Vec::new(),
@@ -199,11 +199,6 @@ impl<A: Checkable> System<A> {
         count: impl Into<Limit<u32>>,
     ) -> Self {
         self.fault(FaultKind::Crash(indices(actors)), count.into())
-    }
-
-    /// Changes nothing, since [`crashes`](Self::crashes) includes the crash between a `send` and a `save`.
-    pub fn crashes_before_saves(self) -> Self {
-        self
     }
 
     /// Lets each timer of these actors fire early or late, by up to `percent` of its duration.

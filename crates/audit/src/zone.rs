@@ -62,7 +62,7 @@ fn numeric(text: &str) -> Option<Offset> {
                     },
             );
         }
-        (rest, width) = (after.strip_prefix(':').unwrap_or(after), 2);
+        (rest, width) = (after.trim_prefix(':'), 2);
     }
     None
 }

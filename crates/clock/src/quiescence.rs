@@ -15,7 +15,7 @@ use super::thread_files::ThreadFiles;
 /// The processor time that one step may take. A worker's start is one step.
 pub const PROCESSOR_LIMIT: Duration = Duration::from_secs(10);
 /// The real time that one step may take.
-pub const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
+pub const REAL_TIME_LIMIT: Duration = Duration::from_mins(2);
 const SHORTEST_NAP: Duration = Duration::from_micros(50);
 const LONGEST_NAP: Duration = Duration::from_millis(2);
 const NAPS_PER_SCAN: usize = 30;

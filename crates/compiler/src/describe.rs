@@ -54,7 +54,7 @@ impl Compiled {
         let slots = (0u16..).zip(self.slots()).map(|(at, slot)| DescribedSlot {
             name: slot.name.clone(),
             values: u32::from(slot.most) + 1,
-            bits: 16 - slot.most.leading_zeros(),
+            bits: slot.most.bit_width(),
             owner: slot.owner,
             meaning: slot.meaning,
             is_derived: derived.contains(&at),

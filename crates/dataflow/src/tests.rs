@@ -4,7 +4,7 @@ use std::time::Duration;
 use crate::{Dataflow, Event, Payload};
 
 const SHORT: Duration = Duration::from_millis(50);
-const LONG: Duration = Duration::from_secs(60);
+const LONG: Duration = Duration::from_mins(1);
 
 fn pair() -> (Dataflow, Dataflow) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();

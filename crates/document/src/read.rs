@@ -87,7 +87,7 @@ fn bytes(
     start.read_to_end(&mut bytes).map_err(unreadable)?;
     if start.limit() == 0 {
         if !may_be_longer(&bytes) {
-            let kind = what.strip_prefix("the ").unwrap_or(what);
+            let kind = what.trim_prefix("the ");
             let is_vowel = kind.starts_with(['a', 'e', 'i', 'o']);
             let article = if is_vowel { "an" } else { "a" };
             return Err(failed("is longer than 1 MiB").help([format!("is it {article} {kind}?")]));

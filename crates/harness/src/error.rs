@@ -56,6 +56,6 @@ impl From<SpecError> for Error {
 impl From<Vec<SpecError>> for Error {
     fn from(errors: Vec<SpecError>) -> Error {
         let text = Vec::from_iter(errors.iter().map(SpecError::to_string)).join("\n\n");
-        Error::new(text.strip_prefix("error: ").unwrap_or(&text))
+        Error::new(text.trim_prefix("error: "))
     }
 }

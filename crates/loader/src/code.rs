@@ -167,7 +167,7 @@ fn content(string: &Location) -> Range<usize> {
     let Some((quotes, rest)) = quoted else {
         return span;
     };
-    let content = rest.strip_suffix(quotes).unwrap_or(rest);
+    let content = rest.trim_suffix(quotes);
     // TOML drops a newline directly after the opening quotes.
     let newline = match quotes.len() {
         3 if content.starts_with("\r\n") => 2,
@@ -206,7 +206,7 @@ pub(crate) fn names(code: &str) -> impl Iterator<Item = (usize, &str)> {
     let lines = code.lines().filter_map(|line| line.split('#').next());
     let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
     let names = lines.flat_map(move |line| line.split(is_separator));
-    names.map(move |name| (name.as_ptr().addr() - code.as_ptr().addr(), name))
+    names.filter_map(|name| Some((code.substr_range(name)?.start, name)))
 }
 
 #[cfg(test)]

@@ -121,9 +121,9 @@ impl<'a> Relation<'a> {
 
     pub(super) fn holds(&self, parameters: &mut [Parameter]) -> Result<bool, EvalError> {
         let mut holds = true;
-        for (sides, sign) in self.sides.windows(2).zip(&self.signs) {
-            let left = evaluate(&sides[0], parameters, Amount::apply)?;
-            let right = evaluate(&sides[1], parameters, Amount::apply)?;
+        for ([left, right], sign) in self.sides.array_windows().zip(&self.signs) {
+            let left = evaluate(left, parameters, Amount::apply)?;
+            let right = evaluate(right, parameters, Amount::apply)?;
             let difference = left.apply("-", right);
             let difference =
                 difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;

@@ -205,7 +205,7 @@ fn of_fault(
             .iter()
             .filter(|(_, value)| matches!(value, Meaning::Written(flag) if flag == "false"));
         winners.extend(exempt.filter_map(|(key, _)| {
-            let client = key.strip_prefix("client.")?.strip_suffix(".pausable")?;
+            let client = key.strip_circumfix("client.", ".pausable")?;
             Some((key.clone(), client.to_owned()))
         }));
     }

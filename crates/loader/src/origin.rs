@@ -11,7 +11,7 @@ const IN_FULL: &str = " (in full)";
 
 /// The file path of an origin; for a catalogue model, its path in the repository.
 pub fn path_of(origin: &str) -> &str {
-    origin.strip_suffix(BUILT_IN).unwrap_or(origin)
+    origin.trim_suffix(BUILT_IN)
 }
 
 /// Whether the text is part of Fencepost, and no file on disk.

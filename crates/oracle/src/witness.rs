@@ -5,7 +5,6 @@ use fencepost_semantics::interpreter::signal::Agent;
 
 /// A client's lease, grant or belief.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Claim {
     /// The client.
     pub client: ClientId,
@@ -21,7 +20,6 @@ pub struct Claim {
 
 /// A read, write, release, effect, `hold` or `serve`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Action {
     /// The client that caused it.
     pub client: ClientId,
@@ -35,7 +33,6 @@ pub struct Action {
 
 /// Claims that are in force together and exclude each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Conflict {
     /// The claim that began last.
     pub new: Claim,
@@ -45,7 +42,6 @@ pub struct Conflict {
 
 /// The use of a version that is no longer current.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OutdatedUse {
     /// The protected value.
     pub data: DataId,
@@ -65,7 +61,6 @@ pub struct OutdatedUse {
 
 /// A lock that clients request throughout a loop.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Contention {
     /// The lock.
     pub lock: LockId,
@@ -80,7 +75,6 @@ pub struct Contention {
 
 /// A client that is passed over throughout a loop.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Starvation {
     /// The client.
     pub client: ClientId,

@@ -188,6 +188,8 @@ fn classify(result: Result<()>, missed_timer: Option<String>, is_race: bool) -> 
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -201,7 +203,7 @@ mod tests {
             classify(mismatch(), late(), false),
             classify(mismatch(), None, true),
         ] {
-            assert!(matches!(result, Err(Error::Inconclusive(_))));
+            assert_matches!(result, Err(Error::Inconclusive(_)));
         }
         let failure = || Err(Error::request("interrupted system call"));
         assert_eq!(classify(failure(), None, false), failure());

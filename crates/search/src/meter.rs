@@ -16,7 +16,6 @@ use crate::threads::lock;
 
 /// What some searches have done.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Work {
     /// Calls of an engine.
     pub searches: u64,
@@ -117,7 +116,6 @@ pub enum End {
 
 /// One call of an engine.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Entry {
     /// Why it was needed.
     pub reason: &'static str,

@@ -16,7 +16,6 @@ use crate::{Limits, Task};
 
 /// The variables of a model, by the number of values that they take.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Size {
     /// Each variable that changes, with its estimated number of values. The largest come first.
     pub variables: Vec<(String, usize)>,

@@ -20,7 +20,6 @@ use crate::{Trace, changes, variables};
 
 /// The code and data of one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct StepDetails {
     /// The line that stands for the step: its call, or else its first effect. `None` if it executes no code.
     pub line: Option<SourceLine>,
@@ -34,7 +33,6 @@ pub struct StepDetails {
 
 /// A line of a model's code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct SourceLine {
     /// An index into the model's sources.
     pub source: u16,
@@ -50,7 +48,6 @@ pub struct SourceLine {
 
 /// A request at the servers where it has the same outcome. Displays as `lock.acquire(s = 0) on 1, 2: refused`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct CallDetails {
     /// `lock.acquire`.
     pub operation: String,
@@ -64,7 +61,6 @@ pub struct CallDetails {
 
 /// A name and its value. Displays as `name = value`, or as `name: old → value`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Binding {
     /// The name.
     pub name: String,

@@ -251,7 +251,7 @@ fn table(rows: Vec<Vec<String>>) -> Vec<String> {
             .unwrap_or(0)
     };
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let widths: Vec<_> = (0..columns).map(width).collect();
+    let widths = Vec::from_fn(columns, width);
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths);
         let cells = cells.map(|(text, width)| padded(text, *width));

@@ -85,7 +85,6 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
 
 /// A step with, in a timed trace, its time as text.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct StepWithTime {
     #[serde(skip_serializing_if = "Option::is_none")]
     time: Option<String>,

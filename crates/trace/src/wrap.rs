@@ -39,7 +39,7 @@ pub fn fill(text: &str, options: Options<'_>) -> String {
     });
     let text = Vec::from_iter(parts).join("`");
     let starts_interval = |word: &str| {
-        let bound = word.strip_prefix('[').and_then(|it| it.strip_suffix(','));
+        let bound = word.strip_circumfix('[', ',');
         bound.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))
     };
     let words = text

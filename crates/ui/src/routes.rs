@@ -174,7 +174,7 @@ impl<M: Model> Debug for Routes<M> {
 }
 
 fn indices(path: &str) -> Result<Vec<usize>, Refusal> {
-    let mut parts = path.strip_suffix('/').unwrap_or(path).split('/');
+    let mut parts = path.trim_suffix('/').split('/');
     parts
         .next()
         .filter(|first| first.is_empty())

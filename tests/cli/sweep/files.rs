@@ -1,5 +1,6 @@
 //! The SVG, PNG, CSV and JSON files of a sweep, which are written atomically.
 
+use std::assert_matches;
 use std::path::Path;
 
 use serde_json::Value;
@@ -12,7 +13,7 @@ fn written(option: &str, arguments: &[&str]) -> Vec<u8> {
     let path = directory.path().join("file");
     let file = [option, path.to_str().unwrap()];
     let output = fencepost(&[&["sweep"], arguments, &file].concat());
-    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+    assert_matches!(output.status.code(), Some(0 | 1), "{output:?}");
     assert!(
         stdout(&output).contains("Sweep of"),
         "the grid is still shown"

@@ -99,7 +99,7 @@ fn assert_matches_local(task: &Task, engine: Fast, processes: usize) {
     let alone = one_pass(&engine, task, &Limits::default()).expect("no runtime error");
     let hosts = hosts(processes);
     let member = |process| member(task.clone(), engine, cluster(&hosts, process));
-    let mut found = run_all((0..processes).map(member).collect()).into_iter();
+    let mut found = run_all(Vec::from_fn(processes, member)).into_iter();
     let first = found.next().expect("process 0");
     let outcome = first.expect("no failure").expect("the outcome");
     assert_eq!(outcome.statistics.states, alone.statistics.states);
@@ -363,7 +363,7 @@ fn connections_without_a_handshake_are_ignored() {
             return stream;
         }
     };
-    let connections: Vec<_> = (0..20).map(|_| connect()).collect();
+    let connections = Vec::from_fn(20, |_| connect());
     for mut browser in connections.iter().skip(10) {
         browser
             .write_all(b"GET / HTTP/1.1\r\n\r\n")

@@ -25,7 +25,7 @@ fn all(list: &Value, test: impl Fn(&Value) -> bool) -> bool {
 }
 
 fn has_type(value: &Value, ty: &str) -> bool {
-    if let Some(fields) = ty.strip_prefix('{').and_then(|it| it.strip_suffix('}')) {
+    if let Some(fields) = ty.strip_circumfix('{', '}') {
         let fields = split(fields, ',');
         let has = |field: &&str| {
             let (name, ty) = field.split_once(": ").unwrap();

@@ -51,7 +51,7 @@ impl Machine {
             Some(_) => Process::default(),
         };
         World {
-            actors: (0..actors).map(process).collect(),
+            actors: Vec::from_fn(actors, process),
             watchdogs: vec![Countdown::Never; self.watchdogs.len()],
             faults_left: self
                 .settings

@@ -155,8 +155,8 @@ impl<E> Bisection<'_, E> {
         }
         let points: Vec<_> = self.points.range(ends).map(|it| *it.0).collect();
         points
-            .windows(2)
-            .try_for_each(|it| self.bisect(it[0], it[1]))
+            .array_windows()
+            .try_for_each(|&[low, high]| self.bisect(low, high))
     }
 
     /// Checks a value inside an interval whose ends differ, and makes it one of the ends.

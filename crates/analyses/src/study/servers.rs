@@ -38,7 +38,7 @@ pub(super) fn render() -> Result<Body, StudyError> {
         "stale",
     ];
     let rows = runs.iter().zip(&outcomes).map(row).collect();
-    let same = outcomes.windows(2).all(|pair| pair[0] == pair[1]);
+    let same = outcomes.array_windows().all(|[one, next]| one == next);
     let commentary = if same {
         "Only the quorum changes. A majority protects from servers that fail or disagree, and here \
          none does: every answer was right when it was given, and grew old in a client that was not \

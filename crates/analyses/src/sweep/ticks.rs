@@ -6,7 +6,11 @@ pub(super) type Tick = (usize, u16);
 /// Prefers round values, plus the first value if it fits. `fits` tests whether two labels can be adjacent.
 pub(super) fn pick(values: &[u16], fits: impl Fn(Tick, Tick) -> bool) -> Vec<Tick> {
     let ticks = || (0..).zip(values.iter().copied());
-    let apart = |picked: &[Tick]| picked.windows(2).all(|pair| fits(pair[0], pair[1]));
+    let apart = |picked: &[Tick]| {
+        picked
+            .array_windows()
+            .all(|&[left, right]| fits(left, right))
+    };
     let round =
         |unit: u16| -> Vec<Tick> { ticks().filter(|(_, value)| value % unit == 0).collect() };
     let by_value = ROUND

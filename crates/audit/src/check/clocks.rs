@@ -239,7 +239,11 @@ fn positions(records: &[Record]) -> Option<Vec<u32>> {
     let numbered = (0..).zip(records).map(|(id, it)| Some((it.seq()?, id)));
     let mut order: Vec<(u64, Id)> = numbered.collect::<Option<_>>()?;
     order.sort_unstable();
-    if order.is_empty() || order.windows(2).any(|it| it[0].0 == it[1].0) {
+    if order.is_empty()
+        || order
+            .array_windows()
+            .any(|[(one, _), (next, _)]| one == next)
+    {
         return None;
     }
     let mut positions = vec![0; records.len()];

@@ -144,12 +144,14 @@ impl<'a> Collector<'a> {
     /// Whether two events share a `seq`, which then cannot be trusted to order them. Also warns if it contradicts their times.
     pub(super) fn repeats_seq(&mut self, mut numbered: Vec<(u64, Id)>) -> bool {
         numbered.sort_unstable();
-        let repeated = numbered.windows(2).find(|it| it[0].0 == it[1].0);
+        let repeated = numbered
+            .array_windows()
+            .find(|[(one, _), (next, _)]| one == next);
         if repeated.is_none() {
             self.compare_with_times(numbered.iter().map(|it| it.1));
         }
         repeated
-            .inspect(|it| self.unmatched(Unmatched::Seq, it[1].1))
+            .inspect(|[_, (_, id)]| self.unmatched(Unmatched::Seq, *id))
             .is_some()
     }
 

@@ -29,8 +29,11 @@ pub(super) fn tokens(lock: &Lock, found: &mut Collector<'_>) -> bool {
     };
 
     issued.sort_by_key(|it| (it.1, it.0.seq, it.0.latest, it.2));
-    for pair in issued.windows(2).filter(|it| it[0].1 == it[1].1) {
-        report(Verdict::Violated, pair[0], pair[1]);
+    for &[old, new] in issued
+        .array_windows()
+        .filter(|[(_, old, _), (_, new, _)]| old == new)
+    {
+        report(Verdict::Violated, old, new);
     }
     if issued.iter().all(|it| it.0.seq.is_some()) {
         let highest = PrefixMax::new(issued.iter().map(|it| (it.0.seq, it.1, *it)));

@@ -22,8 +22,11 @@ pub(super) fn measure(
             found.measure(kind, expiry.since(timeline.end(event)), event);
         }
     };
-    for pair in leases.windows(2).filter(|it| it[0].grant == it[1].grant) {
-        measure(NearMissKind::RenewalSlack, expiry(&pair[0]), pair[1].event);
+    for [old, new] in leases
+        .array_windows()
+        .filter(|[old, new]| old.grant == new.grant)
+    {
+        measure(NearMissKind::RenewalSlack, expiry(old), new.event);
     }
     let expiries = PrefixMax::new(leases.iter().filter_map(|it| {
         let key = (it.grant, timeline.end(it.event));

@@ -116,8 +116,9 @@ pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>
     }
     let mut grants = Vec::from_iter(lock.grants.iter().map(|grant| grant.event));
     grants.sort_by_key(|id| timeline.start(*id));
-    let is_change = |pair: &&[Id]| timeline.client_name(pair[0]) != timeline.client_name(pair[1]);
-    if let Some(&[old, new]) = grants.windows(2).find(is_change) {
+    let is_change =
+        |&&[old, new]: &&[Id; 2]| timeline.client_name(old) != timeline.client_name(new);
+    if let Some(&[old, new]) = grants.array_windows().find(is_change) {
         let [first, second] = [old, new].map(|id| timeline.client(id));
         let advice = if lock.has_calls {
             "Log the releases too, or give the length of a lease with `--ttl`"
@@ -160,8 +161,7 @@ fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
         );
     }
     if timeline.history.logs_only_holds {
-        for pair in spans.windows(2) {
-            let (old, new) = (&pair[0], &pair[1]);
+        for [old, new] in spans.array_windows() {
             if let Some(evidence) = unlogged_overlap(timeline, old, new) {
                 found.add(property, Verdict::Possible, new.first, || evidence);
             }

@@ -13,8 +13,8 @@ pub(super) fn order(timeline: &Timeline<'_>, default_ttl: Option<Nanos>, events:
     let interval = |id: Id| (timeline.start(id), timeline.end(id));
     let steps = || {
         events
-            .windows(2)
-            .filter(|it| interval(it[0]) != interval(it[1]))
+            .array_windows()
+            .filter(|&&[one, next]| interval(one) != interval(next))
     };
     let count = steps().count();
     if count + 1 == events.len() {

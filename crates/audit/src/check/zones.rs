@@ -28,8 +28,7 @@ pub(super) fn find(lock: &Lock, found: &mut Collector<'_>) -> BTreeMap<Name, usi
 /// A candidate that waits for a free lock soon gets it.
 fn waits(holds: &[&Span], found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    for pair in holds.windows(2) {
-        let (old, new) = (pair[0], pair[1]);
+    for &[old, new] in holds.array_windows() {
         // A leader that logs neither renewals nor an end may lead in silence.
         let is_silent = old.from == old.until && !old.has_end(timeline);
         let free_since = old.possible(timeline).until.time;

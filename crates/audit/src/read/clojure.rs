@@ -53,7 +53,7 @@ pub(super) fn to_edn(mut text: &str, line: u32) -> Result<String, BadLine> {
             }
         } else if token != "#" || !text.starts_with('"') {
             // `##NaN` becomes a symbol, and a regular expression a string.
-            output.push_str(token.strip_prefix("##").unwrap_or(token));
+            output.push_str(token.trim_prefix("##"));
         }
     }
     Ok(output)

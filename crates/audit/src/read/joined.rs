@@ -114,7 +114,7 @@ impl<'a> Sequel<'a> {
     /// Nothing at the end of a line.
     fn of(text: &'a str, clock: usize) -> Option<Sequel<'a>> {
         let after = &text[clock + CLOCK_LENGTH..];
-        let fraction = after.strip_prefix(['.', ',']).unwrap_or(after);
+        let fraction = after.trim_prefix(['.', ',']);
         let rest = fraction.trim_start_matches(|digit: char| digit.is_ascii_digit());
         let words = rest.trim_start_matches('Z');
         let words = &words[words.find(char::is_alphabetic)?..];

@@ -36,7 +36,7 @@ fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
     let bare = take_till(0.., |it: char| it.is_ascii_whitespace()).map(|it: &str| {
         match it.starts_with('"') {
             true => Scalar::Defective("missing its closing quote"),
-            false => Scalar::of_cell(it.strip_suffix(',').unwrap_or(it).into()),
+            false => Scalar::of_cell(it.trim_suffix(',').into()),
         }
     });
     if input.starts_with(char::is_alphanumeric)

@@ -99,7 +99,7 @@ pub(super) fn read(
     {
         let rows = reader.get_mut();
         let written = rows.text.trim_start_matches('\n');
-        let breaks = line_after(0, written.strip_suffix('\n').unwrap_or(written).as_bytes());
+        let breaks = line_after(0, written.trim_suffix('\n').as_bytes());
         let first = rows.line.saturating_sub(breaks);
         if written.trim_end().contains('\n') && written.matches('"').count() % 2 == 1 {
             return Err((first, "a cell is missing its closing quote".to_owned()));
@@ -145,7 +145,5 @@ fn value(cell: &str, delimiter: u8) -> Scalar<'_> {
 
 /// The reader keeps quotes that follow a space.
 fn unquoted(cell: &str) -> &str {
-    cell.strip_prefix('"')
-        .and_then(|it| it.strip_suffix('"'))
-        .unwrap_or(cell)
+    cell.strip_circumfix('"', '"').unwrap_or(cell)
 }

@@ -187,9 +187,8 @@ impl<'a, F: FnMut(Entries<'a>, u32) -> Result<(), BadLine>> Batch<'a, '_, F> {
             return Ok(false);
         };
         if !self.split(&item, depth + 1)? {
-            let (before, rest) = self
-                .text
-                .split_at(text.as_ptr().addr() - self.text.as_ptr().addr());
+            let range = self.text.substr_range(text).expect("a part of this text");
+            let (before, rest) = self.text.split_at(range.start);
             (self.text, self.line) = (rest, json::line_after(self.line, before.as_bytes()));
             item.0.extend(label.cloned());
             (self.add)(item, self.line)?;

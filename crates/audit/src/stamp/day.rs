@@ -86,7 +86,7 @@ impl Day {
             [] => return weekday.is_none().then(Day::default),
             // klog and glog put the level first.
             [word] => {
-                let digits = word.strip_prefix(['I', 'W', 'E', 'F']).unwrap_or(word);
+                let digits = word.trim_prefix(['I', 'W', 'E', 'F']);
                 let (rest, day) = digits.split_at_checked(digits.len().checked_sub(2)?)?;
                 let (year, month) = rest.split_at_checked(rest.len().checked_sub(2)?)?;
                 (year, month, day)

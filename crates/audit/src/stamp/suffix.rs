@@ -267,7 +267,7 @@ fn word_length(text: &str) -> Option<usize> {
 /// The year at the start of a text, unless another date starts with it.
 fn year(text: &str, years: &Range<i16>) -> Option<i16> {
     let (digits, after) = text.split_at_checked(4)?;
-    let next = after.strip_prefix(['-', '/', '.']).unwrap_or(after);
+    let next = after.trim_prefix(['-', '/', '.']);
     let year = digits.parse().ok().filter(|it| years.contains(it));
     year.filter(|_| !next.starts_with(char::is_alphanumeric))
 }

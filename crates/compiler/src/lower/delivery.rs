@@ -205,9 +205,9 @@ impl Builder<'_> {
             return serve(self);
         };
         let saved = self.when(duplicated.clone(), |b| {
-            for pair in tail[1..].windows(2).rev() {
-                b.when(b.get(pair[0].stage).gt(stage::FREE), |b| {
-                    b.move_message(&pair[0], &pair[1]);
+            for [from, to] in tail[1..].array_windows().rev() {
+                b.when(b.get(from.stage).gt(stage::FREE), |b| {
+                    b.move_message(from, to);
                 });
             }
             b.copy(message.slots.clone(), copy.slots.clone());

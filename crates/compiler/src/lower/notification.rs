@@ -118,8 +118,8 @@ impl<'a> Builder<'a> {
             .filter_map(|it| self.mailbox(client, *it))
             .collect();
         entries
-            .windows(2)
-            .for_each(|pair| self.copy(pair[1].slots(), pair[0].slots()));
+            .array_windows()
+            .for_each(|[entry, next]| self.copy(next.slots(), entry.slots()));
         self.reset(entries.last().into_iter().flat_map(|it| it.slots()));
         value
     }

@@ -57,7 +57,7 @@ pub(crate) struct Check {
 impl Server {
     /// What the names of its other variables start with.
     pub(crate) fn prefix(&self) -> &str {
-        self.variable.strip_suffix("_URL").unwrap_or(&self.variable)
+        self.variable.trim_suffix("_URL")
     }
 }
 

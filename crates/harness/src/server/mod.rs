@@ -42,8 +42,8 @@ use nix::unistd::{Pid, Uid, User};
 pub(crate) use self::directory::PrivateDirectory;
 use crate::error::{Error, Result, check_stop};
 
-const START_TIMEOUT: Duration = Duration::from_secs(120);
-const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_mins(2);
+const REPLY_TIMEOUT: Duration = Duration::from_mins(1);
 const SHOWN_LINES: usize = 20;
 const SHOWN_WIDTH: usize = 400;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);

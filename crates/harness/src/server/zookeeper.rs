@@ -13,7 +13,7 @@ pub const STOP: Signal = Signal::SIGKILL;
 /// What the server logs once it listens.
 pub const READY: &str = "Using checkIntervalMs";
 /// The longest session timeout that the server grants.
-pub const LONGEST_SESSION: Duration = Duration::from_secs(3600);
+pub const LONGEST_SESSION: Duration = Duration::from_hours(1);
 
 const DEBIAN_JARS: [&str; 2] = [
     "/usr/share/java/zookeeper.jar",

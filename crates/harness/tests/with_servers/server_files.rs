@@ -216,7 +216,7 @@ fn a_failing_server_file_is_explained_and_leaves_nothing() {
         assert!(error.contains(message), "{message}: {error}");
         let directory = error
             .lines()
-            .find_map(|it| it.strip_prefix("  | ")?.strip_suffix("/data"))
+            .find_map(|it| it.strip_circumfix("  | ", "/data"))
             .expect(&error);
         assert!(!std::fs::exists(directory).unwrap());
         for process in std::fs::read_dir("/proc").unwrap().flatten() {

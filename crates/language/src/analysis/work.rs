@@ -58,7 +58,6 @@ use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program,
 
 /// A thread that can be at work, or the handlers of a client.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Worker {
     /// Its client.
     pub client: ClientId,

@@ -9,7 +9,6 @@ use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Annotations {
     /// Where a holder may stay, or return, for ever.
     pub indefinitely: BTreeSet<(CodeId, Pc)>,
@@ -48,7 +47,6 @@ impl Mode {
 
 /// Where a contender keeps its hold of one lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Contender {
     /// Whether it has rivals.
     pub has_rivals: bool,

@@ -4,7 +4,6 @@ use crate::program::{Call, Place, ReplyMode, Type};
 
 /// Why a call has too few positive answers. The discriminants are the positions of the words in `Failure::ty`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Failure {
     /// The call has its answers, and some are negative.
     Refused,

@@ -4,7 +4,6 @@ use crate::program::{Code, Expr, Instruction, Literal, Pc, Ticks};
 
 /// A `wait a..b` with constant bounds at which a thread starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FirstWait {
     /// Its instruction.
     pub pc: Pc,

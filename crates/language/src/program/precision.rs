@@ -18,8 +18,8 @@ impl Precision {
         for close in all.chunk_by(|one, next| next - one < MILLISECOND) {
             let mut unit = coarsest_unit(close[close.len() - 1]);
             while close
-                .windows(2)
-                .any(|pair| round(pair[0], unit) == round(pair[1], unit))
+                .array_windows()
+                .any(|&[earlier, later]| round(earlier, unit) == round(later, unit))
             {
                 unit /= 10;
             }

@@ -16,7 +16,6 @@ use crate::syntax::ast::Span;
 
 /// The user properties of a program, and which property it is specialised for.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Properties {
     /// The `[property.NAME]` tables, in file order.
     pub named: Vec<NamedProperty>,
@@ -28,7 +27,6 @@ pub struct Properties {
 
 /// A property that has a search of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Selection {
     /// The built-in property `starvation`.
     Starvation,
@@ -42,7 +40,6 @@ pub enum Selection {
 
 /// A `[property.NAME]` table.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NamedProperty {
     /// Its name.
     pub name: String,
@@ -67,7 +64,6 @@ pub struct NamedProperty {
 
 /// One binding of the `for-each` variable.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Instance {
     /// The variable and its value, as text.
     pub binding: Option<(String, String)>,
@@ -77,7 +73,6 @@ pub struct Instance {
 
 /// A predicate over the global state, with its quantifiers unrolled.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Condition {
     /// Its source text, on one line.
     pub text: String,
@@ -152,7 +147,6 @@ impl NamedProperty {
 
 /// The temporal operator of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PropertyKind {
     /// An invariant.
     Always,

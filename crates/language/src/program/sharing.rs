@@ -9,7 +9,6 @@ use crate::program::{LockId, Program, Type};
 
 /// How clients share the locks of a program. By default every lock is exclusive and independent of the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sharing {
     /// The permits of each shared grant.
     pub(crate) permits: BTreeMap<LockId, usize>,

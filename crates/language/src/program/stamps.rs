@@ -20,7 +20,6 @@ use super::{CodeId, Program};
 
 /// The result of analysing the uses of `now` and `left of`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stamps {
     /// Whether any code has `now`.
     pub reads_clock: bool,
@@ -40,7 +39,6 @@ pub struct Stamps {
 
 /// A clock after some of its jumps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Setting {
     /// An index into the modelled clocks; `None` for all that show true time.
     pub clock: Option<u8>,
@@ -52,7 +50,6 @@ pub struct Setting {
 
 /// How instants are compared.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Precision {
     /// Clocks have their listed offsets, and jump the whole distance.
     #[default]

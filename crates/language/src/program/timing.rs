@@ -14,7 +14,6 @@ pub const MAX_DURATIONS: Ticks = 200;
 
 /// The step bound and the duration table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Timing {
     /// The longest time that a ready thread takes for its next step. Positive.
     pub step: Nanos,

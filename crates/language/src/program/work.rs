@@ -7,7 +7,6 @@ use super::{CodeId, LockId, Pc};
 
 /// What a model says about the work of its threads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Work {
     /// The threads that are declared `background`.
     pub background: BTreeSet<CodeId>,

@@ -87,8 +87,8 @@ impl Lower<'_, '_> {
         };
         self.emit.line(wait, span);
         let steps = intervals
-            .windows(2)
-            .map(|it| (it[0].clone(), it[1].clone()));
+            .array_windows()
+            .map(|[interval, next]| (interval.clone(), next.clone()));
         let doubled = lookup(
             &current,
             steps.collect(),

@@ -31,7 +31,6 @@ pub(super) struct DurationTable {
 
 /// A place in code whose duration is not what it says.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Remark {
     /// A position in [`ModelDecl::sources`].
     pub source: u16,

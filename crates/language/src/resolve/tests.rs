@@ -1,5 +1,7 @@
 //! Resolver tests: lowered programs, snapshots of diagnostics, and mutation fuzzing.
 
+use std::assert_matches;
+
 use super::resolve;
 use crate::program::*;
 use crate::resolve::declaration::*;
@@ -307,10 +309,10 @@ fn an_in_flight_write_resolves() {
         assert!(print.waits);
         let code = &program.codes[usize::from(print.code)];
         let waiting = &code.rests[0];
-        assert!(matches!(
+        assert_matches!(
             code.lines[usize::from(waiting.pc)],
             Instruction::Wait { most: None, .. }
-        ));
+        );
         // The serial is read again only with `recheck`.
         assert_eq!(waiting.forget.locals.is_empty(), checked);
         let thread = &program.codes[usize::from(program.threads[0].code)];
@@ -448,8 +450,9 @@ fn repeat_is_unrolled_without_a_counter() {
         .iter()
         .filter(|line| matches!(line, Instruction::Call(_)));
     assert_eq!(calls.count(), 3);
-    assert!(
-        matches!(lines[1], Instruction::Step),
+    assert_matches!(
+        lines[1],
+        Instruction::Step,
         "the first label follows at once: {lines:?}"
     );
     assert!(lines.contains(&Instruction::Stop));
@@ -468,12 +471,9 @@ fn a_call_in_a_condition_is_hoisted() {
         ",
     );
     // The call is short-circuited.
-    assert!(
-        matches!(lines[1], Instruction::Branch(Expr::Is(..), 0)),
-        "{lines:?}"
-    );
-    assert!(matches!(lines[2], Instruction::Call(_)));
-    assert!(matches!(lines[3], Instruction::Branch(Expr::Not(_), 0)));
+    assert_matches!(lines[1], Instruction::Branch(Expr::Is(..), 0), "{lines:?}");
+    assert_matches!(lines[2], Instruction::Call(_));
+    assert_matches!(lines[3], Instruction::Branch(Expr::Not(_), 0));
 }
 
 #[test]
@@ -495,8 +495,7 @@ fn a_reply_carries_a_snapshot_if_its_target_is_a_copy() {
     let read = &program.services[0].operations[0];
     assert_eq!(read.answers, [Type::Copy(0)]);
     let code = &program.codes[usize::from(read.code)];
-    assert!(
-        matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)]))
+    assert_matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)])
     );
     assert!(program.locks.is_empty());
     assert_eq!(program.data[0].guard, None);

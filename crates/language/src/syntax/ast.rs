@@ -590,7 +590,6 @@ pub enum Expr {
 
 /// The expressions that only some places allow: properties, assertions, clients, or a `retry`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Formula {
     /// `all c in worker: P`.
     Quantified(Quantifier, Binder, SpannedExpr),
@@ -610,7 +609,6 @@ pub enum Formula {
 
 /// A quantifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the names are the keywords")]
 pub enum Quantifier {
     All,

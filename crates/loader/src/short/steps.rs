@@ -28,7 +28,7 @@ pub(super) fn relabelled(lines: &[String], label: &str, new: &str, width: usize)
                 format!("{new:width$} {rest}", width = width + 1)
             }
             None => {
-                let rest = line.strip_prefix(&under).unwrap_or(line);
+                let rest = line.trim_prefix(&under);
                 format!("{:width$}{rest}", "", width = width + 2)
             }
         })

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 
@@ -84,10 +86,7 @@ fn a_syntax_error_hides_no_error_in_the_same_code_or_in_other_code() {
     ];
     for (old, new, expected) in cases {
         let found = errors(&changed(old, new).replace("lock.acquire", "lock.aquire"));
-        assert!(
-            matches!(&found[..], [first, second] if first.contains(expected.split_once(": ").unwrap().1) && second == TYPO),
-            "{new}: {found:?}"
-        );
+        assert_matches!(&found[..], [first, second] if first.contains(expected.split_once(": ").unwrap().1) && second == TYPO, "{new}");
     }
 }
 
@@ -195,10 +194,7 @@ always = 'group.inbox is empty'
 fn a_warning_of_the_loader_is_shown() {
     let timed = changed("lease-time = 5", "lease-time = \"5s\"") + "[time]\nstep = \"10ms\"\n";
     let found = errors(&timed.replace("wait any", "wait any\n    wait 3 # é"));
-    assert!(
-        matches!(&found[..], [only] if only.starts_with("3: `3` has no unit")),
-        "{found:?}"
-    );
+    assert_matches!(&found[..], [only] if only.starts_with("3: `3` has no unit"));
 }
 
 #[test]

@@ -86,8 +86,8 @@ fn every_name_in_the_catalogue_has_a_definition() {
         let is_assigned = |word: &String| {
             work.contains(&format!(" {word} = "))
                 || tokens
-                    .windows(2)
-                    .any(|it| it[0].0 == *word && matches!(&*it[1].0, "=" | ","))
+                    .array_windows()
+                    .any(|[(one, _), (next, _)]| one == word && matches!(next.as_str(), "=" | ","))
         };
         for (word, _) in tokens.iter().filter(|it| it.1 == "variable") {
             assert!(is_assigned(word), "`{word}` in {name}");

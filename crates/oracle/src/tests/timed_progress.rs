@@ -168,7 +168,7 @@ fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
     let model = model(catalogue::text("redlock"), Some("defaults"), &settings);
     // An endless search for a lasso stores no further zones, so only a timeout ends it.
     let limits = Limits {
-        time: Some(Duration::from_secs(600)),
+        time: Some(Duration::from_mins(10)),
         ..Limits::default()
     };
     let asked = [Property::StuckLock].into_iter().collect();

@@ -5,6 +5,8 @@
 mod harness;
 mod names;
 
+use std::assert_matches;
+
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
@@ -208,7 +210,7 @@ fn a_table_of_counters_is_ranked_per_key() {
     };
     let (program, asked) = keyed("token-per-key");
     let summary = compare(&program, asked, &Plain, 10_000).unwrap();
-    assert!(matches!(summary, Some(Summary::Complete { violated, .. }) if violated.is_empty()));
+    assert_matches!(summary, Some(Summary::Complete { violated, .. }) if violated.is_empty());
     for name in ["fence-of-another-key", "counter-per-key-reset"] {
         let (program, asked) = keyed(name);
         let output = Spin::new(&program, asked).verify("", 10_000);

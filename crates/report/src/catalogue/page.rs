@@ -174,7 +174,7 @@ fn anchor(name: &str) -> String {
 /// A model's directory under `models/`.
 fn directory(model: &ModelFile) -> &str {
     let path = path_of(&model.origin);
-    let path = path.strip_prefix("models/").unwrap_or(path);
+    let path = path.trim_prefix("models/");
     path.rfind('/').map_or("", |slash| &path[..=slash])
 }
 

@@ -66,7 +66,7 @@ fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
 /// CI systems would split a class name at the dot.
 fn without_extension(origin: &str) -> String {
     let path = Path::new(path_of(origin));
-    let path = path.strip_prefix(".").unwrap_or(path);
+    let path = path.trim_prefix(".");
     path.with_extension("").display().to_string()
 }
 

@@ -103,7 +103,7 @@ pub(crate) fn with_command(text: &str, command: Option<&str>) -> String {
 
 fn path_from(base: &Path, path: &str) -> String {
     let path = Path::new(path);
-    let below = path.strip_prefix(base).unwrap_or(path);
+    let below = path.trim_prefix(base);
     let plain: PathBuf = below
         .components()
         .filter(|component| !matches!(component, Component::CurDir))

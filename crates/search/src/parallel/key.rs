@@ -98,7 +98,7 @@ mod tests {
             let mask = [0, 1, 2].map(sparse);
             let (key, mut states) = (Key::new(&mask), Columns::new(3));
             let bit = |at: usize| [0, 1, 2].map(|word| u64::from(at / 64 == word) << (at % 64));
-            let bits: Vec<_> = (0..192).map(bit).collect();
+            let bits = Vec::from_fn(192, bit);
             states.load(bits.iter().map(|it| &it[..]));
             let mut keys = vec![[!0; BATCH]; key.words()];
             key.write(&states, &[], &states.all(), &mut keys);

@@ -84,7 +84,7 @@ impl Packing {
         }
         let mut stored: Vec<u16> = (0..).take(slots.len()).collect();
         stored.retain(|slot| is_stored[usize::from(*slot)]);
-        let bits_of = |slot: u16| u16::BITS - slots[usize::from(slot)].most.leading_zeros();
+        let bits_of = |slot: u16| slots[usize::from(slot)].most.bit_width();
         let (zeros, mut numbers): (Vec<u16>, Vec<u16>) =
             stored.into_iter().partition(|slot| bits_of(*slot) == 0);
         numbers.order_by(|slot| place(slots[usize::from(*slot)].owner));

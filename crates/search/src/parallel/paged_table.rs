@@ -10,7 +10,7 @@ impl<T: Copy + Default> PagedTable<T> {
     /// A table for the indices below `end`.
     pub(super) fn new(end: u32) -> PagedTable<T> {
         let pages = (end as usize).div_ceil(PAGE);
-        PagedTable((0..pages).map(|_| None).collect())
+        PagedTable(Vec::from_fn(pages, |_| None))
     }
 
     #[inline]

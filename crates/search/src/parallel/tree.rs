@@ -26,10 +26,7 @@ pub(super) struct Widths(pub(super) u32, pub(super) u32);
 impl Widths {
     pub(super) fn of(root: Root) -> Widths {
         let (low, high) = split(root);
-        Widths(
-            u32::BITS - low.leading_zeros(),
-            u32::BITS - high.leading_zeros(),
-        )
+        Widths(low.bit_width(), high.bit_width())
     }
 
     pub(super) fn total(self) -> u32 {

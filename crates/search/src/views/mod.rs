@@ -90,7 +90,6 @@ pub const PROPERTIES: [Property; 5] = [
 
 /// What the view abstraction established. It never shows that a property is violated.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
     /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
@@ -115,7 +114,6 @@ pub struct ViewFindings {
 
 /// A construct for which the abstraction has no soundness argument.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Unsupported {
     /// A noun phrase, such as "the length of a queue of clients".
     pub construct: String,

@@ -73,8 +73,8 @@ pub(super) fn lasso(
         };
         let (path, mut starts) = accelerated.unroll(automaton, clocks)?;
         starts.push(path.len());
-        starts.windows(2).find_map(|round| {
-            let (stem, cycle) = path[..round[1]].split_at(round[0]);
+        starts.array_windows().find_map(|&[start, end]| {
+            let (stem, cycle) = path[..end].split_at(start);
             accepts(automaton, cycle).then(|| {
                 [step, 1]
                     .into_iter()

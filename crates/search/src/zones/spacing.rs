@@ -56,8 +56,8 @@ pub(super) fn spaced_times(
         (&main_steps, unit / 2),
         (&main_steps, unit),
     ] {
-        for pair in events.windows(2).take(attempts) {
-            solution.require(pair[0], pair[1], distance, pair[0]);
+        for &[one, next] in events.array_windows().take(attempts) {
+            solution.require(one, next, distance, one);
         }
     }
     let is_of_client = |number: &usize| {
@@ -75,9 +75,9 @@ pub(super) fn spaced_times(
     };
     let own =
         Vec::from_iter((0..main_steps.len()).filter(|index| is_of_client(&main_steps[*index])));
-    for pair in own.windows(2).take(attempts) {
-        if has_expiry(&main_steps[pair[0]..pair[1]]) {
-            solution.outlast(main_steps[pair[0]], main_steps[pair[1]], step);
+    for &[one, next] in own.array_windows().take(attempts) {
+        if has_expiry(&main_steps[one..next]) {
+            solution.outlast(main_steps[one], main_steps[next], step);
         }
     }
     let mut previous = 0;

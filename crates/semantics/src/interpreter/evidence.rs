@@ -15,7 +15,6 @@ use crate::property::{CheckId, CheckSet};
 
 /// The condition that decided a user property on one path.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Evidence {
     /// What happened, without a full stop.
     pub sentence: String,

@@ -294,8 +294,8 @@ impl Run<'_> {
         let queue = self.notice_queue(client, notice);
         let notices = &mut self.state.clients[usize::from(client)].notices;
         let taken = notices[usize::from(notice)].take();
-        for pair in queue.places.windows(2) {
-            notices.swap(pair[0].into(), pair[1].into());
+        for &[place, next] in queue.places.array_windows() {
+            notices.swap(place.into(), next.into());
         }
         self.emit(Observation::TookNotice(client, notice));
         taken.map(|pending| pending.value)

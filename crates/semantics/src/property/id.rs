@@ -97,7 +97,7 @@ impl PropertyId {
             Selection::Starvation => PropertyId::Starvation,
             Selection::Assertions => PropertyId::Assertions,
             Selection::LeakedLock => PropertyId::LEAKED_LOCK,
-            _ => PropertyId::Named(intern(&program.selected_property()?.name)),
+            Selection::Named(_) => PropertyId::Named(intern(&program.selected_property()?.name)),
         })
     }
 

@@ -7,7 +7,6 @@ use super::uses::Uses;
 
 /// The kinds of jobs of one effect.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Jobs {
     /// Whether the job can be `none`.
     pub none: bool,

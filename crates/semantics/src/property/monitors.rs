@@ -76,7 +76,6 @@ pub struct MonitorOutput {
 
 /// The result of one signal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SignalOutput {
     /// Its liveness marks.
     pub marks: u32,

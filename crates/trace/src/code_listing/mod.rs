@@ -26,7 +26,6 @@ use execution::{Execution, LineId};
 
 /// The code of a model, marked for one trace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CodeListing {
     /// The code of each service and client, in the order of the file.
     pub blocks: Vec<CodeBlock>,
@@ -34,7 +33,6 @@ pub struct CodeListing {
 
 /// The code of a service or client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CodeBlock {
     /// "service lock", "client worker", "storage procedures of client worker".
     pub title: String,
@@ -46,7 +44,6 @@ pub struct CodeBlock {
 
 /// A line of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CodeLine {
     /// Its number in [`CodeBlock::file`], from 1. The procedures of a storage are in no file, and count from their start.
     pub number: usize,
@@ -58,7 +55,6 @@ pub struct CodeLine {
 
 /// The execution of a line in one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mark {
     /// The position of the step in the trace.
     pub position: usize,

@@ -48,7 +48,6 @@ const MIN_ROOM: usize = 150;
 
 /// Why a trace violates a property.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Explanation {
     /// The cause and the harm, in about four rows.
     pub cause: String,

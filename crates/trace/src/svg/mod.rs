@@ -90,7 +90,6 @@ impl<'a> Drawing<'a> {
 
 /// A sequence diagram, for a page that keeps its lane names in view and marks its steps.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Diagram {
     /// The whole diagram as SVG.
     pub svg: String,

@@ -15,7 +15,6 @@ const COLUMNS: usize = 72;
 
 /// One row of a diagram.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Step {
     /// When it happens, as it is shown.
     pub time: String,
@@ -33,7 +32,6 @@ pub struct Step {
 
 /// What a [`Step`] is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Kind {
     /// Anything else; with a server, a call and its answer.
     #[default]

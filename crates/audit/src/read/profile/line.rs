@@ -174,7 +174,7 @@ impl<'a> Line<'a> {
         names.iter().find_map(|name| {
             let fields = self.entries.0.iter();
             fields
-                .filter(|(path, _)| is_named(path.strip_suffix(".name").unwrap_or(path), &[name]))
+                .filter(|(path, _)| is_named(path.trim_suffix(".name"), &[name]))
                 .find_map(|it| it.1.word())
         })
     }

@@ -18,8 +18,10 @@ pub(super) fn complete(history: &mut History, file: &str, marks: &mut [Mark], lo
     // An id or a status has no leading zero, repeats, and has no order within a second.
     let numbers = BTreeSet::from_iter(times.iter().map(|it| it.1));
     let is_ordered = times
-        .windows(2)
-        .all(|it| it[0].0 != it[1].0 || it[0] <= it[1]);
+        .array_windows()
+        .all(|[(second, part), (next_second, next_part)]| {
+            second != next_second || part <= next_part
+        });
     let is_padded = numbers.len() > 1 && numbers.iter().any(|it| *it < 100);
     let are_milliseconds = is_padded || is_ordered && 2 * numbers.len() > times.len();
     let not = if are_milliseconds { "" } else { "not " };

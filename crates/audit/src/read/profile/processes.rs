@@ -189,8 +189,8 @@ fn by_source(history: &mut History, logs: &[Log]) -> Vec<Option<Name>> {
 /// The name of each log's process, if each has its own files.
 fn by_file(history: &mut History, logs: &[Log]) -> Vec<Name> {
     let has_one_directory = logs
-        .windows(2)
-        .all(|it| Path::new(&it[0].file).parent() == Path::new(&it[1].file).parent());
+        .array_windows()
+        .all(|[one, next]| Path::new(&one.file).parent() == Path::new(&next.file).parent());
     let stems = Vec::from_iter(logs.iter().map(|log| {
         let name = Path::new(&log.file).file_name().and_then(|it| it.to_str());
         without_rotation(name.filter(|_| has_one_directory).unwrap_or(&log.file))

@@ -223,10 +223,10 @@ fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(Range<usize>, 
         let Some(time) = since_1970(word) else {
             continue;
         };
-        let start = word.as_ptr().addr() - text.as_ptr().addr();
-        let (before, after) = (text[..start].trim_end(), &text[start + word.len()..]);
+        let range = text.substr_range(word).expect("a word of this text");
+        let (before, after) = (text[..range.start].trim_end(), &text[range.end..]);
         let (index, has_fraction) = (
-            all.partition_point(|(other, _)| other.start < start),
+            all.partition_point(|(other, _)| other.start < range.start),
             word.contains('.'),
         );
         let is_first = before.is_empty() || index == 0 && before.ends_with([']', '|', ':']);
@@ -234,7 +234,7 @@ fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(Range<usize>, 
         if is_first && (all.is_empty() || has_fraction)
             || has_fraction && starts_with_level(after.trim_start())
         {
-            all.insert(index, (start..start + word.len(), Ok(time)));
+            all.insert(index, (range.into(), Ok(time)));
         }
     }
     all

@@ -120,7 +120,7 @@ pub(super) fn reject(
     is_chosen: impl Fn(Stream) -> bool,
     replies: &Reader,
 ) -> Delivery {
-    let mut rest = request.strip_prefix(PREFACE).unwrap_or(request);
+    let mut rest = request.trim_prefix(PREFACE);
     let mut delivery = Delivery::of_request(request[..request.len() - rest.len()].into());
     let mut rejected = HashSet::new();
     while let Some((kind, flags, stream, payload)) = take_frame(&mut rest) {

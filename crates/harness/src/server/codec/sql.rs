@@ -257,16 +257,16 @@ impl Statement {
     fn calls(&self) -> impl Iterator<Item = &str> {
         let is_name =
             |it: &str| it.starts_with(|it: char| it.is_alphabetic() || "_\"".contains(it));
-        let pairs = self.words.windows(2);
+        let pairs = self.words.array_windows();
         pairs
-            .filter(move |it| it[1] == "(" && is_name(&it[0]))
-            .map(|it| it[0].as_str())
+            .filter(move |[word, after]| after == "(" && is_name(word))
+            .map(|[word, _]| word.as_str())
     }
 
     /// Whether a subquery changes rows, which the tag of the reply does not count.
     fn has_inner_change(&self) -> bool {
-        let mut pairs = self.words.windows(2);
-        pairs.any(|it| it[0] == "(" && ROW_CHANGES.contains(&it[1].as_str()))
+        let mut pairs = self.words.array_windows();
+        pairs.any(|[before, word]| before == "(" && ROW_CHANGES.contains(&word.as_str()))
     }
 
     fn effect(&self) -> Effect {

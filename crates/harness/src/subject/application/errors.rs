@@ -141,11 +141,7 @@ impl<'a> NewError<'a> {
     pub(super) fn fact(&self, known: &str) -> Fact {
         let first = self.first();
         let (copy, time) = (worker_name(first.copy), shown_duration(first.at.time));
-        let text = match first
-            .text
-            .strip_prefix('"')
-            .and_then(|it| it.strip_suffix('"'))
-        {
+        let text = match first.text.strip_circumfix('"', '"') {
             Some(text) => text.replace("\\\"", "\""),
             None => first.text.clone(),
         };

@@ -73,8 +73,8 @@ fn usual_requests(record: &Record, work: Millis) -> BTreeMap<Operation, UsualReq
     }
     for (operation, exchanges) in repetitions {
         let gaps = exchanges
-            .windows(2)
-            .map(|it| it[1].point.at.time - it[0].point.at.time);
+            .array_windows()
+            .map(|[earlier, later]| later.point.at.time - earlier.point.at.time);
         if let (Some(gap @ 1..), Some(last)) = (gaps.max(), exchanges.last())
             && record.now - last.point.at.time <= with_jitter(gap)
         {

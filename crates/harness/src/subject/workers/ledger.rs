@@ -106,7 +106,7 @@ impl Ledger {
             lock_key,
             lease,
             sessions: HashMap::new(),
-            claims: (0..nodes).map(|_| None).collect(),
+            claims: Vec::from_fn(nodes, |_| None),
             last_keys: vec![Keys::new(); nodes],
             restored: None,
             grants: [None; MOST_WORKERS],

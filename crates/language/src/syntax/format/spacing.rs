@@ -89,9 +89,9 @@ fn joins(lexemes: &[Lexeme], at: usize) -> bool {
 }
 
 fn has_quantifier(lexemes: &[Lexeme]) -> bool {
-    lexemes.windows(3).any(|it| {
+    lexemes.array_windows().any(|[first, _, third]| {
         matches!(
-            (word(&it[0]), word(&it[2])),
+            (word(first), word(third)),
             (Some("all" | "some" | "count"), Some("in"))
         )
     })

@@ -32,19 +32,24 @@ pub(super) fn find(line: &[Lexeme]) -> Option<Increment> {
             amount: amount.token.to_string(),
         });
     }
-    let operator = line.windows(2).enumerate().find_map(|(at, pair)| {
-        match (&pair[0].token, &pair[1].token) {
-            (Token::Symbol(sign @ ("+" | "-" | "*" | "/")), Token::Symbol(second @ "="))
-            | (Token::Symbol(sign @ "+"), Token::Symbol(second @ "+")) => Some((at, sign, second)),
-            // Elsewhere it subtracts a negative number.
-            (Token::Symbol(sign @ "-"), Token::Symbol(second @ "-"))
-                if at == 0 || at + 2 == line.len() =>
-            {
-                Some((at, sign, second))
+    let operator = line
+        .array_windows()
+        .enumerate()
+        .find_map(|(at, [one, next])| {
+            match (&one.token, &next.token) {
+                (Token::Symbol(sign @ ("+" | "-" | "*" | "/")), Token::Symbol(second @ "="))
+                | (Token::Symbol(sign @ "+"), Token::Symbol(second @ "+")) => {
+                    Some((at, sign, second))
+                }
+                // Elsewhere it subtracts a negative number.
+                (Token::Symbol(sign @ "-"), Token::Symbol(second @ "-"))
+                    if at == 0 || at + 2 == line.len() =>
+                {
+                    Some((at, sign, second))
+                }
+                _ => None,
             }
-            _ => None,
-        }
-    });
+        });
     let (at, &sign, &second) = operator?;
     let (before, after) = (&line[..at], &line[at + 2..]);
     let variable = match before.rsplit(ends_prefix).next() {

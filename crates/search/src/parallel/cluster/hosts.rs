@@ -57,7 +57,7 @@ impl Cluster {
         Ok(Cluster {
             hosts,
             process,
-            patience: Duration::from_secs(60),
+            patience: Duration::from_mins(1),
         })
     }
 

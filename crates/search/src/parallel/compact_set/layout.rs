@@ -85,7 +85,7 @@ impl Layout {
         let log = log.max(bits.saturating_sub(54));
         let shift = bits.saturating_sub(log);
         let max = ((1_u64 << shift) - 1) / eighths;
-        let remainder = (u64::BITS - max.leading_zeros()).max(TAG_BITS);
+        let remainder = max.bit_width().max(TAG_BITS);
         let rest = remainder - TAG_BITS + EXTRA;
         Layout {
             eighths,

@@ -84,8 +84,8 @@ impl Exploration {
     pub(super) fn new(job: &Job) -> Exploration {
         Exploration {
             store: Store::new(job),
-            workers: (0..job.threads).map(|_| OnceLock::new()).collect(),
-            lanes: (0..job.threads).map(|_| Mutex::default()).collect(),
+            workers: Vec::from_fn(job.threads, |_| OnceLock::new()),
+            lanes: Vec::from_fn(job.threads, |_| Mutex::default()),
             has_multi_faults: AtomicBool::new(false),
             position: Position::default(),
         }

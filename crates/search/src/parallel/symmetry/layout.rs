@@ -28,7 +28,7 @@ impl Span {
     }
 
     pub(super) fn width(self) -> u32 {
-        u64::BITS - self.mask.leading_zeros()
+        self.mask.bit_width()
     }
 }
 

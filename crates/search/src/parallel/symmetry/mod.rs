@@ -153,14 +153,14 @@ impl Symmetry {
     fn find_ties(&mut self, tries_exchanges: bool) -> StateSet {
         let (all, mut tied) = (self.states.all(), Selection::default());
         let classes = self.layout.classes.iter();
-        for pair in classes.flat_map(|class| class.windows(2)) {
-            let (one, next) = (&self.client_keys[pair[0]], &self.client_keys[pair[1]]);
+        for &[client, neighbour] in classes.flat_map(|class| class.array_windows()) {
+            let (one, next) = (&self.client_keys[client], &self.client_keys[neighbour]);
             tied.select(&all, |index| one.of(index) == next.of(index));
             let has_equal_keys = StateSet::of(&tied);
             if tries_exchanges && !tied.is_empty() {
                 self.copies.gather(&self.states, &tied);
                 let copies = self.copies.all();
-                (self.layout).swap_clients([pair[0], pair[1]], &mut self.copies, &copies);
+                (self.layout).swap_clients([client, neighbour], &mut self.copies, &copies);
                 let mut changes = [0; BATCH];
                 for (copies, words) in self.copies.words.iter().zip(&self.states.words) {
                     for ((changes, copy), index) in changes.iter_mut().zip(copies).zip(&*tied) {
@@ -169,7 +169,7 @@ impl Symmetry {
                 }
                 tied.retain(|position, _| changes[position] != 0);
             }
-            self.ties[pair[0]] = Tie {
+            self.ties[client] = Tie {
                 has_equal_keys,
                 matters: StateSet::of(&tied),
             };

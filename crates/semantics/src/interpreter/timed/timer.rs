@@ -13,7 +13,6 @@ use smallvec::SmallVec;
 
 /// A running timer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Timer {
     /// What it measures. If it is shared, the first of its uses.
     pub site: Site,
@@ -51,7 +50,6 @@ impl Hash for Timer {
 
 /// What a timer measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Site {
     /// A `grant` field, by its position among the state's timer variables and grants.
     Lease(u16),

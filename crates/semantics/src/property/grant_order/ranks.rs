@@ -28,7 +28,6 @@ pub(super) struct Ranks {
 
 /// The slots that hold the order of one lock's grants.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GrantOrderSlots {
     /// The rank of each client, thread, handler and message: 1 is the oldest grant in use, and 0 is none.
     pub ranks: Vec<u16>,

@@ -13,7 +13,6 @@ use crate::property::{CheckId, CheckSet, Property};
 
 /// What the checked properties need to know about the grants of one lock.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GrantTracking {
     /// By client.
     pub clients: Vec<TrackedClient>,
@@ -29,7 +28,6 @@ pub struct GrantTracking {
 
 /// What is tracked of one client.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TrackedClient {
     /// Whether it can be granted the lock.
     pub is_granted: bool,
@@ -64,7 +62,6 @@ pub enum DeadGrant {
 
 /// A thread or handler that is under a grant of its own.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct TrackedAgent {
     /// Which it is.
     pub agent: Agent,

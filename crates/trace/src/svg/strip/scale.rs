@@ -52,8 +52,7 @@ impl Scale {
         let places = Vec::from_iter(stops.iter().map(|it| it.0).zip(places));
 
         let mut breaks: Vec<(f64, f64)> = Vec::new();
-        for pair in places.windows(2) {
-            let [(earlier, from), (later, to)] = [pair[0], pair[1]];
+        for &[(earlier, from), (later, to)] in places.array_windows() {
             if to - from > rate * (later.time - earlier.time) as f64 + 1.0 {
                 match breaks.last_mut() {
                     Some(last) if from - last.1 < 1.0 => last.1 = to,

@@ -184,9 +184,9 @@ impl Judge<'_> {
             let is_stalled = listens && freed.time + self.settings.reaction_time() < next.from.time;
             return is_stalled.then(|| vec![defect(Defect::StalledWaiter, next.worker, freed)]);
         }
-        let mut counts = self.record.workers[hold.worker].connections.windows(2);
+        let mut counts = self.record.workers[hold.worker].connections.array_windows();
         if self.traits.ends_with_connection
-            && counts.any(|it| it[1].0 >= dropped && it[1].1 < it[0].1)
+            && counts.any(|[(_, before), (at, after)]| *at >= dropped && after < before)
         {
             // Closing the connection is the release.
             return None;

@@ -27,8 +27,8 @@ fn growth(record: &Record, worker: usize, times: usize) -> Option<(Moment, usize
     let &(at, count) = maxima.last()?;
     maxima.dedup_by(|(_, new), (_, most)| new <= most);
     let period = maxima
-        .windows(2)
-        .map(|it| it[1].0.time - it[0].0.time)
+        .array_windows()
+        .map(|[(earlier, _), (later, _)]| later.time - earlier.time)
         .max()?;
     // A backoff may double the period.
     let is_growing = end - maxima.last()?.0.time <= 2 * period;
