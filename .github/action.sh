@@ -23,6 +23,8 @@ prepare() {
     digest=$({
         # A binary does not start with an older C library than it was built with.
         getconf GNU_LIBC_VERSION 2>/dev/null || true
+        # A build with an old C compiler lacks `fencepost test`.
+        ${CC:-cc} --version 2>/dev/null || true
         find Cargo.toml Cargo.lock crates models src -type f ! -name '*.md' -exec "${hash[@]}" {} + | LC_ALL=C sort
         # The language server and `explain` embed these pages.
         "${hash[@]}" docs/reference/{language,properties,storage-rules}.md docs/guides/user-properties.md docs/start/glossary.md

@@ -9,13 +9,10 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with:
         node-version: 26
-    - uses: actions/setup-python@v6
-      with:
-        python-version-file: .python-version
-    - uses: ./.github/gcc
+    - uses: ./.github/toolchains
     - run: rustup component add rustfmt clippy
       shell: bash
     - run: git config --global --add safe.directory '*'

@@ -68,10 +68,7 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
-      - uses: ./.github/gcc
-      - uses: actions/setup-python@v6
-        with:
-          python-version-file: .python-version
+      - uses: ./.github/toolchains
       - run: apt-get update -qq && apt-get install -y -qq redis-server
       - run: bash .ci/parts/install
 

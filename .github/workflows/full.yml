@@ -25,15 +25,15 @@ jobs:
       - uses: ./.github/setup
         with:
           part: ${{ matrix.part }}
-      - uses: actions/setup-go@v6 # Debian's is too old for the workers and the applications
+      - uses: actions/setup-go@v7 # Debian's is too old for the workers and the applications
         with:
           go-version-file: examples/libraries/go/go.mod
           cache: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
+      - uses: stCarolas/setup-maven@v5.1
         with:
           maven-version: 3.10.3
       - run: .ci/full ${{ matrix.part }}

@@ -38,7 +38,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: ./.github/gcc
+      - uses: ./.github/toolchains
         if: runner.os == 'Linux'
       - name: Build with profile-guided optimisation
         if: runner.os == 'Linux'
