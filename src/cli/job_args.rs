@@ -7,9 +7,11 @@ use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
 pub(super) struct JobArgs {
     /// A job as its trigger and steps, such as 'on request: lock; read row; write row; unlock' (repeatable)
     ///
-    /// The triggers are `on request`, `on message` and `on schedule`. The steps are lock [KEY],
-    /// unlock [KEY], read ROWS [from replica | with token], write ROWS [if unchanged | with token],
-    /// skip if done, mark done, claim, call NAME [with key], fill cache and delete cache.
+    /// The triggers are `on request`, `on message` and `on schedule`. The steps are
+    /// [try] lock [KEY | per message | per request] [in database], unlock [KEY],
+    /// read [pending] ROWS [from replica | with token], write ROWS [if unchanged | with token],
+    /// insert ROWS, increment ROWS, decrement ROWS, delete ROWS, ensure ROWS, skip if done,
+    /// mark done, claim, call NAME [with key], fill cache and delete cache.
     /// `and` joins steps into one transaction.
     ///
     /// The jobs run under an ideal lock. If MODEL names a real one, the report adds which faults lose it.

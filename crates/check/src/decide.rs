@@ -7,6 +7,7 @@ use crate::derived::limits;
 use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::session::{SearchError, Session};
 use crate::table::job::decide_jobs;
+use crate::table::job::named_lock::require_lost_lock;
 use crate::table::storage::progress::require_progress;
 use crate::table::storage::table::decide_storage;
 use crate::verdict::result::CheckResult;
@@ -23,6 +24,7 @@ impl Session {
         max_states: Option<usize>,
     ) -> Result<(), SearchError> {
         require_progress(check, max_states, self)?;
+        require_lost_lock(check, max_states, self)?;
         if check.plan.extent == Extent::Report || check.plan.denies_warnings {
             examine_acceptance(check, self)?;
         }

@@ -39,7 +39,7 @@ pub use run::budget::Budget;
 pub use run::notice::Notice;
 pub use run::search::{Query, Search, is_progress};
 pub use run::session::{Backend, SearchError, Session};
-pub use table::job::answer::{JobAnswer, JobFix, JobRow, LostLock};
+pub use table::job::answer::{JobAnswer, JobFix, JobQuestion, JobRow, LostLock};
 pub use table::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use table::storage::proof::Proof;
 pub use table::storage::table::{complete_storage_table, prove_rule_first};

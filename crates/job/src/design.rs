@@ -1,11 +1,15 @@
-//! [`Design`]: jobs with their workers and faults, and the harms that apply to them.
+//! [`Design`]: jobs with their workers and faults.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::wording::listed;
 use indexmap::IndexSet;
+use petgraph::algo::tarjan_scc;
+use petgraph::graph::DiGraph;
 
-use crate::job::{Job, Operation, Position, Trigger};
+use crate::harm::Harm;
+use crate::job::{Job, Trigger};
+use crate::operation::Operation;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Design {
@@ -25,19 +29,22 @@ pub enum Fault {
     Redelivery,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Harm {
-    LostUpdate,
-    StaleOverwrite,
-    DuplicateEffect,
-    LostWork,
-    StaleCache,
-    StuckLock,
-}
-
 /// "A" for 0.
 pub fn worker_name(worker: usize) -> String {
     String::from_iter(('A'..='Z').nth(worker))
+}
+
+/// The indexes of the jobs in which another piece of work than that of `own` changes the row. All workers of a scheduled job
+/// have the same piece.
+pub(crate) fn rivals<'a>(
+    jobs: &'a [Job],
+    own: &'a Job,
+    row: &'a String,
+) -> impl Iterator<Item = usize> {
+    (0..jobs.len()).filter(move |index| {
+        let other = &jobs[*index];
+        other.changes(row) && (own.trigger != Trigger::Schedule || !std::ptr::eq(own, other))
+    })
 }
 
 impl Fault {
@@ -87,111 +94,50 @@ impl Fault {
     }
 }
 
-impl Harm {
-    pub const ALL: [Harm; 6] = [
-        Harm::LostUpdate,
-        Harm::StaleOverwrite,
-        Harm::DuplicateEffect,
-        Harm::LostWork,
-        Harm::StaleCache,
-        Harm::StuckLock,
-    ];
-
-    /// The name of its property.
-    pub fn name(self) -> &'static str {
-        match self {
-            Harm::LostUpdate => "lost-update",
-            Harm::StaleOverwrite => "stale-overwrite",
-            Harm::DuplicateEffect => "duplicate-effect",
-            Harm::LostWork => "lost-work",
-            Harm::StaleCache => "stale-cache",
-            Harm::StuckLock => "stuck-lock",
-        }
-    }
-
-    pub fn named(name: &str) -> Option<Harm> {
-        Harm::ALL.into_iter().find(|harm| harm.name() == name)
-    }
-
-    /// What a proof of its property says.
-    pub fn promise(self) -> &'static str {
-        match self {
-            Harm::LostUpdate => "no update is lost",
-            Harm::StaleOverwrite => "no blind write replaces one under a newer grant",
-            Harm::DuplicateEffect => "nothing is called or updated twice for one piece of work",
-            Harm::LostWork => "no work is lost or left half done",
-            Harm::StaleCache => "the cache does not stay stale",
-            Harm::StuckLock => "the workers never wait for each other's keys",
-        }
-    }
-
-    /// What the jobs lack, if nothing in them could do this harm.
-    pub fn why_inapplicable(self, jobs: &[Job]) -> Option<&'static str> {
-        let occurs = |test: &dyn Fn(&Job, Position) -> bool| {
-            let mut all = jobs.iter();
-            all.any(|job| job.positions().any(|position| test(job, position)))
-        };
-        let unless = |applies: bool, reason| (!applies).then_some(reason);
-        match self {
-            Harm::LostUpdate => unless(occurs(&Job::is_update), "no write builds on a read"),
-            Harm::StaleOverwrite => unless(
-                occurs(&|job, position| {
-                    job.blind_rows(position).next().is_some()
-                        && job.granted_keys(position.step).next().is_some()
-                }),
-                "no blind write follows a `lock`",
-            ),
-            Harm::DuplicateEffect => unless(
-                occurs(&|job, position| job.at(position).is_call() || job.is_update(position)),
-                "there is no call, and no write builds on a read",
-            ),
-            Harm::LostWork => unless(
-                occurs(&|job, position| job.at(position).is_effect()),
-                "there is no write and no call",
-            ),
-            Harm::StaleCache => unless(
-                occurs(&|job, position| *job.at(position) == Operation::FillCache),
-                "no job fills the cache",
-            ),
-            Harm::StuckLock => unless(
-                jobs.iter().any(Job::nests_locks),
-                "no job takes a key while it holds another",
-            ),
-        }
-    }
-}
-
 impl Design {
-    /// Two, unless the keys are taken in a cycle that only more workers can close.
+    /// Two, or one for each key of the largest group of keys that can wait for each other. A shorter cycle in that group
+    /// is not enough, since an outer lock may keep it from closing.
     pub fn usual_workers(jobs: &[Job]) -> usize {
-        let mut taken_under = BTreeMap::<&str, BTreeSet<&str>>::new();
+        let (mut graph, mut nodes) = (DiGraph::<(), ()>::new(), BTreeMap::new());
         for job in jobs {
             for (index, step) in job.steps.iter().enumerate() {
+                let Some(awaited) = step.awaited_key() else {
+                    continue;
+                };
                 for held in job.held_keys(index) {
-                    taken_under
-                        .entry(held)
-                        .or_default()
-                        .extend(step.locked_key());
+                    let [from, to] = [held, awaited]
+                        .map(|key| *nodes.entry(key).or_insert_with(|| graph.add_node(())));
+                    graph.add_edge(from, to, ());
                 }
             }
         }
-        let shortest_cycle = |key: &&str| {
-            let mut reached = BTreeSet::from([*key]);
-            (1..=taken_under.len()).find(|_| {
-                reached = (reached
-                    .iter()
-                    .filter_map(|held| taken_under.get(held))
-                    .flatten()
-                    .copied())
-                .collect();
-                reached.contains(key)
-            })
+        tarjan_scc(&graph).iter().map(Vec::len).fold(2, usize::max)
+    }
+
+    /// Whether some step can tell that this key outlives its holder. For all others, it makes no difference whether they
+    /// expire at once.
+    pub(crate) fn shows_expiry(&self, key: &str) -> bool {
+        self.jobs
+            .iter()
+            .flat_map(Job::skipping_keys)
+            .any(|tried| tried == key)
+    }
+
+    /// The faults of each row of the table, apart from the last, which has them all.
+    pub fn rows(&self) -> Vec<Vec<Fault>> {
+        let row = |fault: &Fault| {
+            // A slow consumer loses its lock and its message at once.
+            let is_implied =
+                |other: &Fault| *fault == Fault::LostLock && *other == Fault::Redelivery;
+            let faults = self.faults.iter().copied();
+            faults
+                .filter(|other| other == fault || is_implied(other))
+                .collect()
         };
-        taken_under
-            .keys()
-            .filter_map(shortest_cycle)
-            .min()
-            .unwrap_or(2)
+        [Vec::new()]
+            .into_iter()
+            .chain(self.faults.iter().map(row))
+            .collect()
     }
 
     /// The number of steps that must not happen twice.
@@ -205,43 +151,17 @@ impl Design {
         self.jobs.iter().map(of_job).sum()
     }
 
-    /// What a proof assumes of the real system, and what the steps may hide from their author.
-    pub fn assumptions(&self) -> Vec<String> {
-        let (mut all, mut blind) = (IndexSet::new(), IndexSet::new());
+    /// What the steps may hide from their author: "the writes of `log` build on no read".
+    pub fn blind_writes(&self) -> Option<String> {
+        let mut blind = IndexSet::new();
         for job in &self.jobs {
-            for position in job.positions() {
-                let (operation, step) = (job.at(position), &job.steps[position.step]);
-                let is_read =
-                    !operation.read_rows().is_empty() || *operation == Operation::SkipIfDone;
-                let read =
-                    IndexSet::<_>::from_iter(job.operations().flat_map(Operation::read_rows));
-                all.extend(match operation {
-                    Operation::Call { with_key: true, .. } => {
-                        Some("a receiver never forgets a key".to_owned())
-                    }
-                    Operation::FillCache if read.len() > 1 => (job.last_read_row(position))
-                        .map(|row| format!("the entry is a copy of `{row}` alone")),
-                    Operation::DeleteCache => (Harm::StaleCache.why_inapplicable(&self.jobs))
-                        .map(|reason| format!("the cache is NOT CHECKED, since {reason}")),
-                    _ if is_read && step.has(Operation::is_write) => Some(
-                        "a transaction is serializable, or locks what it reads with `FOR UPDATE`"
-                            .to_owned(),
-                    ),
-                    _ => None,
-                });
-                all.extend(
-                    operation
-                        .has_token()
-                        .then(|| "the lock's tokens always increase".to_owned()),
-                );
-                blind.extend(job.blind_rows(position));
-            }
+            blind.extend(
+                job.positions()
+                    .flat_map(|position| job.blind_rows(position)),
+            );
         }
-        all.extend(
-            (!blind.is_empty())
-                .then(|| format!("the writes of {} build on no read", listed(blind, "and"))),
-        );
-        all.into_iter().collect()
+        (!blind.is_empty())
+            .then(|| format!("the writes of {} build on no read", listed(blind, "and")))
     }
 
     pub fn harms(&self) -> impl Iterator<Item = Harm> {

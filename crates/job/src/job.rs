@@ -2,6 +2,10 @@
 
 use std::fmt;
 
+use indexmap::IndexSet;
+
+use crate::operation::Operation;
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
     pub trigger: Trigger,
@@ -19,38 +23,6 @@ pub enum Trigger {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Step {
     pub operations: Vec<Operation>,
-}
-
-/// The key of a plain `lock` is empty.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Operation {
-    Lock {
-        key: String,
-    },
-    Unlock {
-        key: String,
-    },
-    Read {
-        rows: Vec<String>,
-        from_replica: bool,
-        with_token: bool,
-    },
-    Write {
-        rows: Vec<String>,
-        if_unchanged: bool,
-        with_token: bool,
-    },
-    SkipIfDone,
-    MarkDone,
-    Claim,
-    Call {
-        /// `call` or `publish`, which mean the same.
-        verb: &'static str,
-        receiver: String,
-        with_key: bool,
-    },
-    FillCache,
-    DeleteCache,
 }
 
 /// The place of an operation in its job. The order is that of execution.
@@ -92,89 +64,6 @@ impl Trigger {
     }
 }
 
-impl Operation {
-    pub(crate) fn locked_key(&self) -> Option<&str> {
-        match self {
-            Operation::Lock { key } => Some(key),
-            _ => None,
-        }
-    }
-
-    pub(crate) fn read_rows(&self) -> &[String] {
-        match self {
-            Operation::Read { rows, .. } => rows,
-            _ => &[],
-        }
-    }
-
-    pub(crate) fn written_rows(&self) -> &[String] {
-        match self {
-            Operation::Write { rows, .. } => rows,
-            _ => &[],
-        }
-    }
-
-    pub(crate) fn rows(&self) -> impl Iterator<Item = &String> {
-        self.read_rows().iter().chain(self.written_rows())
-    }
-
-    pub fn has_token(&self) -> bool {
-        matches!(
-            self,
-            Operation::Read {
-                with_token: true,
-                ..
-            } | Operation::Write {
-                with_token: true,
-                ..
-            }
-        )
-    }
-
-    pub(crate) fn is_from_replica(&self) -> bool {
-        matches!(
-            self,
-            Operation::Read {
-                from_replica: true,
-                ..
-            }
-        )
-    }
-
-    pub(crate) fn tests_record(&self) -> bool {
-        matches!(self, Operation::SkipIfDone | Operation::Claim)
-    }
-
-    pub(crate) fn sets_record(&self) -> bool {
-        matches!(self, Operation::MarkDone | Operation::Claim)
-    }
-
-    pub(crate) fn uses_record(&self) -> bool {
-        self.tests_record() || self.sets_record()
-    }
-
-    pub(crate) fn uses_lock(&self) -> bool {
-        matches!(self, Operation::Lock { .. } | Operation::Unlock { .. })
-    }
-
-    pub(crate) fn uses_cache(&self) -> bool {
-        matches!(self, Operation::FillCache | Operation::DeleteCache)
-    }
-
-    pub(crate) fn is_write(&self) -> bool {
-        matches!(self, Operation::Write { .. })
-    }
-
-    pub(crate) fn is_call(&self) -> bool {
-        matches!(self, Operation::Call { .. })
-    }
-
-    /// Whether a piece of work is incomplete without it.
-    pub(crate) fn is_effect(&self) -> bool {
-        self.is_write() || self.is_call()
-    }
-}
-
 impl Step {
     pub(crate) fn of(operation: Operation) -> Step {
         Step {
@@ -188,6 +77,10 @@ impl Step {
 
     pub(crate) fn locked_key(&self) -> Option<&str> {
         self.operations[0].locked_key()
+    }
+
+    pub(crate) fn awaited_key(&self) -> Option<&str> {
+        self.operations[0].awaited_key()
     }
 }
 
@@ -216,19 +109,46 @@ impl Job {
         self.before(position).filter(reads).last()
     }
 
-    /// The row that `fill cache` would copy at this position.
-    pub(crate) fn last_read_row(&self, position: Position) -> Option<&String> {
-        let reads = self.before(position).map(|other| self.at(other));
-        reads.flat_map(Operation::read_rows).last()
+    /// The rows that an attempt has read before this position.
+    pub(crate) fn known_rows(&self, position: Position) -> IndexSet<&String> {
+        let earlier = self.before(position).map(|other| self.at(other));
+        earlier.flat_map(Operation::read_rows).collect()
     }
 
-    /// The rows whose read the operation at this position builds on.
-    pub(crate) fn basis(&self, position: Position) -> Vec<&String> {
-        let operation = self.at(position);
-        let copied = (*operation == Operation::FillCache).then(|| self.last_read_row(position));
-        let written = operation.written_rows().iter();
-        let updated = written.filter(|row| self.last_read(row, position).is_some());
-        updated.chain(copied.flatten()).collect()
+    /// The rows whose read a write or `fill cache` at this position builds on.
+    pub(crate) fn basis(&self, position: Position) -> IndexSet<&String> {
+        let (operation, mut rows) = (self.at(position), self.known_rows(position));
+        rows.retain(|row| {
+            *operation == Operation::FillCache || operation.written_rows().contains(row)
+        });
+        rows
+    }
+
+    /// The rows whose read a `delete` or `ensure` at this position relies on.
+    pub(crate) fn deleted_after_read(&self, position: Position) -> IndexSet<&String> {
+        let (operation, mut rows) = (self.at(position), self.known_rows(position));
+        rows.retain(|row| operation.is_idempotent() && operation.changed_rows().contains(row));
+        rows
+    }
+
+    /// The rows on whose last read a call or a change at this position may depend. It leaves out those that `lost-update`
+    /// judges.
+    pub(crate) fn acted_on(&self, position: Position) -> IndexSet<&String> {
+        let mut rows = &self.known_rows(position) - &self.deleted_after_read(position);
+        let is_written =
+            |row| self.steps[position.step].has(|other| other.written_rows().contains(row));
+        rows.retain(|row| self.at(position).is_effect() && !is_written(*row));
+        rows
+    }
+
+    /// The change of this row that other work can miss: the first after a read of the row, or else the first.
+    pub(crate) fn deciding_change(&self, row: &String) -> Option<Position> {
+        let changes = || {
+            self.positions()
+                .filter(|position| self.at(*position).changed_rows().contains(row))
+        };
+        let after_read = changes().find(|position| self.last_read(row, *position).is_some());
+        after_read.or_else(|| changes().next())
     }
 
     /// Whether the operation is a write that builds on a read.
@@ -238,42 +158,71 @@ impl Job {
 
     /// Whether the operation does harm if it happens twice for one piece of work.
     pub(crate) fn must_not_repeat(&self, position: Position) -> bool {
+        let operation = self.at(position);
         self.is_update(position)
-            || matches!(
-                self.at(position),
-                Operation::Call {
-                    with_key: false,
-                    ..
-                }
-            )
+            || operation.is_additive()
+            || operation.is_call() && !operation.has_key()
     }
 
-    /// The rows that the operation writes blind.
+    /// The rows that the operation writes without having read them.
     pub(crate) fn blind_rows(&self, position: Position) -> impl Iterator<Item = &String> {
         let written = self.at(position).written_rows().iter();
         written.filter(move |row| self.last_read(row, position).is_none())
     }
 
-    /// Whether an operation after this position builds on the newest read of the row up to it.
-    pub(crate) fn is_read_needed(&self, row: &String, position: Position) -> bool {
-        self.positions().any(|later| {
-            later > position
-                && self.basis(later).contains(&row)
-                && self.last_read(row, later) <= Some(position)
-        })
+    /// The rows in which the operation can replace newer data. In a transaction with an update there is none, because
+    /// `lost-update` judges its order.
+    pub(crate) fn overwritten_rows(&self, position: Position) -> &[String] {
+        let mut transaction = self.positions().filter(|other| other.step == position.step);
+        if transaction.any(|other| self.is_update(other)) {
+            &[]
+        } else {
+            self.at(position).written_rows()
+        }
     }
 
-    /// The keys that an attempt believes to hold before this step.
-    pub(crate) fn held_keys(&self, step: usize) -> Vec<&str> {
-        let mut held = Vec::new();
-        for earlier in &self.steps[..step] {
-            match &earlier.operations[0] {
-                Operation::Lock { key } => held.push(key.as_str()),
-                Operation::Unlock { key } => held.retain(|other| other != key),
-                _ => {}
-            }
+    pub(crate) fn changes(&self, row: &String) -> bool {
+        self.operations()
+            .any(|operation| operation.changed_rows().contains(row))
+    }
+
+    /// The operations `lock` whose keys an attempt believes to hold before this step.
+    pub(crate) fn held_locks(&self, step: usize) -> Vec<&Operation> {
+        let mut held = Vec::<&Operation>::new();
+        for earlier in self.steps[..step].iter().flat_map(|own| &own.operations) {
+            held.retain(|lock| lock.locked_key() != earlier.unlocked_key());
+            held.extend(earlier.locked_key().map(|_| earlier));
         }
         held
+    }
+
+    pub(crate) fn held_keys(&self, step: usize) -> Vec<&str> {
+        self.held_locks(step)
+            .into_iter()
+            .filter_map(Operation::locked_key)
+            .collect()
+    }
+
+    /// The key that a bare `unlock` would release at this step: that of a plain `lock`, or else the last one.
+    pub(crate) fn implied_key(&self, step: usize) -> &str {
+        let held = self.held_keys(step);
+        held.last()
+            .filter(|_| !held.contains(&""))
+            .copied()
+            .unwrap_or_default()
+    }
+
+    /// The keys in the database without which this step is refused.
+    pub(crate) fn guarding_keys(&self, step: usize) -> impl Iterator<Item = &str> {
+        let is_guarded = self.steps[step].has(Operation::uses_database);
+        let held = self.held_locks(step).into_iter();
+        held.filter(move |lock| is_guarded && lock.is_advisory_lock())
+            .filter_map(Operation::locked_key)
+    }
+
+    /// Whether it ends without an `unlock` of this key.
+    pub(crate) fn leaves_taken(&self, key: &str) -> bool {
+        self.held_keys(self.steps.len()).contains(&key)
     }
 
     /// The keys that it takes before this step, whether or not it has released them.
@@ -288,43 +237,15 @@ impl Job {
     /// Whether it waits for a key while it holds another.
     pub fn nests_locks(&self) -> bool {
         let mut steps = self.steps.iter().enumerate();
-        steps.any(|(index, step)| step.locked_key().is_some() && !self.held_keys(index).is_empty())
+        steps.any(|(index, step)| step.awaited_key().is_some() && !self.held_keys(index).is_empty())
     }
-}
 
-/// "lock", or "lock a".
-pub(crate) fn with_key_name(word: &str, key: &str) -> String {
-    format!("{word} {key}").trim_end().to_owned()
-}
-
-impl fmt::Display for Operation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let clause = |is_there: bool, words| if is_there { words } else { "" };
-        let token = clause(self.has_token(), " with token");
-        f.write_str(&match self {
-            Operation::Lock { key } => with_key_name("lock", key),
-            Operation::Unlock { key } => with_key_name("unlock", key),
-            Operation::Read { rows, .. } => {
-                let source = clause(self.is_from_replica(), " from replica");
-                format!("read {}{source}{token}", rows.join(", "))
-            }
-            Operation::Write {
-                rows, if_unchanged, ..
-            } => {
-                let condition = clause(*if_unchanged, " if unchanged");
-                format!("write {}{condition}{token}", rows.join(", "))
-            }
-            Operation::SkipIfDone => "skip if done".to_owned(),
-            Operation::MarkDone => "mark done".to_owned(),
-            Operation::Claim => "claim".to_owned(),
-            Operation::Call {
-                verb,
-                receiver,
-                with_key,
-            } => format!("{verb} {receiver}{}", clause(*with_key, " with key")),
-            Operation::FillCache => "fill cache".to_owned(),
-            Operation::DeleteCache => "delete cache".to_owned(),
-        })
+    /// The keys at which it acknowledges its message if they are taken.
+    pub(crate) fn skipping_keys(&self) -> impl Iterator<Item = &str> {
+        let tries = self
+            .operations()
+            .filter(|operation| operation.is_try() && self.trigger == Trigger::Message);
+        tries.filter_map(Operation::locked_key)
     }
 }
 

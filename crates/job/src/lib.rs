@@ -1,9 +1,10 @@
 //! Jobs that a user states in one line, such as `on schedule: lock; skip if done; call mail; mark done; unlock`.
 //!
-//! - [`parse`] reads the lines, and `rules` rejects the steps that have no meaning.
+//! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
 //! - A [`Design`] adds the workers and the faults. Its [`Translation`] is the text of an ordinary model.
 //! - A [`Story`] tells a path of that model in the user's steps.
-//! - An [`Edit`] changes the lines, in the search for a fix.
+//! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
+//! - A [`Need`] is what a proof requires of the real system.
 //!
 //! Nothing here decides a verdict. `docs/reference/jobs.md` defines the steps, the faults and the harms.
 
@@ -11,15 +12,24 @@
 
 mod design;
 mod edit;
+mod harm;
 mod job;
 mod model;
+mod need;
+mod omissions;
+mod operation;
 mod parse;
+mod restatement;
 mod rules;
 mod story;
 
-pub use design::{Design, Fault, Harm, worker_name};
+pub use design::{Design, Fault, worker_name};
 pub use edit::Edit;
-pub use job::{Job, Operation, Step, Trigger};
+pub use harm::Harm;
+pub use job::{Job, Step, Trigger};
 pub use model::Translation;
-pub use parse::{LineError, parse};
+pub use need::Need;
+pub use operation::{ChangeKind, Operation};
+pub use parse::{LineError, omissions, parse};
+pub use restatement::Restatement;
 pub use story::{Finding, Line, LineKind, Story, Thing, Transition};

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::job::{Job, Operation, Position, with_key_name};
+use crate::job::{Job, Position, Trigger};
+use crate::operation::{Operation, is_per_piece, with_key_name};
 
 /// These keep the translation within the limits of the language.
 const MAX_JOBS: usize = 8;
@@ -21,7 +22,7 @@ pub(crate) struct Problem {
     pub help: String,
 }
 
-fn problem(title: impl Into<String>, help: impl Into<String>) -> Option<Problem> {
+pub(crate) fn problem(title: impl Into<String>, help: impl Into<String>) -> Option<Problem> {
     Some(Problem {
         title: title.into(),
         help: help.into(),
@@ -37,7 +38,7 @@ pub(crate) fn first_violation(jobs: &[Job]) -> Option<Violation> {
                 .add(index, job.at(position))
                 .or_else(|| in_transaction(job, position))
                 .or_else(|| in_order(job, position))
-                .or_else(|| misspelt_row(jobs, job, position))
+                .or_else(|| step_as_row(jobs, job.at(position)))
                 .or_else(|| of_token(&jobs[..index], job, position));
             if let Some(problem) = found {
                 return Some(Violation {
@@ -85,11 +86,17 @@ fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
             "name the row once",
         );
     }
-    let is_outside = operation.is_call()
-        || operation.uses_lock()
-        || operation.uses_cache()
-        || operation.is_from_replica();
-    if is_outside && step.operations.len() > 1 {
+    let is_changed = |row: &&String| {
+        let mut earlier = step.operations[..position.operation].iter();
+        earlier.any(|other| other.changed_rows().contains(row))
+    };
+    if let Some(row) = operation.pending_rows().iter().find(is_changed) {
+        return problem(
+            format!("`{operation}` follows a change of `{row}` in the same transaction"),
+            "put the read first",
+        );
+    }
+    if !operation.uses_database() && step.operations.len() > 1 {
         return problem(
             format!("`{operation}` cannot be part of a transaction"),
             "`and` joins only steps of the database itself; write `;` instead",
@@ -101,14 +108,26 @@ fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
 fn in_order(job: &Job, position: Position) -> Option<Problem> {
     let (held, operation) = (job.held_keys(position.step), job.at(position));
     match operation {
-        Operation::Lock { key } if held.contains(&key.as_str()) => problem(
+        Operation::Lock { key, .. }
+            if is_per_piece(key) && *key != format!("per {}", job.trigger.word()) =>
+        {
+            problem(
+                format!("a job `on {}` cannot lock {key}", job.trigger.word()),
+                if job.trigger == Trigger::Schedule {
+                    "all its workers have the same run, so write a plain `lock`".to_owned()
+                } else {
+                    format!("write `lock per {}`", job.trigger.word())
+                },
+            )
+        }
+        Operation::Lock { key, .. } if held.contains(&key.as_str()) => problem(
             format!("`{operation}` would wait for the job's own lock"),
             format!(
                 "write `{}` before it, or name another key",
                 with_key_name("unlock", key)
             ),
         ),
-        Operation::Unlock { key } if !held.contains(&key.as_str()) => problem(
+        Operation::Unlock { key, .. } if !held.contains(&key.as_str()) => problem(
             format!("`{operation}` releases a lock that the job does not hold"),
             match held.last() {
                 Some(other) => format!("write `{}`", with_key_name("unlock", other)),
@@ -124,7 +143,7 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
                 format!("write `read {row}` before it"),
             )
         }
-        Operation::FillCache if job.last_read_row(position).is_none() => problem(
+        Operation::FillCache if job.known_rows(position).is_empty() => problem(
             "`fill cache` needs a read to copy",
             "write `read row` before it",
         ),
@@ -136,38 +155,24 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
     }
 }
 
-/// A misspelt row would make its write blind, and hide a lost update.
-fn misspelt_row(jobs: &[Job], job: &Job, position: Position) -> Option<Problem> {
-    /// Shorter names are often alike on purpose.
-    const MIN_LETTERS: usize = 5;
-    let all = || jobs.iter().flat_map(Job::operations);
-    let is_read = |row: &String| all().any(|other| other.read_rows().contains(row));
-    let is_written = |row: &String| all().any(|other| other.written_rows().contains(row));
-    job.blind_rows(position)
-        .filter(|row| !is_read(row))
-        .find_map(|row| {
-            let read = job.operations().flat_map(Operation::read_rows);
-            let mut read = read.filter(|other| !is_written(other) && stem(other) != stem(row));
-            let meant = read.find(|other| {
-                other.chars().count() >= MIN_LETTERS && strsim::damerau_levenshtein(row, other) == 1
-            })?;
-            problem(
-                format!("`{row}` is never read, and `{meant}` is never written"),
-                format!(
-                    "did you mean `{meant}`? If they are two rows, give them names that differ more"
-                ),
-            )
-        })
-}
-
-/// "account" for `account2` and for `account-b`.
-fn stem(name: &str) -> &str {
-    let numbered = name
-        .rsplit_once(['-', '_', '.'])
-        .filter(|(_, last)| last.chars().count() == 1);
-    numbered
-        .map_or(name, |(stem, _)| stem)
-        .trim_end_matches(char::is_numeric)
+/// `write row, claim` means two steps, unless the jobs show elsewhere that `claim` is a row.
+fn step_as_row(jobs: &[Job], operation: &Operation) -> Option<Problem> {
+    let is_step = |row: &&String| ["claim", "lock", "unlock"].contains(&row.as_str());
+    let uses = |row: &String| {
+        let all = jobs.iter().flat_map(Job::operations);
+        all.flat_map(Operation::rows)
+            .filter(|other| *other == row)
+            .count()
+    };
+    let row = operation
+        .rows()
+        .skip(1)
+        .filter(is_step)
+        .find(|row| uses(row) == 1)?;
+    problem(
+        format!("`{row}` is a step, but follows a comma"),
+        "separate the steps with `;`. If it is a row, name it first",
+    )
 }
 
 /// Only the tokens of one key have an order.
@@ -192,7 +197,10 @@ fn of_token(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
             "`with token` needs the lock",
             "put the step between `lock` and `unlock`",
         )
-    } else if keys(job).len() > 1 || earlier.iter().any(has_other_key) {
+    } else if keys(job).len() > 1
+        || keys(job).iter().any(|key| is_per_piece(key))
+        || earlier.iter().any(has_other_key)
+    {
         problem(
             "`with token` needs a single key, since the tokens of different keys have no order",
             "use one key, or read the row and write it `if unchanged`",

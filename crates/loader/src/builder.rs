@@ -109,6 +109,7 @@ impl ModelBuilder {
         Ok(Model {
             line: lines.join(" | "),
             jobs: Some(Arc::new(translation)),
+            omissions: jobs::omissions(root),
             ..self.long(&long, None, false, None)?
         })
     }

@@ -5,9 +5,9 @@ use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, quoted};
 use fencepost_document::{Errors, Location, SourceText, SpecError};
-use fencepost_job::{Design, Fault, Job, Translation};
-use fencepost_language::settings::Override;
+use fencepost_job::{Design, Fault, Job, LineError, Translation};
 use fencepost_language::settings::client::MAX_CLIENTS;
+use fencepost_language::settings::{Override, overrides};
 use serde_json::json;
 
 use crate::code::Source;
@@ -31,6 +31,7 @@ jobs = [\"on request: lock; read row; write row; unlock\"]
 ";
 
 const CLIENTS: &str = "clients";
+const LOCK: &str = "lock";
 const ONLY_FAULT: &str = "only-fault";
 
 /// The value of `only-fault` for no fault.
@@ -45,7 +46,7 @@ const KEYS: &[Key] = &[
         .about("The jobs, each as a trigger and its steps.")
         .takes(|| array(words())),
     key(CLIENTS, "3")
-        .about("The number of workers. Default: 2.")
+        .about("The number of workers. Default: 2, or more if that many can deadlock.")
         .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
         .about("The faults that can happen. Default: all.")
@@ -56,8 +57,23 @@ const KEYS: &[Key] = &[
     common::ACCEPT,
 ];
 
+const LOCK_KEYS: &[Key] = &[
+    key("model", r#""redis-single""#)
+        .about("A lock of the catalogue, or the path of a model file.")
+        .takes(words),
+    key("variant", r#""defaults""#)
+        .about("A variant of that model.")
+        .takes(words),
+    key("set", r#"{ ttl = "30s", work = "20s" }"#)
+        .about("The lock's settings, with the keys of `--set`.")
+        .takes(|| json!({ "type": "object" })),
+];
+
 fn all_keys() -> Vec<Key> {
     let others = [
+        key(LOCK, r#"{ model = "redis-single", set = { ttl = "30s" } }"#)
+            .about("The real lock. The report says which faults lose it.")
+            .takes(|| json!({ "anyOf": [words(), table(LOCK_KEYS, &["model"])] })),
         common::FORMAT.takes(|| number(&FORMATS)),
         common::VARIANTS.takes(|| array(table(keys::VARIANT, &["name"]))),
     ];
@@ -115,25 +131,94 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
 /// # Errors
 /// The first mistake, with its place in the line.
 pub fn read_jobs(node: &Node) -> Result<Vec<Job>, SpecError> {
-    let field = |node| Field {
+    let nodes = line_nodes(node);
+    if nodes.is_empty() {
+        return Err(jobs_field(node).must_be("a list of at least one job"));
+    }
+    let lines = nodes.iter().map(|line| jobs_field(line).text());
+    fencepost_job::parse(&lines.collect::<Result<Vec<_>, _>>()?)
+        .map_err(|error| located(nodes, error))
+}
+
+/// What valid jobs must still say.
+pub(crate) fn omissions(root: &Node) -> Vec<SpecError> {
+    let nodes = root
+        .entry(JOBS)
+        .map_or(&[][..], |entry| line_nodes(&entry.node));
+    let found = fencepost_job::omissions(&Vec::from_iter(nodes.iter().filter_map(Node::text)));
+    found
+        .into_iter()
+        .map(|error| located(nodes, error))
+        .collect()
+}
+
+fn jobs_field(node: &Node) -> Field<'_> {
+    Field {
         path: JOBS.into(),
         node,
-    };
-    let nodes = node.list().unwrap_or(std::slice::from_ref(node));
-    if nodes.is_empty() {
-        return Err(field(node).must_be("a list of at least one job"));
     }
-    let lines = nodes.iter().map(|line| field(line).text());
-    fencepost_job::parse(&lines.collect::<Result<Vec<_>, _>>()?).map_err(|error| {
-        let place = Source::of_string(&nodes[error.line].place).place(&error.span);
-        SpecError::at(&place, error.title, "").help([error.help])
-    })
+}
+
+fn line_nodes(node: &Node) -> &[Node] {
+    node.list().unwrap_or(std::slice::from_ref(node))
+}
+
+fn located(lines: &[Node], error: LineError) -> SpecError {
+    let place = Source::of_string(&lines[error.line].place).place(&error.span);
+    SpecError::at(&place, error.title, "").help([error.help])
+}
+
+/// The key `lock` of a file of jobs.
+pub struct NamedLock<'a> {
+    /// A name of the catalogue, or a path.
+    pub model: Field<'a>,
+    /// The variant of that model.
+    pub variant: Option<&'a str>,
+    /// Its settings.
+    pub set: Vec<Override>,
+}
+
+pub(crate) fn named_lock(root: &Node) -> Result<Option<NamedLock<'_>>, Vec<SpecError>> {
+    let Some(Entry { node, .. }) = root.entry(LOCK).filter(|_| is_form(root)) else {
+        return Ok(None);
+    };
+    if node.text().is_some() {
+        return Ok(Some(NamedLock {
+            model: Field {
+                path: LOCK.into(),
+                node,
+            },
+            variant: None,
+            set: Vec::new(),
+        }));
+    }
+    let mut errors = Errors::default();
+    let fields = errors.fields(LOCK, LOCK, node, LOCK_KEYS);
+    let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
+    let read = || {
+        let entries = fields.optional("set").map(|set| overrides::settings(&set));
+        Ok(Some(NamedLock {
+            model: fields.required("model")?,
+            variant: fields
+                .optional("variant")
+                .map(|field| field.text())
+                .transpose()?,
+            set: entries
+                .transpose()?
+                .iter()
+                .flatten()
+                .map(Override::of_entry)
+                .collect(),
+        }))
+    };
+    read().map_err(|error| vec![error])
 }
 
 pub(crate) fn read(root: &Node) -> Result<Translation, Vec<SpecError>> {
     let mut errors = Errors::default();
     let fields = errors.fields("", "model", root, &all_keys());
     let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
+    named_lock(root)?;
     design(&fields)
         .map(Translation::of)
         .map_err(|error| vec![error])

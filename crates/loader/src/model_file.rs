@@ -359,6 +359,14 @@ impl ModelFile {
         jobs::is_form(&self.document)
     }
 
+    /// The real lock that a file of jobs names.
+    ///
+    /// # Errors
+    /// If its table is malformed.
+    pub fn named_lock(&self) -> Result<Option<jobs::NamedLock<'_>>, Vec<SpecError>> {
+        jobs::named_lock(&self.document)
+    }
+
     /// The built-in model whose jobs `--job` replaces.
     ///
     /// # Errors

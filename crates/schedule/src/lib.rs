@@ -30,5 +30,6 @@ pub use background::without_outcome;
 pub use execute::execute;
 pub use execution::Execution;
 pub use file::ScheduleFile;
+pub use model::read as read_model;
 pub use obstacle::{Obstacle, SchedulePart};
 pub use plan::{ClientSchedule, FreeRunning, Pause, Plan, ScheduledEvent, ScheduledStep};

@@ -1,4 +1,4 @@
-//! Resolves a schedule's `model` key: a built-in name, or a path relative to the schedule.
+//! Resolves the key `model` of a schedule or of a named lock.
 
 use std::path::Path;
 
@@ -8,10 +8,11 @@ use fencepost_document::fields::Field;
 use fencepost_document::wording::{listed, quoted};
 use fencepost_loader::ModelFile;
 
-pub(super) fn read(
-    field: &Field<'_>,
-    directory: Option<&Path>,
-) -> Result<ModelFile, Vec<SpecError>> {
+/// A name of the catalogue, or a path relative to `directory`.
+///
+/// # Errors
+/// If there is no such model, or it is invalid.
+pub fn read(field: &Field<'_>, directory: Option<&Path>) -> Result<ModelFile, Vec<SpecError>> {
     let name = field.text().map_err(|error| vec![error])?;
     let is_path = name.contains(['/', '\\']) || name.ends_with(".toml");
     match directory.filter(|_| is_path) {
@@ -27,7 +28,7 @@ fn on_disk(field: &Field<'_>, path: &Path) -> Result<ModelFile, Vec<SpecError>> 
     let title = format!("there is no model {}", quoted(&path.display().to_string()));
     let error = SpecError::at(&field.node.place, title, "no such file");
     Err(vec![
-        error.note("the path is relative to the schedule's directory"),
+        error.note("the path is relative to this file's directory"),
     ])
 }
 

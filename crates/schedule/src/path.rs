@@ -133,6 +133,19 @@ impl EventPath {
 /// A path can be as long as the run of any other schedule, and as a counterexample with the longest lease.
 const MAX_TICK: u64 = 200_000;
 
+/// Whether the name is that of the entry with further binders, as `read (a = 1, old-b = 0)` is for `read (a = 1)`. A changed model
+/// can have more choices in the same action, and the first of them stands for the saved one.
+fn adds_binders(name: &str, entry: &str) -> bool {
+    let parts = [name, entry].map(|text| text.strip_suffix(')')?.split_once(" ("));
+    let [Some((action, binders)), Some((saved_action, saved))] = parts else {
+        return false;
+    };
+    action == saved_action
+        && saved
+            .split(", ")
+            .all(|binder| binders.split(", ").any(|own| own == binder))
+}
+
 /// An execution under construction.
 pub(super) struct Walk {
     product: Product,
@@ -254,7 +267,12 @@ impl Walk {
         if entry.name == TIME_PASSES {
             return Ok(());
         }
-        let Some((event, _)) = self.choices().find(|it| it.1 == entry.name) else {
+        let named = self.choices().find(|(_, name)| *name == entry.name);
+        let with_more_binders = || {
+            self.choices()
+                .find(|(_, name)| adds_binders(name, &entry.name))
+        };
+        let Some((event, _)) = named.or_else(with_more_binders) else {
             let title = format!(
                 "at {} it cannot happen that {}",
                 instant(program, self.now),

@@ -122,7 +122,7 @@ impl<'a> Search<'a> {
             return None;
         };
         match &self.jobs[own.job].steps.get(own.step)?.operations[0] {
-            Operation::Lock { key } => state.holders.get(key.as_str()).copied(),
+            Operation::Lock { key, .. } => state.holders.get(key.as_str()).copied(),
             _ => None,
         }
     }
@@ -307,15 +307,15 @@ impl<'a> Search<'a> {
                         .extend(rows.iter().map(|row| (row.as_str(), token)));
                 }
                 match operation {
-                    Operation::Lock { key } if next.holders.contains_key(key.as_str()) => {
+                    Operation::Lock { key, .. } if next.holders.contains_key(key.as_str()) => {
                         return Vec::new();
                     }
-                    Operation::Lock { key } => {
+                    Operation::Lock { key, .. } => {
                         next.holders.insert(key, worker);
                         *next.grants.entry(key).or_default() += 1;
                         attempt.tokens.insert(key, number(&next.grants, key));
                     }
-                    Operation::Unlock { key } => next
+                    Operation::Unlock { key, .. } => next
                         .holders
                         .retain(|other, holder| other != key || *holder != worker),
                     Operation::Read {
@@ -373,7 +373,7 @@ impl<'a> Search<'a> {
                     Operation::SkipIfDone | Operation::Claim if state.done.contains(&own.piece) => {
                         return vec![unchanged(Answer::Skipped)];
                     }
-                    Operation::SkipIfDone => {}
+                    Operation::SkipIfDone | Operation::Change { .. } => {}
                     Operation::MarkDone | Operation::Claim => next.done.extend([own.piece]),
                     Operation::Call { with_key, .. } => {
                         harms.extend((is_repeat && !with_key).then_some("duplicate-effect"));

@@ -1,33 +1,72 @@
-//! `check LOCK --job …`: the jobs are searched under the ideal lock, and the named one only says which faults lose it.
+//! A lock that is named beside jobs, as in `check LOCK --job …` or by the key `lock` of their file.
+//!
+//! The jobs are searched under the ideal lock, and the named one says which faults lose it.
+
+use std::path::Path;
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
 use fencepost_job::{Job, Operation};
 use fencepost_loader::{Model, ModelFile, Override, STORAGE, Storage, jobs};
 
-/// The options of a command that names both.
-pub(super) struct Split {
-    pub of_jobs: Vec<Override>,
-    /// They begin with the storage whose table is used.
-    pub of_lock: Vec<Override>,
+use crate::plan::error::RequestError;
+
+/// A file, and the options that concern it.
+pub(super) struct Part {
+    pub file: ModelFile,
+    pub variant: Option<String>,
+    pub set: Vec<Override>,
 }
 
-/// `None` unless the options have jobs and the file has none.
-pub(super) fn split(file: &ModelFile, set: &[Override]) -> Result<Option<Split>, SpecError> {
-    if file.has_jobs() || set.iter().all(|option| option.key() != jobs::JOBS) {
+pub(super) struct Split {
+    pub jobs: Part,
+    /// Its options begin with the storage whose table is used.
+    pub lock: Part,
+}
+
+/// `None` unless there are both jobs and a lock.
+pub(super) fn split(
+    file: &ModelFile,
+    variant: Option<&str>,
+    set: &[Override],
+) -> Result<Option<Split>, RequestError> {
+    let part = |file: ModelFile, variant: Option<&str>, set| Part {
+        file,
+        variant: variant.map(String::from),
+        set,
+    };
+    let (of_jobs, of_lock): (Vec<_>, Vec<_>) = set
+        .iter()
+        .cloned()
+        .partition(|option| jobs::is_key(option.key()));
+    let (jobs, mut lock) = if let Some(named) = file.named_lock()? {
+        let model = fencepost_schedule::read_model(&named.model, Path::new(&file.origin).parent())?;
+        (
+            part(file.clone(), variant, of_jobs),
+            part(model, named.variant, [named.set, of_lock].concat()),
+        )
+    } else if !file.has_jobs() && of_jobs.iter().any(|option| option.key() == jobs::JOBS) {
+        (
+            part(ModelFile::ideal_lock()?, None, of_jobs),
+            part(file.clone(), variant, of_lock),
+        )
+    } else {
         return Ok(None);
-    }
+    };
+    check_lock(&lock)?;
+    lock.set
+        .insert(0, Override::new(STORAGE, Storage::Sql.name()));
+    Ok(Some(Split { jobs, lock }))
+}
+
+fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
     if !file.takes_storage() {
         let title = format!("{} is no lock that a job can run under", quoted(&file.name));
         return Err(SpecError::new(title).in_file(&file.origin).help([
             "leave it out, or name a lock that takes `--storage`; `fencepost models` lists them",
         ]));
     }
-    let (of_jobs, mut of_lock): (Vec<_>, Vec<_>) = set
-        .iter()
-        .cloned()
-        .partition(|option| jobs::is_key(option.key()));
-    if let Some(option) = of_lock
+    if let Some(option) = set
         .iter()
         .find(|option| option.key().starts_with("resource."))
     {
@@ -36,8 +75,7 @@ pub(super) fn split(file: &ModelFile, set: &[Override]) -> Result<Option<Split>,
             SpecError::at(&option.entry().key_place, title, "").help(["leave this option out"])
         );
     }
-    of_lock.insert(0, Override::new(STORAGE, Storage::Sql.name()));
-    Ok(Some(Split { of_jobs, of_lock }))
+    Ok(())
 }
 
 /// Rejects the jobs about which the ideal lock says nothing, or something else than the named one.

@@ -151,9 +151,18 @@ impl Options {
         file: &ModelFile,
         named: &[PropertyId],
     ) -> Result<Vec<CheckPlan>, RequestError> {
-        if let Some(split) = named_lock::split(file, &self.set)? {
-            return self.under_lock(file, split, named);
+        match named_lock::split(file, self.variant.as_deref(), &self.set)? {
+            Some(split) => self.under_lock(split, named),
+            None => self.own_plans(file, named),
         }
+    }
+
+    /// Without those of a named lock.
+    fn own_plans(
+        &self,
+        file: &ModelFile,
+        named: &[PropertyId],
+    ) -> Result<Vec<CheckPlan>, RequestError> {
         if file.has_jobs() && (self.try_faults || self.compare.is_some()) {
             let title = "jobs take neither --try-faults nor --compare";
             let help = "their report has each fault already, with and without the fix";
@@ -182,34 +191,37 @@ impl Options {
         Ok(plans)
     }
 
-    /// The plan of the jobs, with that of the lock and its warnings.
+    /// The plans of the jobs, each with that of the lock and its warnings.
     fn under_lock(
         &self,
-        file: &ModelFile,
-        split: named_lock::Split,
+        named_lock::Split { jobs, lock }: named_lock::Split,
         named: &[PropertyId],
     ) -> Result<Vec<CheckPlan>, RequestError> {
         let of_jobs = Options {
-            variant: None,
-            set: split.of_jobs,
+            variant: jobs.variant,
+            set: jobs.set,
             ..self.clone()
         };
         let of_lock = Options {
             mode: Mode::FixedClients,
-            variant: self.variant.clone(),
-            set: split.of_lock,
+            variant: lock.variant,
+            set: lock.set,
             ..Options::default()
         };
-        let mut plan = of_jobs.plans(&ModelFile::ideal_lock()?, named)?.remove(0);
-        named_lock::check_jobs(file, &plan.model)?;
+        let mut plans = of_jobs.own_plans(&jobs.file, named)?;
+        for plan in &plans {
+            named_lock::check_jobs(&lock.file, &plan.model)?;
+        }
         let lock = of_lock
-            .plan(&[file])
+            .plan(&[&lock.file])
             .map_err(|(_, error)| error)?
             .all
             .remove(0);
-        plan.model.add_warnings(lock.model.warnings());
-        plan.named_lock = Some(lock);
-        Ok(vec![plan])
+        for plan in &mut plans {
+            plan.model.add_warnings(lock.model.warnings());
+            plan.named_lock = Some(Arc::clone(&lock));
+        }
+        Ok(plans)
     }
 
     fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {

@@ -138,7 +138,7 @@ impl CheckResult {
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
         let message = if self.plan.model.jobs.is_some() {
-            "nothing was checked: no job writes, calls or fills the cache"
+            "nothing was checked: no job changes a row, calls or fills the cache"
         } else if self.plan.model.program.clients.is_empty() {
             "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`"
         } else {

@@ -6,15 +6,17 @@ use indexmap::IndexSet;
 
 use super::code::{Code, any_of, when};
 use super::event::Event;
+use super::rows::Slot;
 use super::variables::{Place, Variables};
 use crate::design::Fault;
-use crate::job::{Job, Operation, Position, Trigger, with_key_name};
+use crate::job::{Job, Position, Trigger};
+use crate::operation::{Operation, with_key_name};
 
 const EACH_WORKER: &str = "for any a in 1..workers, when";
 
 impl Variables<'_> {
     /// Whether `variable` is the number of a job that passes the test.
-    fn is_job(&self, variable: &str, test: impl Fn(&Job) -> bool) -> Option<String> {
+    pub(super) fn is_job(&self, variable: &str, test: impl Fn(&Job) -> bool) -> Option<String> {
         let numbered = (1..).zip(&self.design.jobs);
         let those = numbered.filter(|(_, job)| test(job));
         any_of(those.map(|(number, _)| format!("{variable} is {number}")))
@@ -27,27 +29,31 @@ impl Variables<'_> {
     }
 
     /// What an attempt remembers.
-    fn memory(&self) -> impl Iterator<Item = Memory<'_>> {
-        let users = |uses: &dyn Fn(&Job, Position) -> bool| {
+    fn memory(&self) -> Vec<Memory<'_>> {
+        let users = |uses: &dyn Fn(Place<'_>, Position) -> bool| {
             let is_user =
-                |place: &Place<'_>| place.positions().any(|position| uses(place.job, position));
+                |place: &Place<'_>| place.positions().any(|position| uses(*place, position));
             Vec::from_iter(self.places().filter(is_user))
         };
-        let reads = self.basis_rows.iter().map(move |row| Memory {
-            table: self.current(row),
-            empty: "no".to_owned(),
-            users: users(&|job, position| job.basis(position).contains(row)),
-        });
-        reads.chain(self.token_keys.iter().map(move |key| Memory {
-            table: self.token(key),
-            empty: self.no_token(key),
-            users: users(&|job, position| {
-                job.at(position).is_write() || job.at(position).has_token()
+        let reads = self.reads.all().into_iter().map(|remembered| Memory {
+            slots: self.slots(remembered),
+            users: users(&|place, position| {
+                self.reads
+                    .asked_at(place, position)
+                    .any(|asked| asked == remembered)
             }),
-        }))
+        });
+        let tokens = self.token_keys.iter().map(|key| Memory {
+            slots: vec![Slot::new(self.token(key), self.no_token(key))],
+            users: users(&|place, position| {
+                place.job.at(position).is_write() || place.job.at(position).has_token()
+            }),
+        });
+        reads.chain(tokens).collect()
     }
 
     pub(super) fn write_procedures(&self, code: &mut Code) {
+        self.write_follow_misses(code);
         let firsts = self.places().filter(|place| place.step == 0);
         let begin = firsts.flat_map(|place| {
             let is_job = format!("job[a] is {}", place.index + 1);
@@ -68,14 +74,14 @@ impl Variables<'_> {
                     .map(|attempt| format!("piece[{attempt}] = last-piece")),
             );
         }
+        start.extend(self.miss_new_piece());
         start.push("begin-attempt(started)".to_owned());
         code.block("procedure start-worker", &start);
 
-        let mut end = Vec::from_iter(self.keys.iter().flat_map(|key| self.release(key)));
-        end.extend(
-            self.memory()
-                .map(|memory| format!("{}[a] = {}", memory.table, memory.empty)),
-        );
+        let mut end = self.abandon_keys(false);
+        end.extend(self.keys.iter().flat_map(|key| self.release(key)));
+        let slots = self.memory().into_iter().flat_map(|memory| memory.slots);
+        end.extend(slots.flat_map(|slot| slot.clear()));
         end.push("next[a] = idle".to_owned());
         code.block("procedure end-attempt(a: 1..2 * workers)", &end);
 
@@ -129,6 +135,9 @@ impl Variables<'_> {
             };
         let fail = ["fail(a)".to_owned()];
         for key in &self.keys {
+            let (rest, body) = self.freeing(key, |holder| {
+                format!("{holder} is not 0 and {holder} <= workers")
+            });
             fault(
                 Fault::LostLock,
                 &self.names.of(&with_key_name("lost lock", key)),
@@ -136,8 +145,8 @@ impl Variables<'_> {
                     key: (*key).to_owned(),
                 },
                 "The holder is not told.",
-                format!("when {} is not 0", self.holder(key)),
-                &[format!("{} = 0", self.holder(key))],
+                rest,
+                &body,
             );
         }
         fault(
@@ -146,11 +155,11 @@ impl Variables<'_> {
             Event::Crash,
             "It can follow the last step too.",
             format!("{EACH_WORKER} next[a] is not idle and next[a] is not failed"),
-            &fail,
+            &[&self.abandon_keys(true)[..], &fail].concat(),
         );
         let requests = self
             .places()
-            .filter(|place| !place.has(Operation::uses_lock));
+            .filter(|place| !place.has(Operation::uses_lock) || fails_anywhere(place.job));
         if let Some(has_asked) = self.is_at(requests.map(|place| Place {
             step: place.step + 1,
             ..place
@@ -164,21 +173,28 @@ impl Variables<'_> {
                 &fail,
             );
         }
-        if let Some(can_be_late) =
-            self.is_at(self.places().filter(|place| self.can_be_late(*place)))
-        {
-            let copy = |table: &str| format!("{table}[workers + a] = {table}[a]");
-            let mut copies = vec![copy("next")];
-            for memory in self.memory() {
-                let users = memory
-                    .users
-                    .into_iter()
-                    .filter(|place| self.can_be_late(*place));
-                copies.extend(
-                    self.is_at(users)
-                        .iter()
-                        .flat_map(|is_used| when(is_used, &copy(&memory.table))),
-                );
+        let times_out = self
+            .places()
+            .filter(|place| self.can_be_late(*place) || fails_anywhere(place.job));
+        if let Some(can_be_late) = self.is_at(times_out) {
+            let copy =
+                |users: Vec<Place<'_>>, statements: Vec<String>| {
+                    let is_used =
+                        self.is_at(users.into_iter().filter(|place| self.can_be_late(*place)));
+                    let indented = || statements.iter().map(|statement| format!("  {statement}"));
+                    Vec::from_iter(is_used.into_iter().flat_map(|is_used| {
+                        [format!("if {is_used}")].into_iter().chain(indented())
+                    }))
+                };
+            let mut copies = copy(
+                self.places().collect(),
+                vec!["next[workers + a] = next[a]".to_owned()],
+            );
+            for Memory { slots, users } in self.memory() {
+                copies.extend(copy(
+                    users,
+                    slots.iter().flat_map(Slot::copy_to_late_request).collect(),
+                ));
             }
             fault(
                 Fault::LateRequest,
@@ -203,10 +219,14 @@ impl Variables<'_> {
     }
 }
 
+/// In other jobs, an error at a step without an effect does the same as one at the last step with an effect. In these it does
+/// not: a key that stays taken skips the retry, or a lock in the database has that last step refused.
+fn fails_anywhere(job: &Job) -> bool {
+    job.skipping_keys().next().is_some() || job.operations().any(Operation::is_advisory_lock)
+}
+
 struct Memory<'a> {
-    table: String,
-    /// Its value outside an attempt.
-    empty: String,
+    slots: Vec<Slot>,
     /// The steps that may read it.
     users: Vec<Place<'a>>,
 }

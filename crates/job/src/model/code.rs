@@ -3,6 +3,7 @@
 use indexmap::IndexMap;
 
 use super::event::Event;
+use crate::harm::Harm;
 
 #[derive(Default)]
 pub(super) struct Code {
@@ -43,4 +44,21 @@ pub(super) fn any_of(conditions: impl IntoIterator<Item = String>) -> Option<Str
         [only] => Some(only.clone()),
         all => Some(format!("({})", all.join(" or "))),
     }
+}
+
+/// The variable that records a harm which one step does.
+pub(super) fn flag(harm: Harm) -> Option<&'static str> {
+    match harm {
+        Harm::LostUpdate => Some("has-lost-update"),
+        Harm::StaleOverwrite => Some("has-overwritten"),
+        Harm::StaleDecision => Some("has-acted-late"),
+        Harm::DuplicateEffect => Some("has-repeated"),
+        Harm::LostWork | Harm::StaleCache | Harm::StuckLock => None,
+    }
+}
+
+/// Without a branch, so that the search for another harm can leave out what only this one reads.
+pub(super) fn record(harm: Harm, condition: &str) -> String {
+    let flag = flag(harm).unwrap_or_default();
+    format!("{flag} = {flag} or {condition}")
 }

@@ -1,6 +1,6 @@
 //! [`Event`]: what an action or fault of the translation stands for.
 
-/// The binders of the action say to which attempt or worker it happens.
+/// The binders of the action say to which attempt, worker or piece of work it happens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
     /// The next worker starts this job.
@@ -14,11 +14,15 @@ pub(crate) enum Event {
         job: usize,
         step: usize,
         outcome: Outcome,
-        /// For each further binder, the row of which a replica shows an earlier value if it is 1.
+        /// For each further binder, the row of which a replica shows the first value if it is 1.
         replicated: Vec<String>,
     },
     Finish,
     LostLock {
+        key: String,
+    },
+    /// Of a key that has outlived its attempt.
+    Expiry {
         key: String,
     },
     Crash,
@@ -29,6 +33,8 @@ pub(crate) enum Event {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
     Executed,
+    /// The attempt succeeds without its further steps.
     Skipped,
+    /// The attempt fails.
     Refused,
 }

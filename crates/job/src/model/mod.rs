@@ -5,9 +5,14 @@
 
 mod attempts;
 mod code;
+mod decisions;
+mod declarations;
 pub(crate) mod event;
+mod locks;
 mod names;
 mod properties;
+mod reads;
+mod rows;
 mod steps;
 mod variables;
 
@@ -39,6 +44,7 @@ impl Translation {
             variables.write_step(&mut code, place);
         }
         variables.write_starts_and_ends(&mut code);
+        variables.write_expiries(&mut code);
         let faults = variables.write_faults(&mut code);
 
         let mut tables = format!(

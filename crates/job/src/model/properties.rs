@@ -1,8 +1,10 @@
 //! Each harm as an invariant.
 
-use super::variables::{Variables, flag};
-use crate::design::Harm;
-use crate::job::{Job, Operation};
+use super::code::flag;
+use super::variables::Variables;
+use crate::harm::Harm;
+use crate::job::Job;
+use crate::operation::Operation;
 
 /// Nothing runs or travels. A worker that has not started may never do so.
 const AT_REST: &str = "(all a in 1..2 * workers: system.next[a] is idle)";
@@ -11,6 +13,9 @@ impl Variables<'_> {
     /// The table `[property.NAME]`.
     pub(super) fn property(&self, harm: Harm) -> String {
         let condition = match flag(harm) {
+            Some(flag) if harm == Harm::StaleDecision && self.has_misses() => {
+                format!("not system.{flag} and all p in 1..workers: not system.misses[p][p]")
+            }
             Some(flag) => format!("not system.{flag}"),
             None if harm == Harm::LostWork => format!(
                 "{AT_REST} implies all a in 1..workers:\n  {}",
@@ -42,8 +47,14 @@ impl Variables<'_> {
                 effects.map(|place| format!("system.{}[system.piece[a]]", self.did(place))),
             );
             let mut complete = (!done.is_empty()).then(|| done.join(" and "))?;
+            let nothing = format!("not ({})", done.join(" or "));
             if !job.trigger.retries() {
-                complete += &format!(" or not ({})", done.join(" or "));
+                complete += &format!(" or {nothing}");
+            } else if job
+                .operations()
+                .any(|operation| !operation.pending_rows().is_empty())
+            {
+                complete += &format!(" or system.found-finished[system.piece[a]] and {nothing}");
             }
             Some(format!(
                 "(system.job[a] is not {} or {complete})",
@@ -54,14 +65,23 @@ impl Variables<'_> {
         Vec::from_iter(jobs.filter_map(of_job)).join("\n  and ")
     }
 
-    /// Only a running attempt holds a key. So if all of them wait for one, they wait in a cycle. Workers outside a cycle
+    /// A key is held by a running attempt, or else it will expire. So if all of them wait for a held key, they wait in a cycle. Workers outside a cycle
     /// need not start.
     fn has_no_deadlock(&self) -> String {
         let waits = self.places().filter_map(|place| {
-            let holder = self.holder(place.job.steps[place.step].locked_key()?);
+            let key = place.job.steps[place.step].awaited_key()?;
+            let holder = format!(
+                "system.{}",
+                self.own_holder(key).replace("[piece", "[system.piece")
+            );
+            let expires = self
+                .design
+                .shows_expiry(key)
+                .then(|| format!(" or {holder} > workers"));
             Some(format!(
-                "\n  and (system.next[a] is not {} or system.{holder} is 0)",
-                self.step(place)
+                "\n  and (system.next[a] is not {} or {holder} is 0{})",
+                self.step(place),
+                expires.unwrap_or_default()
             ))
         });
         format!(

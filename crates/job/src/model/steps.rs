@@ -1,20 +1,33 @@
 //! The actions of one step: one for each outcome.
 
-use super::code::{Code, any_of, when};
+use super::code::{Code, any_of, record};
 use super::event::{Event, Outcome};
-use super::variables::{Place, Variables, flag, replicated};
-use crate::design::Harm;
-use crate::job::{Operation, Position};
+use super::variables::{Place, Variables};
+use crate::harm::Harm;
+use crate::job::{Position, Trigger};
+use crate::operation::Operation;
 
-impl Variables<'_> {
-    pub(super) fn write_step(&self, code: &mut Code, place: Place<'_>) {
+/// When a step has each outcome.
+struct Conditions {
+    /// The step is refused without one of these, before anything else is tested.
+    connected: Vec<String>,
+    /// Otherwise it is skipped if one of these holds.
+    skips: Vec<String>,
+    /// Otherwise it is refused without one of these.
+    accepted: Vec<String>,
+    /// Otherwise it waits for this.
+    awaited: Option<String>,
+}
+
+impl<'a> Variables<'a> {
+    pub(super) fn write_step(&self, code: &mut Code, place: Place<'a>) {
         let can_be_late = self.can_be_late(place);
         let attempts = if can_be_late {
             "2 * workers"
         } else {
             "workers"
         };
-        let replicated = replicated(place.job, Position::start_of(place.step));
+        let replicated = self.replicated(place);
         let mut action = |name: &str, outcome, conditions: &[String], mut body: Vec<String>| {
             let mut binders = format!("for any a in 1..{attempts},");
             let mut all = vec![format!("next[a] is {}", self.step(place))];
@@ -40,40 +53,91 @@ impl Variables<'_> {
             code.event(event, &head, &body);
         };
 
-        let skips = place
-            .has(Operation::tests_record)
-            .then(|| "done[piece[a]]".to_owned());
-        let is_open = Vec::from_iter(skips.iter().map(|test| format!("not {test}")));
-        let accepted = Vec::from_iter(
-            place
-                .positions()
-                .flat_map(|position| self.guards(place, position)),
-        );
-        let is_free = place.job.steps[place.step]
-            .locked_key()
-            .map(|key| format!("{} is 0", self.holder(key)));
+        let Conditions {
+            connected,
+            skips,
+            accepted,
+            awaited,
+        } = self.conditions(place);
+        let negated = |conditions: &[String]| {
+            Vec::from_iter(conditions.iter().map(|own| format!("not ({own})")))
+        };
+        let is_open = negated(&skips);
         action(
             &self.step(place),
             Outcome::Executed,
-            &[&is_open[..], &accepted, is_free.as_slice()].concat(),
+            &[&connected, &is_open, &accepted, awaited.as_slice()].concat(),
             self.body(place),
         );
-        if skips.is_some() {
-            let (name, body) = (
-                self.about_step("skipped", place),
-                vec!["next[a] = finish".into()],
-            );
-            action(&name, Outcome::Skipped, skips.as_slice(), body);
-        }
-        if let Some(refusal) = any_of(accepted.iter().map(|guard| format!("not {guard}"))) {
-            let (name, body) = (self.about_step("refused", place), vec!["fail(a)".into()]);
+        if let Some(skips) = any_of(skips) {
+            let finished = any_of(self.finished_rows(place));
+            let mut body = Vec::from_iter(finished.map(|found| {
+                format!("found-finished[piece[a]] = found-finished[piece[a]] or {found}")
+            }));
+            body.push("next[a] = finish".into());
             action(
-                &name,
-                Outcome::Refused,
-                &[is_open, vec![refusal]].concat(),
+                &self.about_step("skipped", place),
+                Outcome::Skipped,
+                &[&connected[..], &[skips]].concat(),
                 body,
             );
         }
+        let rejected = any_of(negated(&accepted))
+            .map(|rejected| [is_open, vec![rejected]].concat().join(" and "));
+        if let Some(refusal) = any_of(negated(&connected).into_iter().chain(rejected)) {
+            action(
+                &self.about_step("refused", place),
+                Outcome::Refused,
+                &[refusal],
+                vec!["fail(a)".into()],
+            );
+        }
+    }
+
+    fn conditions(&self, place: Place<'_>) -> Conditions {
+        let (job, step) = (place.job, &place.job.steps[place.step]);
+        let guarding = job.guarding_keys(place.step);
+        let mut all = Conditions {
+            connected: guarding
+                .map(|key| format!("{} is a", self.own_holder(key)))
+                .collect(),
+            skips: self.finished_rows(place),
+            accepted: place
+                .positions()
+                .flat_map(|position| self.guards(place, position))
+                .collect(),
+            awaited: None,
+        };
+        all.skips.extend(
+            step.has(Operation::tests_record)
+                .then(|| "done[piece[a]]".to_owned()),
+        );
+        if let Some(holder) = step.locked_key().map(|key| self.own_holder(key)) {
+            if !step.has(Operation::is_try) {
+                all.awaited = Some(format!("{holder} is 0"));
+            } else if job.trigger == Trigger::Message {
+                all.skips.push(format!("{holder} is not 0"));
+            } else {
+                all.accepted.push(format!("{holder} is 0"));
+            }
+        }
+        all
+    }
+
+    /// For each row of a `read pending`, whether the read shows it as finished.
+    fn finished_rows(&self, place: Place<'_>) -> Vec<String> {
+        let step = &place.job.steps[place.step];
+        let is_finished = |row: &String| {
+            let is_current = step
+                .has(Operation::is_from_replica)
+                .then(|| format!(" and {} is 0", self.is_old(row)));
+            self.finished(row) + &is_current.unwrap_or_default()
+        };
+        step.operations
+            .iter()
+            .flat_map(Operation::pending_rows)
+            .map(is_finished)
+            .collect()
     }
 
     fn is_old(&self, row: &str) -> String {
@@ -84,16 +148,11 @@ impl Variables<'_> {
     fn guards(&self, place: Place<'_>, position: Position) -> Vec<String> {
         let (job, mut guards) = (place.job, Vec::new());
         let operation = job.at(position);
-        let compares = matches!(
-            operation,
-            Operation::Write {
-                if_unchanged: true,
-                ..
-            }
-        );
         for row in operation.rows() {
             // Nothing changes a row after a read in the same transaction.
-            if compares && job.last_read(row, position) < Some(Position::start_of(place.step)) {
+            if operation.compares()
+                && job.last_read(row, position) < Some(Position::start_of(place.step))
+            {
                 guards.push(format!("{}[a]", self.current(row)));
             }
             if let Some(token) = self.presented_token(place, operation) {
@@ -144,118 +203,46 @@ impl Variables<'_> {
                     .map(|row| format!("{} = {token}", self.fence(row))),
             );
         }
+        lines.extend(self.act(place, position));
         match operation {
-            Operation::Lock { key } => {
-                lines.push(format!("{} = a", self.holder(key)));
-                if self.token_keys.contains(key.as_str()) {
-                    let last = self.last_token(key);
-                    lines.extend([
-                        format!("raise {last}"),
-                        format!("{}[a] = {last}", self.token(key)),
-                    ]);
-                }
-            }
-            Operation::Unlock { key } => lines.extend(self.release(key)),
+            Operation::Lock { key, .. } => lines.extend(self.take(key)),
+            Operation::Unlock { key, .. } => lines.extend(self.release(key)),
             Operation::Read {
                 rows, from_replica, ..
             } => {
-                for row in rows.iter().filter(|row| job.is_read_needed(row, position)) {
-                    let is_current = from_replica.then(|| format!("{} is 0", self.is_old(row)));
-                    let is_current = is_current.as_deref().unwrap_or("yes");
-                    lines.push(format!("{}[a] = {is_current}", self.current(row)));
+                for row in rows {
+                    let is_old = from_replica.then(|| self.is_old(row));
+                    lines.extend(self.remember(place, position, row, is_old.as_deref()));
                 }
             }
-            Operation::Write {
-                rows, if_unchanged, ..
-            } => {
-                for row in rows {
-                    let is_blind = job.last_read(row, position).is_none();
-                    if !is_blind && !if_unchanged {
-                        let is_outdated = format!("not {}[a]", self.current(row));
-                        lines.push(record(Harm::LostUpdate, &is_outdated));
-                    }
-                    lines.extend(self.grant_order(place, row, is_blind));
-                    lines.extend(self.change(row));
-                }
+            Operation::Write { rows, .. } | Operation::Change { rows, .. } => {
+                lines.extend(
+                    rows.iter()
+                        .flat_map(|row| self.change(place, position, row)),
+                );
             }
             Operation::MarkDone | Operation::Claim if self.has_record() => {
                 lines.push("done[piece[a]] = yes".to_owned());
             }
             Operation::FillCache => {
-                for row in job.basis(position) {
-                    let current = format!("{}[a]", self.current(row));
-                    lines.push(format!(
-                        "cache = {} if {current} else stale",
-                        self.copy_of(row)
-                    ));
-                    lines.extend(
-                        (!job.is_read_needed(row, position)).then(|| format!("{current} = no")),
-                    );
-                }
+                let rows = job.basis(position).into_iter().collect();
+                let current = Vec::from_iter(
+                    job.basis(position)
+                        .iter()
+                        .map(|row| format!("{}[a]", self.current(row))),
+                );
+                lines.push(format!(
+                    "cache = {} if {} else stale",
+                    self.copy_of(&rows),
+                    current.join(" and ")
+                ));
             }
-            Operation::DeleteCache if !self.cached_rows.is_empty() => {
+            Operation::DeleteCache if !self.entries.is_empty() => {
                 lines.push("cache = absent".to_owned());
             }
             _ => {}
         }
+        lines.extend(self.forget(place, position));
         lines
     }
-
-    pub(super) fn release(&self, key: &str) -> [String; 2] {
-        let holder = self.holder(key);
-        when(&format!("{holder} is a"), &format!("{holder} = 0"))
-    }
-
-    /// Compares the grant of a write with that of the value which it replaces.
-    fn grant_order(&self, place: Place<'_>, row: &String, is_blind: bool) -> Vec<String> {
-        let mut lines = Vec::new();
-        for guarded in self
-            .guarded_rows
-            .iter()
-            .filter(|guarded| guarded.row == row)
-        {
-            let (token, writer) = (
-                format!("{}[a]", self.token(guarded.key)),
-                self.writer(*guarded),
-            );
-            if is_blind
-                && place
-                    .job
-                    .granted_keys(place.step)
-                    .any(|key| key == guarded.key)
-            {
-                lines.extend(when(
-                    &format!("{token} < {writer}"),
-                    "has-overwritten = yes",
-                ));
-            }
-            lines.push(format!("{writer} = {token}"));
-        }
-        lines
-    }
-
-    /// Outdates every copy of the row.
-    fn change(&self, row: &String) -> Vec<String> {
-        let mut lines = Vec::new();
-        if self.basis_rows.contains(row) {
-            lines.push("for each reader in 1..2 * workers".to_owned());
-            lines.push(format!("  {}[reader] = no", self.current(row)));
-        }
-        if self.replicated_rows.contains(row) {
-            lines.push(format!("{} = yes", self.changed(row)));
-        }
-        if self.cached_rows.contains(row) {
-            lines.extend(when(
-                &format!("cache is {}", self.copy_of(row)),
-                "cache = stale",
-            ));
-        }
-        lines
-    }
-}
-
-/// Without a branch, so that the search for another harm can leave out what only this one reads.
-fn record(harm: Harm, condition: &str) -> String {
-    let flag = flag(harm).unwrap_or_default();
-    format!("{flag} = {flag} or {condition}")
 }

@@ -1,12 +1,15 @@
 //! [`Variables`]: the state that the jobs need, and its names.
-//!
-//! A harm depends only on whether a row has changed since it was read, so a flag stands for the value.
+
+use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
 
 use super::names::Names;
-use crate::design::{Design, Harm};
-use crate::job::{Job, Operation, Position, with_key_name};
+use super::reads::{Fact, Reads};
+use crate::design::Design;
+use crate::harm::Harm;
+use crate::job::{Job, Position};
+use crate::operation::{Operation, is_per_piece, with_key_name};
 
 /// A step of one of the jobs.
 #[derive(Clone, Copy)]
@@ -35,17 +38,26 @@ pub(super) struct GuardedRow<'a> {
     pub key: &'a str,
 }
 
+/// A row that is written blind after a read of `source`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct DerivedRow<'a> {
+    pub row: &'a String,
+    pub source: &'a String,
+}
+
 pub(super) struct Variables<'a> {
     pub design: &'a Design,
     pub names: Names,
     pub keys: IndexSet<&'a str>,
     /// The keys whose grants need an order.
     pub token_keys: IndexSet<&'a str>,
-    /// The rows on whose read something builds.
-    pub basis_rows: IndexSet<&'a String>,
-    /// Those of them that come from a replica.
+    pub reads: Reads<'a>,
+    /// The rows of which an old value from a replica makes a difference.
     pub replicated_rows: IndexSet<&'a String>,
-    pub cached_rows: IndexSet<&'a String>,
+    pub pending_rows: IndexSet<&'a String>,
+    /// The rows that each `fill cache` copies.
+    pub entries: IndexSet<BTreeSet<&'a String>>,
+    pub derived_rows: IndexSet<DerivedRow<'a>>,
     /// The rows that compare tokens.
     pub fenced_rows: IndexSet<&'a String>,
     pub guarded_rows: IndexSet<GuardedRow<'a>>,
@@ -61,32 +73,45 @@ impl<'a> Variables<'a> {
                 .filter_map(Operation::locked_key)
                 .collect(),
             token_keys: IndexSet::new(),
-            basis_rows: IndexSet::new(),
+            reads: Reads::of(design),
             replicated_rows: IndexSet::new(),
-            cached_rows: IndexSet::new(),
+            pending_rows: design
+                .operations()
+                .flat_map(Operation::pending_rows)
+                .collect(),
+            entries: IndexSet::new(),
+            derived_rows: IndexSet::new(),
             fenced_rows: IndexSet::new(),
             guarded_rows: IndexSet::new(),
         };
-        for job in &design.jobs {
-            for position in job.positions() {
-                all.add(job, position);
-            }
+        for place in all.places() {
+            all.replicated_rows.extend(all.replicated(place));
+            place
+                .positions()
+                .for_each(|position| all.add(place, position));
         }
         all
     }
 
-    fn add(&mut self, job: &'a Job, position: Position) {
-        let operation = job.at(position);
-        self.basis_rows.extend(job.basis(position));
-        self.replicated_rows.extend(replicated(job, position));
+    fn add(&mut self, place: Place<'a>, position: Position) {
+        let (job, operation) = (place.job, place.job.at(position));
         if *operation == Operation::FillCache {
-            self.cached_rows.extend(job.basis(position));
+            self.entries
+                .insert(job.basis(position).into_iter().collect());
         }
         if operation.has_token() {
             self.fenced_rows.extend(operation.rows());
             self.token_keys.extend(job.granted_keys(position.step));
         }
-        for row in job.blind_rows(position) {
+        for row in job.overwritten_rows(position) {
+            let sources = self
+                .reads
+                .asked_at(place, position)
+                .filter(|asked| asked.fact == Fact::Version);
+            self.derived_rows.extend(sources.map(|asked| DerivedRow {
+                row,
+                source: asked.row,
+            }));
             for key in job.granted_keys(position.step) {
                 self.guarded_rows.insert(GuardedRow { row, key });
                 self.token_keys.insert(key);
@@ -110,19 +135,22 @@ impl<'a> Variables<'a> {
         self.design.operations().any(Operation::tests_record)
     }
 
-    /// A step that changes nothing which another reads has no effect when it is late. It only fails its attempt, as a lost
-    /// answer to the last change does.
+    /// Whether the step can have an effect after its attempt has ended.
     pub(super) fn can_be_late(&self, place: Place<'_>) -> bool {
-        place.has(|operation| {
+        let has_effect = |operation: &Operation| {
             operation.is_effect()
                 || operation.has_token()
                 || operation.sets_record() && self.has_record()
-                || operation.uses_cache() && !self.cached_rows.is_empty()
-        })
+                || operation.uses_cache() && !self.entries.is_empty()
+        };
+        place.has(has_effect) && place.job.guarding_keys(place.step).next().is_none()
     }
 
     pub(super) fn has_pieces(&self) -> bool {
-        self.has_record() || self.has_harm(Harm::LostWork)
+        self.has_record()
+            || self.has_harm(Harm::LostWork)
+            || !self.pending_rows.is_empty()
+            || self.keys.iter().any(|key| is_per_piece(key))
     }
 
     /// A name for the step that begins with `prefix`.
@@ -174,156 +202,61 @@ impl<'a> Variables<'a> {
         self.names.of(&format!("fence {row}"))
     }
 
-    pub(super) fn copy_of(&self, row: &str) -> String {
-        self.names.of(&format!("copy of {row}"))
+    pub(super) fn unwritten(&self, row: &str) -> String {
+        self.names.of(&format!("unwritten {row}"))
+    }
+
+    pub(super) fn written(&self, row: &str) -> String {
+        self.names.of(&format!("ever written {row}"))
+    }
+
+    pub(super) fn seen(&self, row: &str) -> String {
+        self.names.of(&format!("seen {row}"))
+    }
+
+    pub(super) fn finished(&self, row: &str) -> String {
+        self.names.of(&format!("finished {row}"))
+    }
+
+    pub(super) fn first_version(&self, row: &str) -> String {
+        self.names.of(&format!("first version {row}"))
+    }
+
+    pub(super) fn newest_version(&self, row: &str) -> String {
+        self.names.of(&format!("newest version {row}"))
+    }
+
+    pub(super) fn read_version(&self, row: &str) -> String {
+        self.names.of(&format!("version read {row}"))
+    }
+
+    /// An old value from a replica counts as the first version where it replaces a write, and as the newest where it is
+    /// replaced. That covers each version in between.
+    pub(super) fn upper_version(&self, row: &String) -> String {
+        if self.replicated_rows.contains(row) {
+            self.names.of(&format!("version at most {row}"))
+        } else {
+            self.read_version(row)
+        }
+    }
+
+    pub(super) fn source_version(&self, derived: DerivedRow<'_>) -> String {
+        self.names
+            .of(&format!("source of {} {}", derived.row, derived.source))
+    }
+
+    pub(super) fn copy_of(&self, rows: &BTreeSet<&String>) -> String {
+        let names = Vec::from_iter(rows.iter().map(|row| row.as_str()));
+        self.names.of(&format!("copy of {}", names.join(" ")))
+    }
+
+    pub(super) fn writing_piece(&self, guarded: GuardedRow<'_>) -> String {
+        self.names
+            .of(&format!("writing piece {} {}", guarded.row, guarded.key))
     }
 
     pub(super) fn writer(&self, guarded: GuardedRow<'_>) -> String {
         let phrase = format!("writer {} {}", guarded.row, guarded.key);
         self.names.of(&phrase)
     }
-
-    /// The block `state`.
-    pub(super) fn declarations(&self) -> Vec<String> {
-        let mut lines = vec!["state".to_owned()];
-        let mut declare = |about: &str, variables: Vec<String>| {
-            let comment = (!variables.is_empty()).then(|| format!("# {about}"));
-            lines.extend(
-                comment
-                    .into_iter()
-                    .chain(variables)
-                    .map(|line| format!("  {line}")),
-            );
-        };
-        let only_if =
-            |is_needed: bool, line: &str| Vec::from_iter(is_needed.then(|| line.to_owned()));
-        let each_row = |rows: &IndexSet<&String>, line: &dyn Fn(&str) -> String| {
-            Vec::from_iter(rows.iter().map(|row| line(row)))
-        };
-        let each_key = |keys: &IndexSet<&str>, line: &dyn Fn(&str) -> String| {
-            Vec::from_iter(keys.iter().map(|key| line(key)))
-        };
-        let (jobs, steps) = (
-            self.design.jobs.len(),
-            self.places().map(|place| self.step(place)),
-        );
-        let steps = Vec::from_iter(steps).join(" or ");
-        declare(
-            "The step that each attempt takes next, and the number of its worker's job.",
-            vec![
-                format!("next: idle or failed or {steps} or finish per 1..2 * workers"),
-                format!("job: 0..{jobs} per 1..2 * workers"),
-            ],
-        );
-        declare(
-            "The workers start in the order of their jobs, which loses no execution.",
-            vec![
-                "started: 0..workers".to_owned(),
-                format!("last-job: 0..{jobs}"),
-            ],
-        );
-        declare(
-            "A piece of work has the number of the first worker that attempts it.",
-            Vec::from_iter(
-                [
-                    "piece: 1..workers per 1..2 * workers",
-                    "last-piece: 1..workers",
-                ]
-                .map(|line| only_if(self.has_pieces(), line))
-                .concat(),
-            ),
-        );
-        declare(
-            "Whether each piece of work is recorded.",
-            only_if(self.has_record(), "done: yes/no per 1..workers"),
-        );
-        declare(
-            "The worker that has the lock, or 0.",
-            each_key(&self.keys, &|key| {
-                format!("{}: 0..workers", self.holder(key))
-            }),
-        );
-        declare(
-            "The newest grant, that of each attempt, and a value below all of them.",
-            [
-                each_key(&self.token_keys, &|key| {
-                    format!("{}: counter", self.last_token(key))
-                }),
-                each_key(&self.token_keys, &|key| {
-                    format!("{}: counter per 1..2 * workers", self.token(key))
-                }),
-                each_key(&self.token_keys, &|key| {
-                    format!("{}: counter", self.no_token(key))
-                }),
-            ]
-            .concat(),
-        );
-        declare(
-            "Whether the attempt has read the value that the row has now.",
-            each_row(&self.basis_rows, &|row| {
-                format!("{}: yes/no per 1..2 * workers", self.current(row))
-            }),
-        );
-        declare(
-            "Whether the row has an earlier value, which a replica can show.",
-            each_row(&self.replicated_rows, &|row| {
-                format!("{}: yes/no", self.changed(row))
-            }),
-        );
-        declare(
-            "The highest token that the row has seen.",
-            each_row(&self.fenced_rows, &|row| {
-                format!("{}: counter", self.fence(row))
-            }),
-        );
-        let writers = self
-            .guarded_rows
-            .iter()
-            .map(|guarded| self.writer(*guarded));
-        declare(
-            "The grant under which the row was last written.",
-            writers.map(|name| format!("{name}: counter")).collect(),
-        );
-        let copies = each_row(&self.cached_rows, &|row| self.copy_of(row)).join(" or ");
-        declare(
-            "The entry of the cache.",
-            only_if(
-                !copies.is_empty(),
-                &format!("cache: absent or stale or {copies}"),
-            ),
-        );
-        let effects = self
-            .places()
-            .filter(|place| place.has(Operation::is_effect));
-        declare(
-            "For the properties: the writes and calls that each piece of work has had.",
-            effects
-                .map(|place| format!("{}: yes/no per 1..workers", self.did(place)))
-                .collect(),
-        );
-        let flags = self.design.harms().filter_map(flag);
-        declare(
-            "For the properties: the harms that have happened.",
-            flags.map(|name| format!("{name}: yes/no")).collect(),
-        );
-        lines
-    }
-}
-
-/// The variable that records a harm which one step does.
-pub(super) fn flag(harm: Harm) -> Option<&'static str> {
-    match harm {
-        Harm::LostUpdate => Some("has-lost-update"),
-        Harm::StaleOverwrite => Some("has-overwritten"),
-        Harm::DuplicateEffect => Some("has-repeated"),
-        Harm::LostWork | Harm::StaleCache | Harm::StuckLock => None,
-    }
-}
-
-/// The rows that the operation reads from a replica, and on which something builds.
-pub(super) fn replicated(job: &Job, position: Position) -> IndexSet<&String> {
-    let operation = job.at(position);
-    let rows = operation.read_rows().iter();
-    rows.filter(|row| operation.is_from_replica() && job.is_read_needed(row, position))
-        .collect()
 }

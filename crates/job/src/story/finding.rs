@@ -1,9 +1,11 @@
 //! [`Finding`]: names the step, the row or the keys that a harm is about.
 
-use super::history::{Execution, History, the_lock, value};
+use super::history::{Effect, History, the_lock, value};
 use super::line::{Cell, Line, LineKind, Thing};
-use crate::design::{Harm, worker_name};
-use crate::job::{Operation, Step};
+use crate::design::worker_name;
+use crate::harm::Harm;
+use crate::job::Step;
+use crate::operation::Operation;
 
 #[derive(Clone, Debug)]
 pub struct Finding {
@@ -19,12 +21,13 @@ pub struct Finding {
     pub(super) last_lines: Vec<Line>,
 }
 
-impl History<'_> {
+impl<'a> History<'a> {
     /// `None` if the history does not end with this harm.
     pub(super) fn finding(&self, harm: Harm) -> Option<Finding> {
         match harm {
             Harm::LostUpdate => self.lost_update(),
             Harm::StaleOverwrite => self.stale_overwrite(),
+            Harm::StaleDecision => self.stale_decision(),
             Harm::DuplicateEffect => self.duplicate_effect(),
             Harm::LostWork => self.lost_work(),
             Harm::StaleCache => self.stale_cache(),
@@ -32,68 +35,74 @@ impl History<'_> {
         }
     }
 
-    /// The write that the last step has replaced.
-    fn replaced(&self, row: &String) -> Option<&Execution<'_>> {
-        let mut earlier = self.executions.iter().rev().skip(1);
-        earlier.find(|execution| step_of(execution).has(|other| other.written_rows().contains(row)))
+    /// The first result for an effect of the last step, which gets those before it too.
+    pub(super) fn in_last_step(
+        &self,
+        find: impl Fn(&Effect<'a>, &[Effect<'a>]) -> Option<Finding>,
+    ) -> Option<Finding> {
+        (self.last_step..self.effects.len())
+            .find_map(|index| find(&self.effects[index], &self.effects[..index]))
     }
 
     fn lost_update(&self) -> Option<Finding> {
-        let last = self.executions.last()?;
-        let is_outdated = |row: &&String| self.has_outdated_read(last, row);
-        let row = written_rows(last).find(is_outdated)?;
-        let (own, other) = (last.attempt.worker, self.replaced(row)?.attempt.worker);
-        let whose = if own == other {
-            "its own earlier".to_owned()
-        } else {
-            format!("{}'s", worker_name(other))
-        };
-        Some(Finding {
-            last_lines: Vec::new(),
-            words: "loses an update",
-            possibility: format!("an update of `{row}` can be lost"),
-            conclusion: format!(
-                "{} has not seen {whose} update of `{row}`, which is lost.",
-                worker_name(own)
-            ),
-            things: vec![Thing::Row(row.clone())],
+        self.in_last_step(|last, earlier| {
+            let own = last.operation();
+            let missed = |row: &'a String| {
+                let read = last.attempt.reads.get(row).filter(|_| !own.is_additive())?;
+                let mut counted = earlier
+                    .iter()
+                    .filter(|other| own.is_write() || other.operation().is_write());
+                Some((row, counted.rfind(|other| other.changes_after(row, *read))?))
+            };
+            let (row, other) = own.changed_rows().iter().find_map(missed)?;
+            let whose = if last.attempt.worker == other.attempt.worker {
+                "its own earlier".to_owned()
+            } else {
+                format!("{}'s", worker_name(other.attempt.worker))
+            };
+            Some(Finding {
+                last_lines: Vec::new(),
+                words: "loses an update",
+                possibility: format!("an update of `{row}` can be lost"),
+                conclusion: format!(
+                    "{} has not seen {whose} update of `{row}`, which is lost.",
+                    worker_name(last.attempt.worker)
+                ),
+                things: vec![Thing::Row(row.clone())],
+            })
         })
     }
 
-    /// A read before the write in the same transaction is current.
-    fn has_outdated_read(&self, last: &Execution<'_>, row: &String) -> bool {
-        let operations = step_of(last).operations.iter();
-        let mut before = operations.take_while(|other| !other.written_rows().contains(row));
-        !before.any(|other| other.read_rows().contains(row))
-            && (last.attempt.reads.get(row)).is_some_and(|read| *read < last.version(row))
-    }
-
     fn stale_overwrite(&self) -> Option<Finding> {
-        let last = self.executions.last()?;
-        let newer = |row| self.replaced(row).filter(|other| last.is_older_than(other));
-        let mut blind = written_rows(last).filter(|row| !last.attempt.reads.contains_key(row));
-        let row = blind.find(|row| newer(row).is_some())?;
-        let keys = last.attempt.job.granted_keys(last.attempt.step);
-        Some(Finding {
-            last_lines: Vec::new(),
-            words: "overwrites newer data",
-            possibility: format!("an earlier holder can overwrite `{row}`"),
-            conclusion: format!(
-                "That replaces what {} wrote under a newer grant.",
-                worker_name(newer(row)?.attempt.worker)
-            ),
-            things: [Thing::Row(row.clone())]
-                .into_iter()
-                .chain(keys.map(|key| Thing::Lock(key.into())))
-                .collect(),
+        self.in_last_step(|last, earlier| {
+            let grants = &last.attempt.grants;
+            let is_newer = |other: &&Effect<'_>| {
+                grants
+                    .iter()
+                    .any(|(key, own)| other.attempt.grants.get(key) > Some(own))
+            };
+            let mut blind = last.attempt.job.overwritten_rows(last.position).iter();
+            let (row, newer) =
+                blind.find_map(|row| Some((row, last_write(earlier, row).filter(is_newer)?)))?;
+            Some(Finding {
+                last_lines: Vec::new(),
+                words: "overwrites newer data",
+                possibility: format!("an earlier holder can overwrite `{row}`"),
+                conclusion: format!(
+                    "That replaces what {} wrote under a newer grant.",
+                    worker_name(newer.attempt.worker)
+                ),
+                things: [Thing::Row(row.clone())]
+                    .into_iter()
+                    .chain(grants.keys().cloned().map(Thing::Lock))
+                    .collect(),
+            })
         })
     }
 
     fn duplicate_effect(&self) -> Option<Finding> {
-        let (last, earlier) = self.executions.split_last()?;
-        let (attempt, step) = (&last.attempt, step_of(last));
-        let mut attempts = earlier.iter().map(|execution| &execution.attempt);
-        attempts.find(|other| other.piece == attempt.piece && other.step == attempt.step)?;
+        let last = self.effects.last().filter(|effect| effect.is_repeat)?;
+        let (attempt, step) = (&last.attempt, last.step());
         Some(Finding {
             last_lines: Vec::new(),
             words: if step.has(Operation::is_call) {
@@ -122,9 +131,9 @@ impl History<'_> {
                 (0..job.steps.len()).filter(|step| job.steps[*step].has(Operation::is_effect));
             let (done, missing): (Vec<_>, Vec<_>) =
                 effects.partition(|step| self.has_executed(piece, *step));
-            let step = &job.steps[*missing
-                .first()
-                .filter(|_| job.trigger.retries() || !done.is_empty())?];
+            let step = &job.steps[*missing.first().filter(|_| {
+                job.trigger.retries() && !self.found_finished.contains(&piece) || !done.is_empty()
+            })?];
             let mut things = vec![Thing::Record(piece)];
             things.extend(
                 [missing[0]]
@@ -159,18 +168,18 @@ impl History<'_> {
     }
 
     fn stale_cache(&self) -> Option<Finding> {
-        let entry = self
+        let (row, copied) = self
             .cache
-            .as_ref()
-            .filter(|entry| entry.version < self.version(entry.row))?;
-        let (row, newest) = (entry.row, value(self.version(entry.row)));
+            .iter()
+            .find(|(row, copied)| **copied < self.version(row))?;
+        let (row, newest) = (*row, value(self.version(row)));
         Some(Finding {
             last_lines: Vec::new(),
             words: "leaves a stale entry",
             possibility: format!("the cache can keep an old value of `{row}`"),
             conclusion: format!(
                 "The entry stays {}, although `{row}` is {newest}.",
-                value(entry.version)
+                value(*copied)
             ),
             things: vec![Thing::Row(row.clone()), Thing::Cache],
         })
@@ -179,7 +188,7 @@ impl History<'_> {
     fn deadlock(&self) -> Option<Finding> {
         let (mut phrases, mut things, mut waits) = (Vec::new(), Vec::new(), Vec::new());
         for attempt in self.workers.iter().filter(|attempt| attempt.is_running) {
-            let key = attempt.job.steps.get(attempt.step)?.locked_key()?;
+            let key = &attempt.key(attempt.job.steps.get(attempt.step)?.awaited_key()?);
             let holder = worker_name(*self.holders.get(key)?);
             let mut line = Line::event(
                 attempt.worker,
@@ -193,7 +202,7 @@ impl History<'_> {
                 worker_name(attempt.worker),
                 the_lock(key)
             ));
-            things.push(Thing::Lock(key.into()));
+            things.push(Thing::Lock(key.clone()));
         }
         Some(Finding {
             last_lines: waits,
@@ -205,23 +214,21 @@ impl History<'_> {
     }
 }
 
-fn step_of<'a>(execution: &Execution<'a>) -> &'a Step {
-    &execution.attempt.job.steps[execution.attempt.step]
-}
-
-fn written_rows<'a>(execution: &Execution<'a>) -> impl Iterator<Item = &'a String> + use<'a> {
-    step_of(execution)
-        .operations
+pub(super) fn last_write<'e, 'a>(
+    effects: &'e [Effect<'a>],
+    row: &String,
+) -> Option<&'e Effect<'a>> {
+    effects
         .iter()
-        .flat_map(Operation::written_rows)
+        .rfind(|effect| effect.operation().written_rows().contains(row))
 }
 
-/// What the step writes or calls.
-fn targets(step: &Step) -> Vec<Thing> {
+/// What the step changes or calls.
+pub(super) fn targets(step: &Step) -> Vec<Thing> {
     let of_operation = |operation: &Operation| match operation {
         Operation::Call { receiver, .. } => vec![Thing::Receiver(receiver.clone())],
         other => other
-            .written_rows()
+            .changed_rows()
             .iter()
             .cloned()
             .map(Thing::Row)

@@ -1,16 +1,15 @@
 //! [`History`]: follows a path of the translation, and writes the lines of its timeline.
 //!
-//! The search keeps only flags. This recovers the values: `v0` is the first of a row, and each write makes the next.
+//! The search keeps only flags. This recovers the values: `v0` is the first of a row, and each change makes the next.
 //! Every outcome comes from the path.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_document::wording::listed;
-
 use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::{Design, worker_name};
-use crate::job::{Job, Operation, Position, Trigger};
+use crate::job::{Job, Position, Step, Trigger};
 use crate::model::event::{Event, Outcome};
+use crate::operation::{Operation, is_per_piece};
 
 #[derive(Clone)]
 pub(super) struct Attempt<'a> {
@@ -24,33 +23,44 @@ pub(super) struct Attempt<'a> {
     /// The version of each row that it has read.
     pub reads: BTreeMap<&'a String, usize>,
     /// The number of each grant that it has had.
-    grants: BTreeMap<&'a str, usize>,
+    pub grants: BTreeMap<String, usize>,
 }
 
-/// A step that was executed.
-#[derive(Clone)]
-pub(super) struct Execution<'a> {
-    /// As it was before the step.
+impl Attempt<'_> {
+    /// The key that it means by this name.
+    pub(super) fn key(&self, name: &str) -> String {
+        key_of_piece(name, self.piece)
+    }
+}
+
+/// A call or a change that was executed.
+pub(super) struct Effect<'a> {
+    /// As it was before the operation.
     pub attempt: Attempt<'a>,
-    /// The versions that the rows had before the step.
+    pub position: Position,
+    /// The versions that the rows had before the operation.
     pub versions: BTreeMap<&'a String, usize>,
+    /// Whether its piece of work has had it before.
+    pub is_repeat: bool,
 }
 
-impl Execution<'_> {
+impl<'a> Effect<'a> {
+    pub(super) fn operation(&self) -> &'a Operation {
+        self.attempt.job.at(self.position)
+    }
+
+    pub(super) fn step(&self) -> &'a Step {
+        &self.attempt.job.steps[self.position.step]
+    }
+
     pub(super) fn version(&self, row: &String) -> usize {
         self.versions.get(row).copied().unwrap_or(0)
     }
 
-    /// Whether it has an older grant of some key than the other.
-    pub(super) fn is_older_than(&self, other: &Execution<'_>) -> bool {
-        let mut grants = self.attempt.grants.iter();
-        grants.any(|(key, own)| other.attempt.grants.get(key) > Some(own))
+    /// Whether it changed the row after this version was read.
+    pub(super) fn changes_after(&self, row: &String, read: usize) -> bool {
+        self.operation().changed_rows().contains(row) && read <= self.version(row)
     }
-}
-
-pub(super) struct Entry<'a> {
-    pub row: &'a String,
-    pub version: usize,
 }
 
 pub(super) struct History<'a> {
@@ -58,12 +68,20 @@ pub(super) struct History<'a> {
     pub workers: Vec<Attempt<'a>>,
     /// By worker.
     late: BTreeMap<usize, Attempt<'a>>,
-    pub holders: BTreeMap<&'a str, usize>,
-    grants: usize,
+    pub holders: BTreeMap<String, usize>,
+    /// The keys that have outlived their attempts, with their last holders.
+    abandoned: BTreeMap<String, usize>,
+    pub grants: usize,
     pub versions: BTreeMap<&'a String, usize>,
-    done: BTreeSet<usize>,
-    pub cache: Option<Entry<'a>>,
-    pub executions: Vec<Execution<'a>>,
+    /// The pieces of work that are recorded.
+    pub done: BTreeSet<usize>,
+    /// Those that a `read pending` has skipped.
+    pub found_finished: BTreeSet<usize>,
+    /// The version of each row in the entry.
+    pub cache: BTreeMap<&'a String, usize>,
+    pub effects: Vec<Effect<'a>>,
+    /// The index of the first effect of the last step.
+    pub last_step: usize,
     pub lines: Vec<Line>,
     /// Whether a replica has shown an old value.
     pub has_old_read: bool,
@@ -79,8 +97,11 @@ impl<'a> History<'a> {
             grants: 0,
             versions: BTreeMap::new(),
             done: BTreeSet::new(),
-            cache: None,
-            executions: Vec::new(),
+            abandoned: BTreeMap::new(),
+            found_finished: BTreeSet::new(),
+            cache: BTreeMap::new(),
+            effects: Vec::new(),
+            last_step: 0,
             lines: Vec::new(),
             has_old_read: false,
         }
@@ -116,18 +137,34 @@ impl<'a> History<'a> {
             }
             Event::Finish => {
                 let mut line = Line::event(index, LineKind::Plain, "ends");
-                self.end(index, &mut line);
+                self.end(false, &mut line);
                 line.phrase.clear();
                 self.lines.extend((!line.cells.is_empty()).then_some(line));
             }
             Event::LostLock { key } => {
-                let holder = self.holders.remove(key.as_str()).unwrap_or_default();
-                let mut line =
-                    Line::event(holder, LineKind::Fault, &format!("loses {}", the_lock(key)));
-                line.cells.push(Cell::new(Thing::Lock(key.clone()), "free"));
+                let key = key_of_piece(key, index);
+                let holder = self.holders.remove(&key).unwrap_or_default();
+                let mut line = Line::event(
+                    holder,
+                    LineKind::Fault,
+                    &format!("loses {}", the_lock(&key)),
+                );
+                line.cells.push(Cell::new(Thing::Lock(key), "free"));
                 self.lines.push(line);
             }
-            Event::Crash => self.fail(Line::event(index, LineKind::Fault, "crashes")),
+            Event::Expiry { key } => {
+                let key = key_of_piece(key, index);
+                let holder = self.abandoned.remove(&key).unwrap_or_default();
+                let mut line = Line::event(holder, LineKind::Plain, "its lock expires");
+                line.phrase.clear();
+                line.cells.push(Cell::new(Thing::Lock(key), "expired"));
+                self.lines.push(line);
+            }
+            Event::Crash => {
+                let mut line = Line::event(index, LineKind::Fault, "crashes");
+                self.end(true, &mut line);
+                self.lines.push(line);
+            }
             Event::LostAnswer => self.fail(Line::event(index, LineKind::Fault, "gets no answer")),
             Event::LateRequest => {
                 let attempt = self.workers[index].clone();
@@ -167,15 +204,29 @@ impl<'a> History<'a> {
     }
 
     fn fail(&mut self, mut line: Line) {
-        self.end(line.worker, &mut line);
+        self.end(false, &mut line);
         self.lines.push(line);
     }
 
-    fn end(&mut self, worker: usize, line: &mut Line) {
-        let held = self.holders.iter().filter(|(_, holder)| **holder == worker);
-        line.cells
-            .extend(held.map(|(key, _)| Cell::new(Thing::Lock((*key).to_owned()), "free")));
-        self.holders.retain(|_, holder| *holder != worker);
+    fn end(&mut self, has_crashed: bool, line: &mut Line) {
+        let worker = line.worker;
+        let own = &self.workers[worker];
+        for name in own.job.granted_keys(own.job.steps.len()) {
+            let key = own.key(name);
+            if self.holders.get(&key) != Some(&worker) {
+                continue;
+            }
+            self.holders.remove(&key);
+            let state = if !has_crashed && !own.job.leaves_taken(name) {
+                "free"
+            } else if self.design.shows_expiry(name) {
+                self.abandoned.insert(key.clone(), worker);
+                "stays taken"
+            } else {
+                "expires"
+            };
+            line.cells.push(Cell::new(Thing::Lock(key), state));
+        }
         let attempt = &mut self.workers[worker];
         (attempt.is_running, line.ends_attempt) = (false, true);
         attempt.reads.clear();
@@ -190,35 +241,20 @@ impl<'a> History<'a> {
         let (job, own) = (attempt.job, &attempt.job.steps[step]);
         let mut line = Line::event(attempt.worker, LineKind::Plain, &own.to_string());
         let positions = job.positions().filter(|position| position.step == step);
+        line.outside_lock = (job.held_keys(step).is_empty() && !own.has(Operation::uses_lock))
+            .then(|| own.to_string());
         match outcome {
             Outcome::Executed => {
-                let execution = Execution {
-                    attempt: attempt.clone(),
-                    versions: self.versions.clone(),
-                };
+                self.last_step = self.effects.len();
                 let phrases = positions
                     .map(|position| self.execute(&mut attempt, position, old_rows, &mut line));
                 line.phrase = Vec::from_iter(phrases).join(" and ");
                 if own.operations.len() > 1 {
                     line.phrase += " in one transaction";
                 }
-                self.executions.push(execution);
                 attempt.step += 1;
             }
-            Outcome::Skipped => {
-                line.text += ": skips";
-                line.phrase = format!("finds the work recorded at `{own}`");
-                line.cells
-                    .push(Cell::new(Thing::Record(attempt.piece), "done"));
-            }
-            Outcome::Refused => {
-                line.text += ": refused";
-                (line.kind, line.phrase) = (LineKind::Refused, format!("is refused at `{own}`"));
-                let rows = own.operations.iter().flat_map(Operation::rows);
-                line.cells.extend(
-                    rows.map(|row| Cell::new(Thing::Row(row.clone()), &value(self.version(row)))),
-                );
-            }
+            Outcome::Skipped | Outcome::Refused => self.stop(&attempt, outcome, &mut line),
         }
         if is_late {
             line.text = format!("late: {}", line.text);
@@ -226,136 +262,60 @@ impl<'a> History<'a> {
         } else {
             self.workers[index] = attempt;
             if outcome == Outcome::Refused {
-                self.end(index, &mut line);
+                self.end(false, &mut line);
             }
         }
         self.lines.push(line);
+    }
+
+    /// Words a step that is skipped or refused, and shows what has stopped it.
+    fn stop(&mut self, attempt: &Attempt<'a>, outcome: Outcome, line: &mut Line) {
+        let step = &attempt.job.steps[attempt.step];
+        let is_skipped = outcome == Outcome::Skipped;
+        if let Some(key) = step.locked_key().map(|name| attempt.key(name)) {
+            line.text += if is_skipped { ": skips" } else { ": taken" };
+            line.phrase = format!("finds {} taken", the_lock(&key));
+            line.kind = LineKind::Refused;
+            line.cells.push(Cell::new(Thing::Lock(key), "taken"));
+        } else if !is_skipped {
+            line.text += ": refused";
+            (line.kind, line.phrase) = (LineKind::Refused, format!("is refused at `{step}`"));
+            let rows = step.operations.iter().flat_map(Operation::rows);
+            line.cells.extend(
+                rows.map(|row| Cell::new(Thing::Row(row.clone()), &value(self.version(row)))),
+            );
+        } else {
+            line.text += ": skips";
+            let mut pending = step.operations.iter().flat_map(Operation::pending_rows);
+            if let Some(row) = pending.find(|row| self.is_finished(row)) {
+                self.found_finished.insert(attempt.piece);
+                line.phrase = format!("finds `{row}` finished");
+                line.cells
+                    .push(Cell::new(Thing::Row(row.clone()), "finished"));
+            } else {
+                line.phrase = format!("finds the work recorded at `{step}`");
+                line.cells
+                    .push(Cell::new(Thing::Record(attempt.piece), "done"));
+            }
+        }
+    }
+
+    fn is_finished(&self, row: &String) -> bool {
+        let mut after_read = self
+            .effects
+            .iter()
+            .filter(|effect| effect.attempt.reads.contains_key(row));
+        after_read.any(|effect| effect.operation().changed_rows().contains(row))
     }
 
     pub(super) fn version(&self, row: &String) -> usize {
         self.versions.get(row).copied().unwrap_or(0)
     }
 
-    /// Whether the step was executed before, for the same piece of work.
+    /// Whether the call or change was executed before, for the same piece of work.
     pub(super) fn has_executed(&self, piece: usize, step: usize) -> bool {
-        let mut attempts = self.executions.iter().map(|execution| &execution.attempt);
+        let mut attempts = self.effects.iter().map(|effect| &effect.attempt);
         attempts.any(|attempt| attempt.piece == piece && attempt.step == step)
-    }
-
-    /// Adds the cells of the operation, and returns it as a verb phrase.
-    fn execute(
-        &mut self,
-        attempt: &mut Attempt<'a>,
-        position: Position,
-        old_rows: &[&String],
-        line: &mut Line,
-    ) -> String {
-        let (job, mut cell) = (attempt.job, |thing, text: &str| {
-            line.put(Cell::new(thing, text));
-        });
-        match job.at(position) {
-            Operation::Lock { key } => {
-                self.grants += 1;
-                self.holders.insert(key, attempt.worker);
-                attempt.grants.insert(key, self.grants);
-                cell(
-                    Thing::Lock(key.clone()),
-                    &format!("held by {}", worker_name(attempt.worker)),
-                );
-                line.kind = LineKind::Lock;
-                format!("takes {}", the_lock(key))
-            }
-            Operation::Unlock { key } => {
-                self.holders
-                    .retain(|other, holder| other != key || *holder != attempt.worker);
-                let holder = self.holders.get(key.as_str());
-                let state = holder.map_or("free".to_owned(), |holder| {
-                    format!("held by {}", worker_name(*holder))
-                });
-                cell(Thing::Lock(key.clone()), &state);
-                line.kind = LineKind::Unlock;
-                format!("releases {}", the_lock(key))
-            }
-            Operation::Read { rows, .. } => {
-                for row in rows {
-                    let (newest, is_old) = (self.version(row), old_rows.contains(&row));
-                    let seen = newest - usize::from(is_old);
-                    attempt.reads.insert(row, seen);
-                    let note = if is_old {
-                        format!(", not {}", value(newest))
-                    } else {
-                        String::new()
-                    };
-                    cell(Thing::Row(row.clone()), &(value(seen) + &note));
-                }
-                self.has_old_read |= !old_rows.is_empty();
-                match old_rows {
-                    [] => format!("reads {}", listed(rows, "and")),
-                    [old, ..] => format!("reads an old value of `{old}` from the replica"),
-                }
-            }
-            Operation::Write { rows, .. } => {
-                for row in rows {
-                    let version = self.version(row) + 1;
-                    self.versions.insert(row, version);
-                    let basis = attempt
-                        .reads
-                        .get(row)
-                        .map(|read| format!(" from {}", value(*read)));
-                    cell(
-                        Thing::Row(row.clone()),
-                        &(value(version) + &basis.unwrap_or_default()),
-                    );
-                }
-                format!("writes {}", listed(rows, "and"))
-            }
-            operation @ (Operation::SkipIfDone | Operation::MarkDone | Operation::Claim) => {
-                self.done
-                    .extend(operation.sets_record().then_some(attempt.piece));
-                let state = if self.done.contains(&attempt.piece) {
-                    "done"
-                } else {
-                    "not done"
-                };
-                cell(Thing::Record(attempt.piece), state);
-                match operation {
-                    Operation::SkipIfDone => "passes `skip if done`",
-                    Operation::MarkDone => "marks the work as done",
-                    _ => "claims the work",
-                }
-                .to_owned()
-            }
-            Operation::Call {
-                verb,
-                receiver,
-                with_key,
-            } => {
-                let repeat = if *with_key { "ignored" } else { "sent again" };
-                let is_repeat = self.has_executed(attempt.piece, position.step);
-                let state = if is_repeat { repeat } else { "sent" };
-                cell(Thing::Receiver(receiver.clone()), state);
-                let verb = if *verb == "call" {
-                    "calls"
-                } else {
-                    "publishes"
-                };
-                format!("{verb} {receiver}")
-            }
-            Operation::FillCache => {
-                self.cache = job.last_read_row(position).map(|row| Entry {
-                    row,
-                    version: attempt.reads[row],
-                });
-                let entry = self.cache.as_ref().map(|entry| value(entry.version));
-                cell(Thing::Cache, &entry.unwrap_or_default());
-                "fills the cache".to_owned()
-            }
-            Operation::DeleteCache => {
-                self.cache = None;
-                cell(Thing::Cache, "empty");
-                "deletes the entry".to_owned()
-            }
-        }
     }
 }
 
@@ -363,10 +323,19 @@ pub(super) fn value(version: usize) -> String {
     format!("v{version}")
 }
 
-/// "the lock", or "lock a".
+/// "of A's message" for `per message`. Any other name is the same key for all.
+fn key_of_piece(name: &str, piece: usize) -> String {
+    if is_per_piece(name) {
+        format!("of {}'s {}", worker_name(piece), name.trim_prefix("per "))
+    } else {
+        name.to_owned()
+    }
+}
+
+/// "the lock", "lock `a`", or "the lock of A's message".
 pub(super) fn the_lock(key: &str) -> String {
-    if key.is_empty() {
-        "the lock".to_owned()
+    if key.is_empty() || key.contains(' ') {
+        format!("the lock {key}").trim_end().to_owned()
     } else {
         format!("lock `{key}`")
     }

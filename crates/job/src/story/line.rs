@@ -49,6 +49,8 @@ pub struct Line {
     pub(super) phrase: String,
     /// Whether it is the execution of a late request.
     pub(super) is_late: bool,
+    /// Its step, if the job takes that without any key.
+    pub(super) outside_lock: Option<String>,
 }
 
 impl Line {
@@ -62,6 +64,7 @@ impl Line {
             is_relevant: false,
             phrase: text.to_owned(),
             is_late: false,
+            outside_lock: None,
         }
     }
 

@@ -1,13 +1,20 @@
 //! [`Story`]: a counterexample in the user's steps.
 
+mod decision;
+mod execution;
 mod finding;
 mod history;
 mod line;
 
-use crate::design::{Harm, worker_name};
-use crate::job::{Job, with_key_name};
+use fencepost_document::wording::listed;
+use indexmap::IndexSet;
+
+use crate::design::worker_name;
+use crate::harm::Harm;
+use crate::job::Job;
 use crate::model::Translation;
 use crate::model::event::{Event, Outcome};
+use crate::operation::with_key_name;
 pub use finding::Finding;
 use history::History;
 pub use line::{Line, LineKind, Thing};
@@ -40,6 +47,7 @@ impl Translation {
             Event::Retry => format!("{worker} starts again"),
             Event::Finish => format!("{worker} succeeds"),
             Event::LostLock { key } => format!("the holder loses {}", history::the_lock(key)),
+            Event::Expiry { key } => format!("{} expires", history::the_lock(key)),
             Event::Crash => format!("{worker} crashes"),
             Event::LostAnswer => format!("{worker} gets no answer"),
             Event::LateRequest => format!("{worker}'s next request times out, and is late"),
@@ -75,7 +83,14 @@ impl Translation {
         for transition in path {
             history.follow(self.events.get(transition.name)?, transition.binders);
         }
-        let finding = history.finding(harm)?;
+        let mut finding = history.finding(harm)?;
+        // Such a key decides whether a message is attempted at all.
+        for attempt in &history.workers {
+            let keys = attempt.job.skipping_keys();
+            finding
+                .things
+                .extend(keys.map(|name| Thing::Lock(attempt.key(name))));
+        }
         let all = &self.design.jobs;
         let index = |job: &Job| all.iter().position(|other| std::ptr::eq(other, job));
         let jobs = Vec::from_iter(
@@ -91,9 +106,9 @@ impl Translation {
         let workers = jobs.iter().enumerate().map(heading).collect();
         let mut lines = [history.lines, finding.last_lines.clone()].concat();
         // If nothing else explains the harm, the reader needs to see what the lock has failed to cover.
-        let shows_locks = !history.has_old_read
-            && lines.iter().all(|line| line.kind != LineKind::Fault)
-            && !matches!(harm, Harm::DuplicateEffect | Harm::LostWork);
+        let is_unexplained =
+            !history.has_old_read && lines.iter().all(|line| line.kind != LineKind::Fault);
+        let shows_locks = is_unexplained && !matches!(harm, Harm::DuplicateEffect | Harm::LostWork);
         for line in &mut lines {
             line.is_relevant = match line.kind {
                 LineKind::Fault | LineKind::Refused => true,
@@ -107,6 +122,17 @@ impl Translation {
                             .any(|cell| finding.things.contains(&cell.thing))
                 }
             };
+        }
+        let relevant = lines.iter().filter(|line| line.is_relevant);
+        let outside =
+            IndexSet::<_>::from_iter(relevant.filter_map(|line| line.outside_lock.as_ref()));
+        if is_unexplained
+            && harm != Harm::LostWork
+            && !outside.is_empty()
+            && all.iter().any(Job::takes_lock)
+        {
+            let verb = if outside.len() == 1 { "is" } else { "are" };
+            finding.conclusion += &format!(" {} {verb} outside the lock.", listed(outside, "and"));
         }
         Some(Story {
             workers,

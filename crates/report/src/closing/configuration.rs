@@ -182,7 +182,7 @@ pub(crate) fn of_property(
         .next
         .extend(fix::commands(check, Some(row.id), invocation));
     fix::add_to(&mut block, check, Some(row.id));
-    block.fix.extend(job::closing::fix_of(check, row));
+    job::closing::add_advice_on(row, check, &mut block);
     block
 }
 

@@ -24,6 +24,10 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
                     .map(|set| format!(" {}", arguments::option(set)))
             )
         ),
+        Warning::HarmWithoutFault(row) => format!(
+            "the accepted {} needs no fault, so it happens in normal operation; `--property {0} --set only-fault=none` shows it",
+            row.name()
+        ),
     }
 }
 
@@ -32,7 +36,7 @@ pub(crate) fn place(warning: Warning<'_>) -> (&str, usize, usize) {
     let (plan, place) = match warning {
         Warning::Code(it) => return (&it.origin, it.line, it.column),
 
-        Warning::LoneRefusal(row) => {
+        Warning::LoneRefusal(row) | Warning::HarmWithoutFault(row) => {
             let expected = row.plan.expectation(row.id);
             (
                 &row.plan,

@@ -133,7 +133,12 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
     for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
         let block = configuration::of_property(check, row, &options.invocation);
         let _ = writeln!(text, "\n**{}**", prose(&block.result));
-        for (label, items) in [("Cause", &block.cause), ("Fix", &block.fix)] {
+        for (label, items) in [
+            ("Cause", &block.cause),
+            ("Fix", &block.fix),
+            ("Needs", &block.needs),
+            ("Or", &block.questions),
+        ] {
             text.extend(items.iter().map(|it| format!("\n{label}: {}\n", prose(it))));
         }
         let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));

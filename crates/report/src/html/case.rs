@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use fencepost_check::CheckResult;
 use fencepost_check::advice::compare::Comparison;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
@@ -56,11 +57,17 @@ pub(super) fn section(
 }
 
 /// A timeline of jobs is short, and says all that its states would. So it is one table, which is always shown.
-pub(super) fn of_jobs(timeline: &Timeline, id: &str, is_in_block: bool) -> String {
+pub(super) fn of_jobs(
+    timeline: &Timeline,
+    check: &CheckResult,
+    id: &str,
+    is_in_block: bool,
+) -> String {
     let cause = (!is_in_block).then(|| format!("<p>{}</p>", prose(&timeline.story.cause())));
     format!(
-        "<section class=\"job\" id=\"{id}\"><h2>{}</h2>{}{}</section>\n",
+        "<section class=\"job\" id=\"{id}\"><h2>{} <small class=\"hint\">{}</small></h2>{}{}</section>\n",
         markup(&capital(&timeline.title())),
+        markup(&check.plan.configuration_name()),
         cause.unwrap_or_default(),
         timeline.html()
     )

@@ -37,13 +37,20 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     };
     let answer = header::answer(checks);
     let mut cases = String::new();
+    // The accepted harms of jobs come after all failures.
+    let mut accepted = String::new();
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
         for row in check.rows_by_weight() {
             let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
             if let Some(timeline) = Timeline::of(row) {
-                cases += &case::of_jobs(&timeline, id, is_in_block);
+                let list = if row.is_tolerated() {
+                    &mut accepted
+                } else {
+                    &mut cases
+                };
+                *list += &case::of_jobs(&timeline, check, id, is_in_block);
             } else if let Some(case) = Replayed::of(check, row) {
                 let comparison = Comparison::of(check, row, &case.trace);
                 cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
@@ -60,6 +67,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
             }
         }
     }
+    cases += &accepted;
     let mut opening = header::of_report(checks, answer.as_ref(), comparison_in_block, invocation);
     opening.extend(
         checks

@@ -2,11 +2,11 @@
 
 use fencepost_check::{Cell, CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Fault, Harm, Job};
+use fencepost_job::{Design, Harm, Job};
 use fencepost_trace::capital;
 
 use super::timeline::Timeline;
-use super::{design_and_answer, fix, lock};
+use super::{advice, design_and_answer, fix, lock};
 use crate::closing::{outcome, warning};
 use crate::counterexample::finding::first_drawn;
 use crate::output::block::Block;
@@ -37,8 +37,8 @@ impl Verdict {
         // That is no fault of the job, but its user would not expect it.
         let is_lock_short = (answer.lock.as_ref())
             .is_some_and(|lost| matches!(lost.rows[0].as_it_is, Cell::Violates(_)));
-        let needs_lock = (answer.rows.iter())
-            .any(|row| row.faults == [Fault::LostLock] && !row.violations.is_empty());
+        let needs_lock =
+            (answer.rows.iter()).any(|row| row.is_of_lost_lock() && !row.violations.is_empty());
         match check.conclusion() {
             Conclusion::Fails if fails_without_fault && design.jobs.iter().any(Job::takes_lock) => {
                 Verdict::BrokenWhileLockHolds
@@ -79,7 +79,9 @@ impl Verdict {
 /// "safe only while nothing fails". `None` if warnings or omissions decide the check.
 pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
     let (design, answer) = design_and_answer(check)?;
-    if check.fails_by_warnings() || !check.plan.model.omissions.is_empty() {
+    let is_incomplete =
+        !check.plan.model.omissions.is_empty() && check.conclusion() != Conclusion::Fails;
+    if check.fails_by_warnings() || is_incomplete {
         return None;
     }
     let exception = if check.plan.asked_by_name {
@@ -107,8 +109,9 @@ pub(crate) fn block(check: &CheckResult) -> Option<Block> {
             .as_ref()
             .map(|lost| lock::sentence(lost, design)),
     );
-    block.fix = fix::sentences(check);
-    block.warnings = warning::in_brief(std::slice::from_ref(check));
+    advice::add(check, &mut block);
+    let warnings = check.warnings().map(warning::message);
+    block.warnings = warnings.map(|message| capital(&message) + ".").collect();
     block.scope.push(scope(check, design));
     Some(block)
 }
@@ -132,7 +135,7 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
     let promises = proved.filter_map(|row| Some(Harm::named(row.name())?.promise().to_owned()));
     let detail = match check.conclusion() {
         _ if check.empty_check().is_some() => {
-            Some("no job writes, calls or fills the cache".to_owned())
+            Some("no job changes a row, calls or fills the cache".to_owned())
         }
         Conclusion::Fails => without_fault.or_else(|| with_fault.take()),
         Conclusion::Holds => series(promises.collect()),
@@ -162,30 +165,31 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
 fn scope(check: &CheckResult, design: &Design) -> String {
     let mut parts = [vec![jobs::assumptions(design)], check.bounds()].concat();
     if check.conclusion() == Conclusion::Holds {
-        parts.extend(design.assumptions());
+        parts.extend(design.blind_writes());
     }
     parts.join("; ")
 }
 
-/// The Explorer for a failure, and the recipes of its fix.
+/// The Explorer for a failure and the recipes of its fix, or after a pass the first step to test the real code.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
     let (_, answer) = design_and_answer(check)?;
     let browse = first_drawn(check)
         .map(|_| invocation.with_accepted("explore", &check.plan, check.plan.named_properties()));
     let topics = answer.fix.iter().flat_map(fix::topics);
+    let test = (check.conclusion() == Conclusion::Holds)
+        .then(|| format!("{} new my-job --application", invocation.program));
     Some(
         topics
             .map(|topic| format!("{} explain {topic}", invocation.program))
             .chain(browse)
+            .chain(test)
             .collect(),
     )
 }
 
 /// For the block of one property.
-pub(crate) fn fix_of(check: &CheckResult, row: &PropertyResult) -> Vec<String> {
+pub(crate) fn add_advice_on(row: &PropertyResult, check: &CheckResult, block: &mut Block) {
     if row.status.is_failure() {
-        fix::sentences(check)
-    } else {
-        Vec::new()
+        advice::add(check, block);
     }
 }

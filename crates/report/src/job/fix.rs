@@ -1,33 +1,37 @@
-//! The field `Fix` of a check of jobs: the corrected lines, what they need of the real system, and the usual cure if no edit is enough.
+//! The field `Fix` of a check of jobs: the corrected lines, what to change, and the usual cure if no edit is enough.
 
 use fencepost_check::{CheckResult, JobFix};
 use fencepost_document::wording::joined;
 use fencepost_job::{Design, Edit, Harm, Job, Operation};
-use fencepost_loader::jobs;
 use indexmap::IndexSet;
 
+use super::advice::Lines;
 use super::design_and_answer;
 
-/// What to change, and what that takes.
+/// What to change. The field `Needs` has the conditions.
 fn instruction(edit: Edit) -> &'static str {
     match edit {
-        Edit::AddKey => {
-            "Send the id of the work as an idempotency key, which the receiver must remember."
+        Edit::AddKey => "Send an idempotency key.",
+        Edit::AddVersion => "Write only if the row is unchanged.",
+        Edit::AddToken => "Fence the write.",
+        Edit::AddReadToken => "Let each read store the lock's token too.",
+        Edit::JoinReads => "Read in the transaction of the change.",
+        Edit::LockInDatabase => "Take the lock in the database that has the rows.",
+        Edit::WaitForLock => "Wait for the lock, or have the message delivered again.",
+        Edit::ExtendLock => {
+            "A step is outside the lock: lock before you read, and commit before you unlock."
         }
-        Edit::AddVersion => "Give the row a version column, which each write compares and raises.",
-        Edit::AddToken => {
-            "Store the lock's token in the row, and refuse a lower one. The tokens must increase."
+        Edit::Outbox => "Commit the calls as a row of an outbox, and make them in a second job.",
+        Edit::OutboxBeforeCall => {
+            "Commit first, with the calls as a row of an outbox, and make them in a second job. That needs a write that does not use a call's answer."
         }
-        Edit::AddReadToken => "Let each read store the lock's token too, and refuse a lower one.",
         Edit::CallBeforeRecord => {
             "Make the calls before the commit that records the work, if they do not rely on it."
         }
-        Edit::JoinWrites => "Commit the writes in one transaction of one database.",
-        Edit::ClaimWithWrite => {
-            "Insert the id of the work under a unique key, in the transaction of the write."
-        }
+        Edit::JoinWrites => "Commit the changes in one transaction of one database.",
+        Edit::ClaimWithWrite => "Record the work in the transaction of its change.",
         Edit::RecordLast => "Record the work only after its last step.",
-        Edit::ClaimFirst => "Record the work before its first step, under a unique key.",
+        Edit::ClaimFirst => "Record the work before its first step.",
         Edit::SortKeys => "Take the keys in the same order in every job.",
         Edit::MoveUnderLock => "Take the same lock in every job, around these steps.",
         Edit::ReadPrimary => "Read from the primary.",
@@ -48,16 +52,19 @@ pub(super) fn topics(fix: &JobFix) -> IndexSet<&'static str> {
 
 /// The usual cure for a harm that no edit ends.
 fn pattern(harm: Harm, design: &Design) -> &'static str {
-    let calls = (design.operations()).any(|operation| matches!(operation, Operation::Call { .. }));
+    let calls = (design.operations()).any(Operation::is_call);
     match harm {
-        Harm::LostWork | Harm::DuplicateEffect if calls => {
+        Harm::LostWork | Harm::DuplicateEffect | Harm::StaleDecision if calls => {
             "Use a transactional outbox: commit each call as a row, with the other writes, and let a second job send it `with key`. See docs/jobs/outbox.md."
         }
         Harm::LostWork | Harm::DuplicateEffect | Harm::LostUpdate => {
             "Make all writes in one transaction, with their record, or give each its own job and record. See docs/jobs/consumer.md."
         }
+        Harm::StaleDecision => {
+            "Read in the transaction of the change that the read decides. See docs/jobs/booking.md."
+        }
         Harm::StaleCache => {
-            "Let each entry expire, and accept stale-cache for that long; or let the cache refuse an older version of the row. See docs/jobs/cache.md."
+            "Let each entry expire, and accept stale-cache for that long. See docs/jobs/cache.md."
         }
         Harm::StaleOverwrite => {
             "Fence the write with the token of a single key. `--storage sql --fencing reads` checks the tokens of a real lock."
@@ -66,7 +73,7 @@ fn pattern(harm: Harm, design: &Design) -> &'static str {
     }
 }
 
-pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
+pub(super) fn sentences(check: &CheckResult, lines: &mut Lines) -> Vec<String> {
     let Some((design, answer)) = design_and_answer(check) else {
         return Vec::new();
     };
@@ -75,21 +82,9 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
         return Vec::new();
     };
     let mut sentences = Vec::new();
-    let is_option = check
-        .plan
-        .overrides
-        .iter()
-        .any(|set| set.key() == jobs::JOBS);
-    let written = |job: &Job| {
-        if is_option {
-            format!("--job '{job}'")
-        } else {
-            format!("\"{job}\",")
-        }
-    };
     if let Some(jobs) = &answer.unchecked {
         sentences.push("The limits ended the check of this edit. Run it in full:".to_owned());
-        sentences.extend(jobs.iter().map(written));
+        sentences.extend(lines.of(jobs));
         return sentences;
     }
     if let Some(fix) = &answer.fix {
@@ -101,11 +96,11 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
                     .to_owned()
             }
         }));
-        sentences.extend(fix.jobs.iter().map(&written));
+        sentences.extend(lines.of(&fix.jobs));
         let edits = IndexSet::<_>::from_iter(fix.edits.iter().copied());
         let instructions = Vec::from_iter(edits.into_iter().map(instruction));
         sentences.push(format!("That is checked. {}", instructions.join(" ")));
-        sentences.extend(without_key(design, &answer.without_key, &written));
+        sentences.extend(without_key(design, &answer.without_key, lines));
     }
     let remaining = answer.fix.as_ref().map_or(Some(worst), |fix| fix.remaining);
     sentences.extend(remaining.map(|harm| {
@@ -119,11 +114,7 @@ pub(super) fn sentences(check: &CheckResult) -> Vec<String> {
 }
 
 /// What is possible if the receiver takes no key.
-fn without_key(
-    design: &Design,
-    choices: &[JobFix],
-    written: &dyn Fn(&Job) -> String,
-) -> Vec<String> {
+fn without_key(design: &Design, choices: &[JobFix], lines: &mut Lines) -> Vec<String> {
     if choices.is_empty() {
         return Vec::new();
     }
@@ -151,19 +142,15 @@ fn without_key(
         } else {
             "at least"
         };
-        let lines = if choice.edits.is_empty() {
-            "as it is".to_owned()
+        let words = format!("- {often} once, with `--accept {}`:", harm.name());
+        Some(if choice.edits.is_empty() {
+            vec![words + " as it is"]
         } else {
-            Vec::from_iter(choice.jobs.iter().map(written)).join(" ")
-        };
-        Some(format!(
-            "- {often} once, with `--accept {}`: {}",
-            harm.name(),
-            lines
-        ))
+            [vec![words], lines.of(&choice.jobs)].concat()
+        })
     };
     [opening]
         .into_iter()
-        .chain(choices.iter().filter_map(choice))
+        .chain(choices.iter().filter_map(choice).flatten())
         .collect()
 }

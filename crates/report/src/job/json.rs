@@ -1,12 +1,12 @@
 //! The fields that the JSON report has for jobs.
 
-use fencepost_check::{CheckResult, JobFix, PropertyResult};
+use fencepost_check::{CheckResult, JobFix, JobQuestion, PropertyResult};
 use fencepost_job::{Harm, Job, worker_name};
 use fencepost_loader::jobs::NO_FAULT;
 use serde_json::{Value, json};
 
 use super::timeline::Timeline;
-use super::{closing, design_and_answer, lock, table};
+use super::{advice, closing, design_and_answer, lock, table};
 
 fn lines(jobs: &[Job]) -> Vec<String> {
     jobs.iter().map(Job::to_string).collect()
@@ -27,6 +27,10 @@ pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
         })
     });
     let fix = |fix: &JobFix| json!({ "jobs": lines(&fix.jobs), "remaining": fix.remaining.map(Harm::name) });
+    let question = |JobQuestion { restatement, ends }: &JobQuestion| {
+        let ends = Vec::from_iter(ends.iter().map(|harm| harm.name()));
+        json!({ "question": restatement.question, "jobs": lines(&restatement.jobs), "ends": ends })
+    };
     Some(json!({
         "jobs": lines(&design.jobs),
         "verdict": closing::verdict(check),
@@ -34,6 +38,8 @@ pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
         "fix": answer.fix.as_ref().map(fix),
         "unchecked": answer.unchecked.as_deref().map(lines),
         "without_key": Value::from_iter(answer.without_key.iter().map(fix)),
+        "needs": advice::needs(check, design, answer),
+        "restatements": Value::from_iter(answer.questions.iter().map(question)),
         "lock": answer.lock.as_ref().map(|lost| lock::sentence(lost, design)),
     }))
 }

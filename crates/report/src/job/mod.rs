@@ -1,5 +1,6 @@
 //! The report on jobs, which speaks in the user's steps and never shows a name of their translation.
 
+mod advice;
 pub(crate) mod closing;
 mod fix;
 pub(crate) mod json;

@@ -15,6 +15,7 @@ pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {
         [] if design.jobs.iter().any(Job::takes_lock) => "the lock holds",
         [] => "nothing fails",
         [fault] => fault.label(),
+        _ if row.is_of_lost_lock() => "a lost lock and a redelivery",
         _ => "all of them together",
     }
 }
@@ -55,7 +56,7 @@ pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
         || fix.is_some_and(|fix| Fault::LostLock.applies_to(&fix.jobs));
     let mut rows = Vec::new();
     for (index, row) in answer.rows.iter().enumerate() {
-        if has_lock || row.faults != [Fault::LostLock] {
+        if has_lock || !row.is_of_lost_lock() {
             let fixed = fix.map(|fix| &fix.rows[index]);
             rows.push(HarmRow {
                 fault: capital(label(design, row)),

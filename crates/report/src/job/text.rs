@@ -11,8 +11,11 @@ use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
 use crate::tables::property_table;
 
-/// The lines of a report without `--verbose`, in a pipe.
-const MAX_LINES: usize = 40;
+/// The lines of a report without `--verbose`, in a pipe. Commands and steps that do not bear on the harm are left out to keep it.
+const USUAL_LINES: usize = 40;
+
+/// Only beyond this many are other steps and words left out.
+const MAX_LINES: usize = 52;
 
 /// The closing block is cut if it leaves the timeline fewer lines.
 const MIN_TIMELINE: usize = 8;
@@ -35,29 +38,33 @@ pub(crate) fn report(
             .unwrap_or_default()
     };
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
-    let room = MAX_LINES.saturating_sub(height(&|| opening() + &table()) + MIN_TIMELINE);
+    let above = height(&|| opening() + &table()) + MIN_TIMELINE;
+    let [usual_room, room] = [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above));
     let mut block = block.clone();
     // The commands go before any word of the cause or the fix does.
-    while !verbose && height(&|| block.text(false, true)) > room && block.next.pop().is_some() {}
+    while !verbose && height(&|| block.text(false, true)) > usual_room && block.next.pop().is_some()
+    {
+    }
     let is_cut = !verbose && height(&|| block.text(false, true)) > room;
     let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
-    let timeline = |timeline: Timeline, height| {
+    let timeline = |timeline: Timeline, [height, limit]: [usize; 2]| {
         format!(
             "{}\n{}\n",
             options.paint().bad(&ruled(&timeline.title())),
-            timeline.text(width(), height)
+            timeline.text(width(), height, limit)
         )
     };
     let middle = if verbose {
         let all = check.rows().filter_map(Timeline::of).map(|own| {
             let cause = wrapped(&own.story.cause(), "", "");
-            timeline(own, usize::MAX) + &cause + "\n\n"
+            timeline(own, [usize::MAX; 2]) + &cause + "\n\n"
         });
         property_table::render(check, options.paint(), false) + "\n" + &String::from_iter(all)
     } else {
         let taken = height(&|| opening() + &closing());
         // A narrow terminal gets the same steps in more rows.
-        let rows = MAX_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
+        let rows = [USUAL_LINES, MAX_LINES]
+            .map(|lines| lines.saturating_sub(taken + 2) * WIDTH.div_ceil(width()));
         let first = check.job_failures().first().copied().and_then(Timeline::of);
         first.map(|own| timeline(own, rows)).unwrap_or_default()
     };

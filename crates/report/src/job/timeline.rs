@@ -96,19 +96,22 @@ impl Timeline {
         Vec::from_iter(cells).join(", ")
     }
 
-    /// At most `height` rows. It leaves out the steps that do not bear on the harm, and then the earliest.
-    pub(crate) fn text(&self, width: usize, height: usize) -> String {
+    /// Beyond `height` rows, it leaves out the steps that do not bear on the harm. Beyond `limit`, the earliest too.
+    pub(crate) fn text(&self, width: usize, height: usize, limit: usize) -> String {
         let all = Vec::from_iter(&self.story.lines);
         let relevant = Vec::from_iter(self.story.lines.iter().filter(|line| line.is_relevant));
         let mut text = self.draw(&all, width);
+        let mut room = height;
         for start in 0..relevant.len() {
-            if text.lines().count() > height {
-                let left_out = counted(all.len() - relevant.len() + start, "more step");
-                text = format!(
-                    "{}(--verbose shows {left_out})\n",
-                    self.draw(&relevant[start..], width)
+            let left_out = all.len() - relevant.len() + start;
+            if text.lines().count() > room && left_out > 0 {
+                let (steps, more) = (
+                    self.draw(&relevant[start..], width),
+                    counted(left_out, "more step"),
                 );
+                text = format!("{steps}(--verbose shows {more})\n");
             }
+            room = limit;
         }
         text
     }

@@ -35,6 +35,10 @@ pub struct Block {
     pub lock: Vec<String>,
     /// A checked remedy, a defect's usual repair, or why there is none.
     pub fix: Vec<String>,
+    /// What a pass or a fix of jobs requires of the real system.
+    pub needs: Vec<String>,
+    /// Questions that only the user can answer, each with the lines for a yes.
+    pub questions: Vec<String>,
     /// What the counterexample's schedule does with the fix, or in another variant.
     pub replay: Vec<String>,
     pub warnings: Vec<String>,
@@ -42,6 +46,8 @@ pub struct Block {
     pub scope: Vec<String>,
     /// Commands, which are never cut.
     pub next: Vec<String>,
+    /// The items of other fields that are to be pasted, and so are never wrapped.
+    pub pasted: Vec<String>,
 }
 
 impl Block {
@@ -59,20 +65,25 @@ impl Block {
             cause: Vec::new(),
             lock: Vec::new(),
             fix: Vec::new(),
+            needs: Vec::new(),
+            questions: Vec::new(),
             replay: Vec::new(),
             warnings: Vec::new(),
             scope: Vec::new(),
             next: Vec::new(),
+            pasted: Vec::new(),
         }
     }
 
     /// The label and the items of each field of prose, in the order in which every format shows them.
-    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 7] {
+    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 9] {
         [
             (self.label, std::slice::from_ref(&self.result)),
             ("Cause", &self.cause),
             ("Lock", &self.lock),
             ("Fix", &self.fix),
+            ("Needs", &self.needs),
+            ("Or", &self.questions),
             ("Replay", &self.replay),
             (WARNING, &self.warnings),
             ("Scope", &self.scope),
@@ -94,10 +105,10 @@ impl Block {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
             let taken = next.iter().map(height).sum();
             with_width(WIDTH, || {
-                shorten(&mut fields, max_rows.saturating_sub(taken));
+                self.shorten(&mut fields, max_rows.saturating_sub(taken));
             });
         }
-        let fields = fields.map(|it| rows(&it));
+        let fields = fields.map(|items| self.rows(&items));
         let mut text = String::new();
         let labels = self.fields().map(|(label, _)| label).into_iter();
         for (label, rows) in labels.chain(["Next"]).zip(fields.into_iter().chain([next])) {
@@ -115,6 +126,46 @@ impl Block {
             text += &(rows.join(&format!("\n{INDENT}")) + "\n");
         }
         text
+    }
+
+    /// Wrapped to fit beside the labels.
+    fn rows(&self, items: &[String]) -> Vec<String> {
+        let text = |item: &String| {
+            if self.pasted.contains(item) {
+                printable(item)
+            } else {
+                wrapped(&printable(item), INDENT, INDENT)
+            }
+        };
+        let texts = Vec::from_iter(items.iter().map(text));
+        let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
+        Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
+    }
+
+    /// Each field keeps at least its first row, and says that it was cut.
+    fn shorten(&self, fields: &mut [Vec<String>], room: usize) {
+        let mut heights = Vec::from_iter(fields.iter().map(|it| self.rows(it).len()));
+        // Half of a fix cannot be carried out.
+        let fix = std::mem::take(&mut heights[FIX]).min(MAX_ROWS / 2);
+        while heights.iter().sum::<usize>() + fix > room
+            && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
+        {
+            *highest -= 1;
+        }
+        let others: usize = heights.iter().sum();
+        heights[FIX] = room.saturating_sub(others).max(2);
+        for (items, height) in fields.iter_mut().zip(heights) {
+            if self.rows(items).len() > height {
+                let mut left = height - 1;
+                for item in items.iter_mut() {
+                    let mut kept = self.rows(std::slice::from_ref(item));
+                    kept.truncate(left);
+                    left -= kept.len();
+                    *item = kept.join(" ");
+                }
+                items.push(OMISSION.to_owned());
+            }
+        }
     }
 
     /// For a JUnit case. `verdict` is a word or two, and `evidence` is a timeline or empty.
@@ -167,43 +218,6 @@ fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
     let texts = texts.into_iter().map(str::trim_end);
     let filled: Vec<_> = texts.filter(|it| !it.is_empty()).collect();
     filled.join("\n\n")
-}
-
-/// Wrapped to fit beside the labels.
-fn rows(items: &[String]) -> Vec<String> {
-    let texts = Vec::from_iter(
-        items
-            .iter()
-            .map(|it| wrapped(&printable(it), INDENT, INDENT)),
-    );
-    let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
-    Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
-}
-
-/// Each field keeps at least its first row, and says that it was cut.
-fn shorten(fields: &mut [Vec<String>], room: usize) {
-    let mut heights = Vec::from_iter(fields.iter().map(|it| rows(it).len()));
-    // Half of a fix cannot be carried out.
-    let fix = std::mem::take(&mut heights[FIX]).min(MAX_ROWS / 2);
-    while heights.iter().sum::<usize>() + fix > room
-        && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
-    {
-        *highest -= 1;
-    }
-    let others: usize = heights.iter().sum();
-    heights[FIX] = room.saturating_sub(others).max(2);
-    for (items, height) in fields.iter_mut().zip(heights) {
-        if rows(items).len() > height {
-            let mut left = height - 1;
-            for item in items.iter_mut() {
-                let mut kept = rows(std::slice::from_ref(item));
-                kept.truncate(left);
-                left -= kept.len();
-                *item = kept.join(" ");
-            }
-            items.push(OMISSION.to_owned());
-        }
-    }
 }
 
 #[cfg(test)]

@@ -28,6 +28,9 @@ struct Search<'a, 'b> {
     forbidden: Vec<Harm>,
     /// The edits that are of no use to this user.
     excluded: Vec<Edit>,
+    /// Whether a limit has kept a candidate from being judged.
+    is_stopped: bool,
+    /// The first such candidate that has an edit.
     unchecked: Option<Vec<Job>>,
 }
 
@@ -60,15 +63,19 @@ pub(super) fn search(
         forbidden: [&present[..], &absent].concat(),
         // The tokens of a real lock may not increase.
         excluded: Vec::from_iter(check.plan.named_lock.as_ref().map(|_| Edit::AddToken)),
+        is_stopped: false,
         unchecked: None,
     };
-    answer.fix = search.fewest_edits(None, false);
+    let starts = search.starts(&present);
+    answer.fix = starts
+        .into_iter()
+        .find_map(|start| search.fewest_edits(start, false));
     if answer.fix.is_none() {
         answer.unchecked = search.unchecked.take();
     }
-    if answer.fix.is_none() && answer.unchecked.is_none() {
-        let mut partial =
-            (present.iter().rev()).filter_map(|harm| search.fewest_edits(Some(*harm), false));
+    if answer.fix.is_none() && !search.is_stopped {
+        let mut partial = (present.iter().rev())
+            .filter_map(|harm| search.fewest_edits(search.unchanged(Some(*harm)), false));
         answer.fix = partial.find(|fix| !fix.edits.is_empty());
     }
     if (answer.fix.as_ref())
@@ -78,21 +85,66 @@ pub(super) fn search(
         let choices = [Harm::LostWork, Harm::DuplicateEffect];
         answer.without_key = choices
             .into_iter()
-            .filter_map(|harm| search.fewest_edits(Some(harm), true))
+            .filter_map(|harm| search.fewest_edits(search.unchanged(Some(harm)), true))
             .collect();
     }
 }
 
 impl Search<'_, '_> {
-    /// The `remaining` harm is allowed after a fault. Unless `may_trade`, only after one that causes it already.
-    fn fewest_edits(&mut self, remaining: Option<Harm>, may_trade: bool) -> Option<JobFix> {
-        let mut seen = HashSet::from([self.design.jobs.clone()]);
-        let mut queue = VecDeque::from([JobFix {
+    fn unchanged(&self, remaining: Option<Harm>) -> JobFix {
+        JobFix {
             jobs: self.design.jobs.clone(),
             edits: Vec::new(),
             remaining,
             rows: Vec::new(),
-        }]);
+        }
+    }
+
+    /// Where the search for a whole fix begins, the best first. A step outside the lock is mended even if other edits
+    /// would hide it, and an outbox is the last resort, since it adds a job.
+    fn starts(&mut self, present: &[Harm]) -> Vec<JobFix> {
+        let own = self.unchanged(None);
+        let edited = |edit: Edit| {
+            let results = edit.apply(&own.jobs).into_iter();
+            Vec::from_iter(results.map(|jobs| JobFix {
+                jobs,
+                edits: vec![edit],
+                ..own.clone()
+            }))
+        };
+        let mut faultless_harms = |jobs: &[Job]| {
+            let design = Design {
+                jobs: jobs.to_vec(),
+                faults: Vec::new(),
+                ..self.design.clone()
+            };
+            let findings = self
+                .forbidden
+                .iter()
+                .map(|harm| self.assessor.assess(&design, *harm));
+            findings
+                .filter(|finding| !matches!(finding, Finding::Absent))
+                .count()
+        };
+        let before = faultless_harms(&own.jobs);
+        let extended = edited(Edit::ExtendLock)
+            .into_iter()
+            .find(|start| before > 0 && faultless_harms(&start.jobs) == 0);
+        let outboxes = [Edit::Outbox, Edit::OutboxBeforeCall]
+            .into_iter()
+            .filter(|_| !present.contains(&Harm::StaleCache));
+        extended
+            .into_iter()
+            .chain([own.clone()])
+            .chain(outboxes.flat_map(edited))
+            .collect()
+    }
+
+    /// The `remaining` harm of `start` is allowed after a fault. Unless `may_trade`, only after one that causes it already.
+    fn fewest_edits(&mut self, start: JobFix, may_trade: bool) -> Option<JobFix> {
+        let remaining = start.remaining;
+        let mut seen = HashSet::from([start.jobs.clone()]);
+        let mut queue = VecDeque::from([start]);
         for _ in 0..MAX_CANDIDATES {
             let candidate = queue.pop_front()?;
             let design = Design {
@@ -105,7 +157,10 @@ impl Search<'_, '_> {
                 }
                 Judgement::Harmful(harm) if candidate.edits.len() < MAX_EDITS => harm,
                 Judgement::Undecided => {
-                    self.unchecked = Some(candidate.jobs);
+                    if self.unchecked.is_none() && !candidate.edits.is_empty() {
+                        self.unchecked = Some(candidate.jobs);
+                    }
+                    self.is_stopped = true;
                     return None;
                 }
                 _ => continue,

@@ -1,17 +1,15 @@
 //! [`LostLock`]: which faults let a second holder in while the first still works.
-//!
-//! Those are the rows of the lock's table in which an unprotected row loses an update.
 
 use std::sync::Arc;
 
 use fencepost_loader::SingleFault;
 use fencepost_search::meter::Purpose;
-use fencepost_semantics::property::Property;
 
 use crate::derived::{DerivedCheck, Task, limits};
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::table::job::answer::LostLock;
+use crate::table::job::named_lock::lock_row;
 use crate::table::storage::answer::{Cell, StorageRow};
 use crate::table::storage::cells::Cells;
 
@@ -25,15 +23,11 @@ const FAULTS: [SingleFault; 3] = [
 /// `plan` has the storage `sql`, without a rule.
 pub(super) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
     let row = |fault| -> Task<'_, StorageRow> {
-        Box::new(move |session, base| {
-            let mut cells = Cells::without_fault(session, base);
-            (cells.fault, cells.column.is_advice) = (fault, true);
-            cells.row(&[], &[Property::DuplicateEffect.into()], None)
-        })
+        Box::new(move |session, base| lock_row(session, base, fault))
     };
     let mut lost = LostLock {
         plan: Arc::clone(plan),
-        rows: vec![row(SingleFault::None)(session, plan)],
+        rows: vec![lock_row(session, plan, SingleFault::None)],
         without_fault: None,
         repair: Vec::new(),
     };

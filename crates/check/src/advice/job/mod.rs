@@ -1,9 +1,10 @@
-//! What a report on jobs adds to their table: the corrected lines with their column, and the faults that lose a named lock.
+//! What a report on jobs adds to their table: the corrected lines with their column, the restatements, and the faults that lose a named lock.
 
 mod fix;
 mod lost_lock;
+mod questions;
 
-use fencepost_job::Design;
+use fencepost_job::{Design, Harm};
 
 use crate::run::session::Session;
 use crate::table::job::answer::JobRow;
@@ -15,6 +16,8 @@ use crate::verdict::status::Conclusion;
 /// For a check with a table of jobs.
 pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Session) {
     let has_failed = check.conclusion_without_warnings() == Conclusion::Fails;
+    let failures = check.job_failures().into_iter();
+    let harms = Vec::from_iter(failures.filter_map(|row| Harm::named(row.name())));
     let (Some(mut answer), Some(jobs)) = (check.job_answer.take(), &check.plan.model.jobs) else {
         return;
     };
@@ -22,6 +25,8 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
     let mut assessor = Assessor::new(&check.plan, std::mem::take(&mut answer.findings), session);
     if wants_fix && has_failed {
         fix::search(&mut answer, check, design, &mut assessor);
+        assessor.renew_limit();
+        answer.questions = questions::search(design, &harms, &mut assessor);
     }
     if let Some(fix) = &mut answer.fix {
         let fixed = Design {

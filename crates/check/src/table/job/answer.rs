@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use fencepost_job::{Design, Edit, Fault, Harm, Job};
+use fencepost_job::{Design, Edit, Fault, Harm, Job, Restatement};
 use fencepost_loader::Override;
 
 use crate::plan::check_plan::CheckPlan;
@@ -13,7 +13,7 @@ use crate::verdict::property_result::PropertyResult;
 
 #[derive(Debug, Default)]
 pub struct JobAnswer {
-    /// No fault, each fault alone, and all together if that adds a harm here or with the fix.
+    /// Those of [`Design::rows`], and all faults together if that adds a harm here or with the fix.
     pub rows: Vec<JobRow>,
     /// It ends every harm, or else as much as an edit can.
     pub fix: Option<JobFix>,
@@ -21,6 +21,8 @@ pub struct JobAnswer {
     pub without_key: Vec<JobFix>,
     /// The first candidate for a whole fix that a limit has kept from being judged.
     pub unchecked: Option<Vec<Job>>,
+    /// Those that end the most harms come first.
+    pub questions: Vec<JobQuestion>,
     pub lock: Option<LostLock>,
     /// What the rows were made from. The search for a fix begins with it.
     pub(crate) findings: Findings,
@@ -56,6 +58,14 @@ pub struct JobRow {
 }
 
 impl JobRow {
+    /// For a message, that row has a redelivery too.
+    pub fn is_of_lost_lock(&self) -> bool {
+        matches!(
+            self.faults[..],
+            [Fault::LostLock] | [Fault::LostLock, Fault::Redelivery]
+        )
+    }
+
     pub fn has(&self, property: &str) -> bool {
         self.violations.iter().any(|row| row.name() == property)
     }
@@ -69,6 +79,13 @@ pub struct JobFix {
     pub remaining: Option<Harm>,
     /// Its column of the table, with the rows of [`JobAnswer::rows`].
     pub rows: Vec<JobRow>,
+}
+
+/// A restatement that ends some harm.
+#[derive(Clone, Debug)]
+pub struct JobQuestion {
+    pub restatement: Restatement,
+    pub ends: Vec<Harm>,
 }
 
 /// Which faults lose a named lock.

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use fencepost_job::{Design, Harm, Job};
+use fencepost_job::{Design, Fault, Harm, Job};
 use fencepost_loader::jobs::{self, NO_FAULT};
 use fencepost_loader::{CLIENT_COUNT, SingleFault, origin};
 use fencepost_search::meter::Purpose;
@@ -16,6 +16,13 @@ use crate::run::session::Session;
 
 /// The states of all searches for the table, and again of those for the fix. They take a few seconds.
 const MAX_STATES: usize = 6_000_000;
+
+/// The setting that turns all other faults off.
+pub(super) fn only_fault(faults: &[Fault]) -> String {
+    let words = Vec::from_iter(faults.iter().map(|fault| fault.word())).join(",");
+    let value = if words.is_empty() { NO_FAULT } else { &words };
+    format!("{}={value}", SingleFault::KEY)
+}
 
 pub(crate) struct Assessor<'a> {
     base: &'a CheckPlan,
@@ -71,9 +78,7 @@ impl<'a> Assessor<'a> {
 
     fn search(&mut self, design: &Design, harm: Harm) -> Option<Finding> {
         let base = self.base;
-        let faults = design.faults.iter().map(|fault| fault.word());
-        let faults = Vec::from_iter([NO_FAULT].into_iter().chain(faults)).join(",");
-        let only = format!("{}={faults}", SingleFault::KEY);
+        let only = only_fault(&design.faults);
         if !self.plans.contains_key(design) {
             let lines = Vec::from_iter(design.jobs.iter().map(Job::to_string));
             let settings = [
@@ -109,7 +114,7 @@ impl<'a> Assessor<'a> {
         check.ok()?.rows().next().map(Finding::of)
     }
 
-    /// A row for no fault, for each fault, and for all together.
+    /// The [rows](Design::rows) of the design, and one for all faults together.
     ///
     /// More faults only add executions. So a harm without any fault is in every row, and one that all faults together
     /// cannot do is in none.
@@ -140,12 +145,7 @@ impl<'a> Assessor<'a> {
             }
             row
         };
-        let mut rows = Vec::from_iter(
-            [&[][..]]
-                .into_iter()
-                .chain(design.faults.chunks(1))
-                .map(&mut row),
-        );
+        let mut rows = Vec::from_iter(design.rows().iter().map(|faults| row(faults)));
         if design.faults.len() > 1 {
             let mut together = row(&design.faults);
             // A limit can hide a harm here that a single fault has shown.

@@ -4,6 +4,7 @@
 
 pub(crate) mod answer;
 pub(crate) mod assessor;
+pub(crate) mod named_lock;
 
 use fencepost_job::{Design, Harm};
 

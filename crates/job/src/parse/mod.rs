@@ -1,52 +1,22 @@
 //! Reads the lines of jobs. Letter case and spaces make no difference, and a line break can stand for `;`.
 
+mod help;
+
 use std::ops::Range;
 
-use fencepost_document::wording::{nearest, quoted};
+use fencepost_document::wording::quoted;
 
-use crate::job::{Job, Operation, Step, Trigger};
-use crate::rules;
+use crate::job::{Job, Step, Trigger};
+use crate::operation::Operation;
+use crate::rules::{self, Violation};
+use help::{FORMS, Form};
 
 const MAX_NAME_LEN: usize = 40;
 
 /// They would make a line ambiguous as names.
 const RESERVED: [&str; 4] = ["and", "from", "if", "with"];
 
-/// The first word of a step, and how the step is written.
-const FORMS: [Form; 11] = [
-    form("lock", "lock", &["acquire", "take", "obtain"]),
-    form("unlock", "unlock", &["release", "free"]),
-    form("read", "read ROWS", &["select", "get", "load", "fetch"]),
-    form(
-        "write",
-        "write ROWS",
-        &["update", "insert", "save", "set", "put", "store", "commit"],
-    ),
-    form("skip", "skip if done", &["check", "if", "return"]),
-    form("mark", "mark done", &["record", "done", "complete"]),
-    form("claim", "claim", &[]),
-    form("call", "call NAME", &["send", "pay", "charge", "post"]),
-    form("publish", "publish NAME", &["emit", "produce"]),
-    form("fill", "fill cache", &["cache"]),
-    form("delete", "delete cache", &["evict", "invalidate", "clear"]),
-];
-
-struct Form {
-    verb: &'static str,
-    usage: &'static str,
-    /// Words that users may try instead.
-    synonyms: &'static [&'static str],
-}
-
-const fn form(verb: &'static str, usage: &'static str, synonyms: &'static [&'static str]) -> Form {
-    Form {
-        verb,
-        usage,
-        synonyms,
-    }
-}
-
-/// The first mistake in the lines.
+/// A mistake in the lines.
 #[derive(Debug)]
 pub struct LineError {
     /// The index of the line.
@@ -62,28 +32,54 @@ pub struct LineError {
 /// # Errors
 /// If a line is malformed, or a step has no meaning where it stands.
 pub fn parse(lines: &[&str]) -> Result<Vec<Job>, LineError> {
-    let (mut jobs, mut spans) = (Vec::new(), Vec::new());
-    for (line, text) in lines.iter().enumerate() {
-        let mut parser = Parser {
-            line,
-            tokens: tokens(text),
-            next: 0,
-            spans: Vec::new(),
-        };
-        jobs.push(parser.job()?);
-        spans.push(parser.spans);
+    let parsed = Lines::of(lines)?;
+    match rules::first_violation(&parsed.jobs) {
+        Some(found) => Err(parsed.locate(found)),
+        None => Ok(parsed.jobs),
     }
-    let Some(found) = rules::first_violation(&jobs) else {
-        return Ok(jobs);
+}
+
+/// What lines that [`parse`] accepts must still say before their check can pass.
+pub fn omissions(lines: &[&str]) -> Vec<LineError> {
+    let of_lines = |parsed: Lines| {
+        let found = crate::omissions::all(&parsed.jobs).into_iter();
+        found.map(|omission| parsed.locate(omission)).collect()
     };
-    let earlier = jobs[found.job].positions();
-    let index = earlier.take_while(|other| *other < found.position).count();
-    Err(LineError {
-        line: found.job,
-        span: spans[found.job][index].clone(),
-        title: found.problem.title,
-        help: found.problem.help,
-    })
+    Lines::of(lines).map(of_lines).unwrap_or_default()
+}
+
+struct Lines {
+    jobs: Vec<Job>,
+    /// Those of the operations of each job.
+    spans: Vec<Vec<Range<usize>>>,
+}
+
+impl Lines {
+    fn of(lines: &[&str]) -> Parsed<Lines> {
+        let (mut jobs, mut spans) = (Vec::new(), Vec::new());
+        for (line, text) in lines.iter().enumerate() {
+            let mut parser = Parser {
+                line,
+                tokens: tokens(text),
+                next: 0,
+                spans: Vec::new(),
+            };
+            jobs.push(parser.job()?);
+            spans.push(parser.spans);
+        }
+        Ok(Lines { jobs, spans })
+    }
+
+    fn locate(&self, found: Violation) -> LineError {
+        let earlier = self.jobs[found.job].positions();
+        let index = earlier.take_while(|other| *other < found.position).count();
+        LineError {
+            line: found.job,
+            span: self.spans[found.job][index].clone(),
+            title: found.problem.title,
+            help: found.problem.help,
+        }
+    }
 }
 
 /// A word in lower case, or one other character.
@@ -99,6 +95,10 @@ fn is_verb(word: &str) -> bool {
 
 fn is_in_name(character: char) -> bool {
     character.is_alphanumeric() || "_-.".contains(character)
+}
+
+fn is_name(word: &str) -> bool {
+    word.starts_with(is_in_name) && word != "." && !RESERVED.contains(&word)
 }
 
 /// The last token is empty.
@@ -164,13 +164,20 @@ impl Parser {
     }
 
     fn job(&mut self) -> Parsed<Job> {
-        let (trigger, mut steps) = (self.trigger()?, Vec::new());
+        let mut job = Job {
+            trigger: self.trigger()?,
+            steps: Vec::new(),
+        };
         loop {
             while self.take(";") {}
-            if self.is_at_end() && !steps.is_empty() {
-                return Ok(Job { trigger, steps });
+            if self.is_at_end() && !job.steps.is_empty() {
+                return Ok(job);
             }
-            steps.push(self.step()?);
+            let mut step = self.step()?;
+            if let Operation::Unlock { key, is_bare: true } = &mut step.operations[0] {
+                job.implied_key(job.steps.len()).clone_into(key);
+            }
+            job.steps.push(step);
         }
     }
 
@@ -207,27 +214,11 @@ impl Parser {
             return Ok(step);
         }
         let last = &step.operations[step.operations.len() - 1];
-        let help = match last {
-            _ if self.is_at_step()
-                || self.peek().text == ","
-                || last.rows().any(|row| is_verb(row)) =>
-            {
-                "separate the steps with `;`"
-            }
-            _ if self.peek().text == "." => "leave it out",
-            Operation::Read { .. } => {
-                "the step is `read a, b`, and then `from replica` or `with token`"
-            }
-            Operation::Write { .. } => {
-                "the step is `write a, b`, and then `if unchanged` or `with token`"
-            }
-            Operation::Call { .. } => {
-                "the step is `call NAME`, and then `with key`; a name is one word"
-            }
-            Operation::Lock { .. } | Operation::Unlock { .. } => {
-                "each key is one word and has its own step, as in `lock a; lock b`"
-            }
-            _ => "end the step with `;`",
+        let next = self.peek().text.as_str();
+        let help = if self.is_at_step() || next == "," || last.rows().any(|row| is_verb(row)) {
+            "separate the steps with `;`"
+        } else {
+            help::after(last, next)
         };
         let title = format!("{} cannot follow `{last}`", quoted(&self.peek().text));
         Err(self.error(title, help))
@@ -238,12 +229,32 @@ impl Parser {
             return Err(self.unknown_step(joined));
         };
         Ok(match form.verb {
-            "lock" => Operation::Lock { key: self.key()? },
-            "unlock" => Operation::Unlock { key: self.key()? },
+            "try" if !self.take("lock") => {
+                return Err(self.error(
+                    "only `lock` can follow `try`",
+                    "write `try lock`; any other step can fail anyway",
+                ));
+            }
+            "try" | "lock" => Operation::Lock {
+                key: self.key()?,
+                is_try: form.verb == "try",
+                in_database: self.clause("in", "database")?,
+            },
+            "unlock" => {
+                let key = self.key()?;
+                self.clause("in", "database")?;
+                Operation::Unlock {
+                    is_bare: key.is_empty(),
+                    key,
+                }
+            }
             "read" => {
+                // Alone, it is the name of a row.
+                let is_pending = self.is_before_name() && self.take("pending");
                 let (rows, has_token) = (self.rows(form)?, self.clause("with", "token")?);
                 Operation::Read {
                     rows,
+                    is_pending,
                     from_replica: self.clause("from", "replica")?,
                     with_token: has_token || self.clause("with", "token")?,
                 }
@@ -264,30 +275,18 @@ impl Parser {
             "skip" => self.rest_of(Operation::SkipIfDone)?,
             "mark" => self.rest_of(Operation::MarkDone)?,
             "fill" => self.rest_of(Operation::FillCache)?,
-            "delete" => self.rest_of(Operation::DeleteCache)?,
-            _ => Operation::Claim,
+            "claim" => Operation::Claim,
+            "delete" if self.take("cache") => Operation::DeleteCache,
+            verb => Operation::Change {
+                verb,
+                rows: self.rows(form)?,
+            },
         })
     }
 
     fn unknown_step(&self, joined: Option<&Operation>) -> LineError {
         let word = self.peek().text.as_str();
-        let verb = nearest(word, FORMS.iter().map(|form| form.verb));
-        let is_synonym = |form: &&Form| form.synonyms.contains(&word);
-        let is_near = |form: &&Form| verb == Some(form.verb);
-        let meant = (FORMS.iter().find(is_synonym)).or_else(|| FORMS.iter().find(is_near));
-        let help = match meant {
-            _ if word == "on" => {
-                "give each job its own `--job`, or its own entry in `jobs`".to_owned()
-            }
-            Some(form) => format!("did you mean `{}`?", form.usage),
-            None if joined.is_some_and(|operation| operation.rows().next().is_some()) => {
-                "separate rows with commas, as in `write a, b`".to_owned()
-            }
-            None => {
-                let all = Vec::from_iter(FORMS.iter().map(|form| format!("`{}`", form.usage)));
-                format!("the steps are {}", all.join(", "))
-            }
-        };
+        let help = help::instead_of(word, joined);
         if self.is_at_end() {
             self.error("a step is missing", help)
         } else {
@@ -301,14 +300,11 @@ impl Parser {
         if usage.split(' ').skip(1).all(|word| self.take(word)) {
             return Ok(operation);
         }
-        let other = match operation {
-            Operation::DeleteCache => "; to delete a row, write `write ROW`",
-            _ => "",
-        };
-        Err(self.error(
-            "the step has other words",
-            format!("write `{usage}`{other}"),
-        ))
+        let rest = self.tokens[self.next..]
+            .iter()
+            .map(|token| token.text.as_str());
+        let help = help::for_other_words(&operation, rest.take_while(|word| *word != ";"));
+        Err(self.error("the step has other words", help))
     }
 
     fn clause(&mut self, first: &str, second: &str) -> Parsed<bool> {
@@ -320,25 +316,46 @@ impl Parser {
         Ok(is_there)
     }
 
-    fn is_at_name(&self) -> bool {
-        let word = self.peek().text.as_str();
-        word.starts_with(is_in_name) && word != "." && !RESERVED.contains(&word)
+    /// Whether a name follows the next word, on the same line.
+    fn is_before_name(&self) -> bool {
+        let after = self.tokens.get(self.next + 1);
+        after.is_some_and(|token| !token.starts_line && is_name(&token.text))
     }
 
     /// A step that follows without `;` is no key, unless it stands there alone.
     fn key(&mut self) -> Parsed<String> {
-        let is_step = self.is_at_step() && {
-            let after = &self.tokens[self.next + 1];
-            self.peek().starts_line || !after.starts_line && after.text.starts_with(is_in_name)
-        };
-        if is_step || !self.is_at_name() {
+        let word = self.peek().text.clone();
+        let is_followed = self.is_before_name();
+        if word == "per" && is_followed {
+            self.next += 1;
+            let piece = ["message", "request"]
+                .into_iter()
+                .find(|piece| self.take(piece));
+            return piece.map(|piece| format!("per {piece}")).ok_or_else(|| {
+                self.error(
+                    "only `message` or `request` can follow `per`",
+                    "for a key that several pieces of work share, name it, as in `lock user`",
+                )
+            });
+        }
+        let is_step = self.is_at_step() && (self.peek().starts_line || is_followed);
+        let is_clause = word == "in" && is_followed;
+        let is_key_in_database =
+            !self.peek().starts_line && is_followed && self.tokens[self.next + 1].text == "in";
+        if (is_step || is_clause) && !is_key_in_database || !is_name(&word) {
             return Ok(String::new());
+        }
+        if let Some(help) = help::for_option_of_lock(&word) {
+            return Err(self.error(
+                format!("{} is no key, and `lock` has no options", quoted(&word)),
+                help,
+            ));
         }
         self.name("lock KEY")
     }
 
     fn name(&mut self, usage: &str) -> Parsed<String> {
-        if !self.is_at_name() {
+        if !is_name(&self.peek().text) {
             let help = format!("write `{usage}`; a name has letters, digits, `_`, `-` and `.`");
             return Err(self.error("a name is missing", help));
         }
