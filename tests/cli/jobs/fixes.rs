@@ -1,7 +1,7 @@
 //! The corrected lines.
 
-use super::{OUTBOX, check, designs, json, texts};
-use crate::process::shows;
+use super::{OUTBOX, check, designs, json, texts, violated};
+use crate::process::{check_text, shows};
 
 #[test]
 #[ignore = "slow"]
@@ -15,8 +15,22 @@ fn every_printed_line_does_what_the_report_says() {
             let accept = edit["remaining"]
                 .as_str()
                 .map(|harm| format!("--accept {harm}"));
-            shows(&check(&lines, &accept.unwrap_or_default()), 0, &[]);
-            shows(&check(&lines, "--set only-fault=none"), 0, &[]);
+            // No edit supplies the job that changes a row.
+            let passed = if design.name == "cache of two rows" {
+                3
+            } else {
+                0
+            };
+            shows(&check(&lines, &accept.unwrap_or_default()), passed, &[]);
+            shows(&check(&lines, "--set only-fault=none"), passed, &[]);
+        }
+        for question in job["restatements"].as_array().unwrap() {
+            let run = json(&texts(&question["jobs"]).join(" | "), "");
+            let ends = texts(&question["ends"]);
+            assert!(
+                violated(&run).iter().all(|harm| !ends.contains(harm)),
+                "{question}"
+            );
         }
         if job["fix"].is_null() || !job["fix"]["remaining"].is_null() {
             without_fix.push(design.name);
@@ -25,9 +39,10 @@ fn every_printed_line_does_what_the_report_says() {
     assert_eq!(
         without_fix,
         [
-            "row and event",
             "cache, unlocked delete",
-            "cache, locked delete"
+            "cache, locked delete",
+            "two writes",
+            "cache of two rows"
         ]
     );
 }
@@ -64,7 +79,7 @@ fn without_a_key_the_report_offers_both_choices() {
 #[test]
 fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
     let output = check(
-        "on request: lock; read row; write row; call broker; unlock",
+        "on request: lock; read row; write row; call broker; read row; call audit; unlock",
         "",
     );
     shows(
@@ -84,11 +99,7 @@ fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
 fn a_token_is_not_advised_for_a_named_lock() {
     let job = "on request: lock; write row; unlock";
     shows(&check(job, ""), 1, &["write row with token"]);
-    let text = shows(
-        &check(job, "lease"),
-        1,
-        &["No edit that was tried ends stale-overwrite"],
-    );
+    let text = shows(&check(job, "lease"), 1, &["lock in database; write row"]);
     assert!(!text.contains("with token"), "{text}");
 }
 
@@ -104,8 +115,21 @@ fn the_fix_completes_what_the_jobs_have() {
             "on request: lock; write x with token | on request: lock; read x; write x if unchanged with token",
         ),
         (
-            "on message: read row; claim and write row if unchanged; call pay with key",
-            "on message: read row; call pay with key; claim and write row if unchanged",
+            "on message: claim and increment row; call pay with key",
+            "on message: call pay with key; claim and increment row",
+        ),
+        (
+            "on request: lock seat; read bookings; insert bookings; unlock",
+            "on request: lock seat; read bookings and insert bookings; unlock",
+        ),
+        (
+            "on message: try lock user; claim and insert order; unlock",
+            "on message: lock user; claim and insert order; unlock",
+        ),
+        // Making the call first would move the read past it.
+        (
+            "on message: claim and read row and write row; call pay with key",
+            "on message: claim and read row and write row and insert outbox | on schedule: skip if done; call pay with key; mark done",
         ),
     ] {
         assert_eq!(
@@ -133,4 +157,99 @@ fn an_edit_that_suffices_for_the_chosen_faults_says_so() {
         1,
         &["passes with your faults"],
     );
+}
+
+#[test]
+fn a_withdrawal_debits_first_and_pays_from_an_outbox() {
+    shows(
+        &check(
+            "on message: lock user; read balance; call pay; write balance; unlock user",
+            "",
+        ),
+        1,
+        &[
+            "--job 'on message: lock user; read balance; claim and write balance if unchanged and insert outbox; unlock user'",
+            "--job 'on schedule: skip if done; call pay with key; mark done'",
+            "needs a write that does not use a call's answer",
+        ],
+    );
+}
+
+#[test]
+fn a_step_outside_the_lock_is_named_and_moved_inside() {
+    for (job, outside) in [
+        (
+            "on request: lock; read stock; unlock; write stock",
+            "`write stock` is outside the lock",
+        ),
+        (
+            "on request: read stock; lock; write stock; unlock",
+            "`read stock` is outside the lock",
+        ),
+    ] {
+        let fixed = "'on request: lock; read stock; write stock if unchanged; unlock'";
+        shows(
+            &check(job, ""),
+            1,
+            &[outside, fixed, "commit before you unlock"],
+        );
+    }
+}
+
+#[test]
+fn a_restatement_is_a_question_and_never_the_fix() {
+    for (jobs, question, restated) in [
+        (
+            "on schedule: try lock; read orders; call ship with key; write orders if unchanged; unlock",
+            "Does `read orders` leave out the rows that are finished?",
+            "read pending orders",
+        ),
+        (
+            "on request: read parent; insert child | on request: delete parent and delete child",
+            "Is `insert child` independent of `parent`?",
+            "insert child; read parent",
+        ),
+        (
+            "on request: lock; write log; unlock",
+            "Does `write log` add a new row?",
+            "insert log",
+        ),
+        (
+            "on request: call quote; write price",
+            "Does `call quote` only fetch data?",
+            "'on request: write price'",
+        ),
+    ] {
+        shows(&check(jobs, ""), 1, &[question, restated]);
+        let fix = json(jobs, "")["job"]["fix"]["jobs"].to_string();
+        assert!(!fix.contains(restated), "{fix}");
+    }
+}
+
+#[test]
+fn the_fix_of_a_file_can_be_pasted_into_it() {
+    let job = "on schedule: lock customer-account; skip if done; call the-mail-service; call the-billing-service; mark done; unlock";
+    let text = shows(
+        &check_text(&format!("name = 'a'\njobs = ['{job}']"), &[]),
+        1,
+        &[],
+    );
+    let line = text
+        .lines()
+        .find_map(|line| line.strip_prefix("Fix "))
+        .unwrap();
+    shows(
+        &check_text(&format!("name = 'a'\njobs = [\n{line}\n]"), &[]),
+        0,
+        &[],
+    );
+}
+
+#[test]
+fn a_limit_does_not_offer_the_unchanged_job_as_an_edit() {
+    let job = "on schedule: lock; skip if done; read a; write a; call mail; mark done; unlock";
+    for states in [400, 2_000, 10_000] {
+        let unchecked = &json(job, &format!("--max-states {states}"))["job"]["unchecked"];
+        assert_ne!(unchecked[0], job);
+    }
 }

@@ -167,6 +167,131 @@ fn a_named_lock_says_which_faults_lose_it() {
 }
 
 #[test]
+fn a_lock_that_is_lost_without_a_fault_counts_under_any_faults() {
+    let job = "on request: lock; read row; write row; unlock";
+    let options = |work, faults| {
+        format!("redis-single --set ttl=30s --set work={work} --set only-fault={faults}")
+    };
+    for faults in ["none", "crash"] {
+        shows(
+            &check(job, &options("45s", faults)),
+            1,
+            &["your lock fails at these durations"],
+        );
+    }
+    shows(&check(job, &options("5s", "none")), 0, &[]);
+    shows(
+        &check(job, &(options("45s", "none") + " --accept lost-update")),
+        0,
+        &[],
+    );
+    shows(
+        &check(
+            "on request: lock; read row; write row if unchanged",
+            &options("45s", "none"),
+        ),
+        0,
+        &[],
+    );
+}
+
+#[test]
+fn a_file_can_name_its_real_lock() {
+    let slow = file(
+        "only-fault = 'none'\nlock = { model = 'shedlock', set = { at-most = '5m', work = '8m' } }",
+    );
+    shows(
+        &check_text(&slow, &[]),
+        1,
+        &["mailer: FAILED", "shedlock is lost without any fault"],
+    );
+    shows(
+        &check_text(&slow, &["--set", "work=1m"]),
+        0,
+        &["shedlock is lost if the holder pauses"],
+    );
+    shows(
+        &check_text(&file("lock = 'lease'"), &[]),
+        1,
+        &["lease is lost if"],
+    );
+    shows(
+        &check_text(&file("lock = 'redis-singel'"), &[]),
+        2,
+        &["model.toml:3:8", "redis-single"],
+    );
+    shows(
+        &check_text(&file("lock = { name = 'lease' }"), &[]),
+        2,
+        &["model.toml:3"],
+    );
+    shows(
+        &check_text(
+            &file("lock = { model = 'lease', set = { tll = '3s' } }"),
+            &[],
+        ),
+        2,
+        &["model.toml:3", "ttl"],
+    );
+}
+
+#[test]
+fn an_accepted_harm_that_needs_no_fault_gets_a_warning() {
+    let options = "--accept duplicate-effect --deny-warnings";
+    shows(
+        &check("on schedule: call mail", options),
+        1,
+        &["accepted duplicate-effect needs no fault"],
+    );
+    shows(&check(OUTBOX, options), 0, &[]);
+}
+
+#[test]
+fn a_page_names_the_job_of_each_counterexample_and_begins_with_a_failure() {
+    let directory = directory_with(&[
+        ("jobs/a.toml", &file("accept = ['duplicate-effect']")),
+        (
+            "jobs/b.toml",
+            "name = 'stock'\njobs = ['on request: read stock; write stock']",
+        ),
+    ]);
+    let page = stdout(&fencepost_in(
+        directory.path(),
+        &["check", "jobs", "--format", "html"],
+    ));
+    let headings = Vec::from_iter(
+        page.lines()
+            .filter(|line| line.contains("<section class=\"job\"")),
+    );
+    assert!(
+        headings[0].contains(">stock</small>") && headings[1].contains(">mailer</small>"),
+        "{headings:?}"
+    );
+}
+
+#[test]
+fn a_saved_schedule_runs_after_its_replica_read_has_gained_a_choice() {
+    // Release 0.12.0 had no binder for `b`, on which no write builds.
+    let schedule = r#"
+        model = "ideal-lock"
+        set = { jobs = ["on request: read a, b from replica; write a", "on request: write b"] }
+        path = [
+          "0 system: start-job-1",
+          "0 system: read-a-b-from-replica (a = 1, old-a = 0)",
+          "0 system: write-a (a = 1)",
+          "0 system: start-job-1",
+          "0 system: read-a-b-from-replica (a = 2, old-a = 1)",
+          "0 system: write-a (a = 2)",
+        ]"#;
+    let directory = directory_with(&[("old.toml", schedule)]);
+    shows(
+        &fencepost_in(directory.path(), &["run", "old.toml"]),
+        1,
+        &["has not seen A's update of `a`"],
+    );
+}
+
+#[test]
 fn the_explorer_shows_the_counterexample_in_the_users_steps() {
     let server = Server::launch(command(&[
         "explore",

@@ -26,15 +26,42 @@ fn any_name_can_be_translated() {
 }
 
 #[test]
-fn numbered_rows_are_no_typos() {
-    shows(
-        &check(
-            "on request: read account1, total-a, account_from; write account2, total-b, account_to",
-            "",
+fn the_words_of_steps_can_still_be_names() {
+    for (line, harms) in [
+        (
+            "on request: read pending; write pending",
+            &["lost-update"][..],
         ),
-        0,
-        &[],
-    );
+        (
+            "on request: read pending, a\nwrite a, pending",
+            &["lost-update"],
+        ),
+        (
+            "on request: read policy, claim; write claim",
+            &["lost-update"],
+        ),
+        (
+            "on request: lock delete in database; read insert; write insert; unlock delete",
+            &[],
+        ),
+        (
+            "on request: lock in; lock per; read a and write a; unlock per; unlock in",
+            &[],
+        ),
+    ] {
+        assert_eq!(violated(&json(line, "")), harms, "{line}");
+    }
+}
+
+#[test]
+fn a_bare_unlock_releases_the_plain_lock_or_else_the_last_key() {
+    for line in [
+        "on request: lock a; lock b; unlock; read row; write row; unlock a",
+        "on request: lock; lock b; unlock; read row; write row; unlock b",
+        "on request: try lock per request in database; lock b; unlock per request; read row; write row; unlock",
+    ] {
+        shows(&check(line, "--set only-fault=none"), 0, &[]);
+    }
 }
 
 #[test]
@@ -58,11 +85,37 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
         ("on request: send mail", 13, "`call NAME`"),
         ("on request: lock read row", 18, "with `;`"),
         ("on request: read a and b", 24, "commas"),
-        ("on request: lock a; unlock", 21, "`unlock a`"),
+        ("on request: lock a; unlock b", 21, "`unlock a`"),
+        ("on message: write row, claim", 13, "with `;`"),
+        ("on request: lock; read row, unlock", 19, "with `;`"),
+        ("on request: lock nowait", 18, "`try lock`"),
+        ("on request: lock user no_wait", 23, "`try lock`"),
+        ("on request: lock for 30s", 18, "--set ttl=30s"),
+        ("on request: lock 30s", 18, "--set ttl=30s"),
+        ("on request: lock user for 5m", 23, "--set ttl=30s"),
+        ("on message: claim for 5m", 19, "`try lock per message;"),
+        ("on request: update stock", 13, "`increment ROWS`"),
+        ("on request: select stock", 13, "`read ROWS`"),
+        ("on request: check stock", 13, "`read ROWS`"),
+        ("on request: upsert user", 13, "`ensure ROWS`"),
+        (
+            "on request: read a; skip if balance too low",
+            29,
+            "a condition needs no step",
+        ),
+        ("on message: skip if locked", 21, "`try lock`"),
+        ("on request: read a for update", 20, "`read a and write a`"),
+        ("on request: insert a if absent", 22, "`ensure a`"),
+        ("on request: lock per user", 22, "`lock user`"),
+        ("on request: lock per message", 13, "`lock per request`"),
+        ("on schedule: lock per message", 14, "a plain `lock`"),
+        (
+            "on request: lock per request; write a with token",
+            31,
+            "one key",
+        ),
         ("on request: lock; lock", 19, "`unlock` before it"),
         ("on request: claim; call mail", 13, "`on message:`"),
-        ("on request: read balance; write balanse", 27, "`balance`?"),
-        ("on request: read user_id; write user-id", 27, "`user_id`?"),
         ("on request: read row; write row.", 32, "leave it out"),
         ("on request: read row, write row", 29, "with `;`"),
         ("on request: fill cache", 13, "`read row`"),
