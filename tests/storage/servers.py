@@ -5,6 +5,7 @@ import os
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -26,6 +27,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 HOST = "127.0.0.1"
 CREDENTIAL = "fencepost"
 NOBODY = 65534
+STOP_SECONDS = 60
 NOT_READY = (psycopg.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError, ConnectionError)
 
 
@@ -77,8 +79,14 @@ def running(command, port, connect, *, prepare=None, files=None, stop=signal.SIG
                     time.sleep(0.2)
 
         def end():
+            """Consul can catch its signal and keep running."""
             process.send_signal(stop)
-            process.wait()
+            try:
+                process.wait(STOP_SECONDS)
+            except subprocess.TimeoutExpired:
+                print(f"{words(command)[0]} is killed, because it has not ended on {stop.name}", file=sys.stderr)
+                process.kill()
+                process.wait()
 
         def restart():
             nonlocal process
