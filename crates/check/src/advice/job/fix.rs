@@ -1,8 +1,10 @@
-//! The search for corrected lines: breadth first over the edits that bear on the first harm that is left.
+//! The search for corrected lines: it tries each edit that bears on the first harm that is left, and goes on from the
+//! candidate that has got past the most harms.
 //!
 //! Every candidate is judged under all faults, even if the user has asked for fewer. Otherwise an edit could trade a harm for
 //! one that only a crash shows.
 
+use std::cmp::Reverse;
 use std::collections::{HashSet, VecDeque};
 
 use fencepost_job::{Design, Edit, Fault, Harm, Job};
@@ -18,7 +20,7 @@ const MAX_EDITS: usize = 4;
 const LARGE_JOB: usize = 6;
 
 /// Those of one search.
-const MAX_CANDIDATES: usize = 32;
+const MAX_CANDIDATES: usize = 20;
 
 struct Search<'a, 'b> {
     assessor: &'a mut Assessor<'b>,
@@ -69,13 +71,13 @@ pub(super) fn search(
     let starts = search.starts(&present);
     answer.fix = starts
         .into_iter()
-        .find_map(|start| search.fewest_edits(start, false));
+        .find_map(|start| search.best_edits(start, false));
     if answer.fix.is_none() {
         answer.unchecked = search.unchecked.take();
     }
     if answer.fix.is_none() && !search.is_stopped {
         let mut partial = (present.iter().rev())
-            .filter_map(|harm| search.fewest_edits(search.unchanged(Some(*harm)), false));
+            .filter_map(|harm| search.best_edits(search.unchanged(Some(*harm)), false));
         answer.fix = partial.find(|fix| !fix.edits.is_empty());
     }
     if (answer.fix.as_ref())
@@ -85,7 +87,7 @@ pub(super) fn search(
         let choices = [Harm::LostWork, Harm::DuplicateEffect];
         answer.without_key = choices
             .into_iter()
-            .filter_map(|harm| search.fewest_edits(search.unchanged(Some(harm)), true))
+            .filter_map(|harm| search.best_edits(search.unchanged(Some(harm)), true))
             .collect();
     }
 }
@@ -104,14 +106,9 @@ impl Search<'_, '_> {
     /// would hide it, and an outbox is the last resort, since it adds a job.
     fn starts(&mut self, present: &[Harm]) -> Vec<JobFix> {
         let own = self.unchanged(None);
-        let edited = |edit: Edit| {
-            let results = edit.apply(&own.jobs).into_iter();
-            Vec::from_iter(results.map(|jobs| JobFix {
-                jobs,
-                edits: vec![edit],
-                ..own.clone()
-            }))
-        };
+        let extensions = self.edited(&own, &[Edit::ExtendLock]);
+        let mut outboxes = self.edited(&own, &[Edit::Outbox, Edit::OutboxBeforeCall]);
+        outboxes.retain(|_| !present.contains(&Harm::StaleCache));
         let mut faultless_harms = |jobs: &[Job]| {
             let design = Design {
                 jobs: jobs.to_vec(),
@@ -127,35 +124,40 @@ impl Search<'_, '_> {
                 .count()
         };
         let before = faultless_harms(&own.jobs);
-        let extended = edited(Edit::ExtendLock)
+        let extended = extensions
             .into_iter()
             .find(|start| before > 0 && faultless_harms(&start.jobs) == 0);
-        let outboxes = [Edit::Outbox, Edit::OutboxBeforeCall]
-            .into_iter()
-            .filter(|_| !present.contains(&Harm::StaleCache));
-        extended
-            .into_iter()
-            .chain([own.clone()])
-            .chain(outboxes.flat_map(edited))
-            .collect()
+        extended.into_iter().chain([own]).chain(outboxes).collect()
     }
 
     /// The `remaining` harm of `start` is allowed after a fault. Unless `may_trade`, only after one that causes it already.
-    fn fewest_edits(&mut self, start: JobFix, may_trade: bool) -> Option<JobFix> {
+    fn best_edits(&mut self, start: JobFix, may_trade: bool) -> Option<JobFix> {
         let remaining = start.remaining;
         let mut seen = HashSet::from([start.jobs.clone()]);
-        let mut queue = VecDeque::from([start]);
+        let (mut next, mut open) = (VecDeque::from([start]), Vec::<(Harm, JobFix)>::new());
         for _ in 0..MAX_CANDIDATES {
-            let candidate = queue.pop_front()?;
+            while next.is_empty() {
+                let solved = |harm: &Harm| self.forbidden.iter().position(|other| other == harm);
+                let best = (0..open.len()).min_by_key(|index| {
+                    let (harm, candidate) = &open[*index];
+                    (Reverse(solved(harm)), candidate.edits.len())
+                })?;
+                let (harm, candidate) = open.remove(best);
+                next.extend(self.edited(&candidate, Edit::against(harm)));
+                next.retain(|candidate| seen.insert(candidate.jobs.clone()));
+            }
+            let candidate = next.pop_front()?;
             let design = Design {
                 jobs: candidate.jobs.clone(),
                 ..self.design.clone()
             };
-            let harm = match self.judge(&design, remaining) {
+            match self.judge(&design, remaining) {
                 Judgement::Safe if may_trade || !self.is_worse(&design, remaining) => {
                     return Some(candidate);
                 }
-                Judgement::Harmful(harm) if candidate.edits.len() < MAX_EDITS => harm,
+                Judgement::Harmful(harm) if candidate.edits.len() < MAX_EDITS => {
+                    open.push((harm, candidate))
+                }
                 Judgement::Undecided => {
                     if self.unchecked.is_none() && !candidate.edits.is_empty() {
                         self.unchecked = Some(candidate.jobs);
@@ -163,24 +165,27 @@ impl Search<'_, '_> {
                     self.is_stopped = true;
                     return None;
                 }
-                _ => continue,
-            };
-            for &edit in Edit::against(harm)
-                .iter()
-                .filter(|edit| !self.excluded.contains(edit))
-            {
-                let new = edit
-                    .apply(&candidate.jobs)
-                    .into_iter()
-                    .filter(|jobs| seen.insert(jobs.clone()));
-                queue.extend(new.map(|jobs| JobFix {
-                    jobs,
-                    edits: [&candidate.edits[..], &[edit]].concat(),
-                    ..candidate.clone()
-                }));
+                _ => {}
             }
         }
         None
+    }
+
+    /// The results of one more of these edits.
+    fn edited(&self, candidate: &JobFix, edits: &[Edit]) -> Vec<JobFix> {
+        let results = |edit: &Edit| {
+            let all = edit.apply(&candidate.jobs).into_iter();
+            Vec::from_iter(all.map(|jobs| JobFix {
+                jobs,
+                edits: [&candidate.edits[..], &[*edit]].concat(),
+                ..candidate.clone()
+            }))
+        };
+        edits
+            .iter()
+            .filter(|edit| !self.excluded.contains(edit))
+            .flat_map(results)
+            .collect()
     }
 
     fn judge(&mut self, design: &Design, remaining: Option<Harm>) -> Judgement {
