@@ -31,7 +31,7 @@ impl Need {
     pub fn sentence(self) -> &'static str {
         match self {
             Need::OwnConnection => {
-                "Take the lock on the connection that reads and changes the rows, and let no pooler share it."
+                "Take the lock on the connection that reads and changes the rows, and let no pooler share it. Read at `READ COMMITTED`."
             }
             Need::LockedRead => {
                 "A read in a transaction needs `FOR UPDATE` on rows that exist, or a serializable transaction."

@@ -5,7 +5,8 @@ use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, quoted};
 use fencepost_document::{Errors, Location, SourceText, SpecError};
-use fencepost_job::{Design, Fault, Job, LineError, Translation};
+use fencepost_job::{Design, Fault, Harm, Job, LineError, Translation};
+use fencepost_language::program::{Base, Instruction, Program};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_language::settings::{Override, overrides};
 use serde_json::json;
@@ -268,6 +269,21 @@ fn named_faults(field: &Field<'_>) -> Result<Vec<Fault>, SpecError> {
         .into_iter()
         .filter(|fault| named.contains(fault))
         .collect())
+}
+
+/// Skips the assignments that serve only other harms, so that their variables tell no states apart. The compiler's own
+/// analysis of unread variables does not follow counters and tables.
+pub(crate) fn omit_other_harms(program: &mut Program, translation: &Translation, harm: Harm) {
+    let variables = &program.services[0].state;
+    let is_unused = |base| matches!(base, Base::Server(index) if translation.serves_another(&variables[usize::from(index)].name, harm));
+    for code in &mut program.codes {
+        for (next, line) in (1..).zip(&mut code.lines) {
+            if matches!(line, Instruction::Set(place, _) | Instruction::Raise(place) if is_unused(place.base))
+            {
+                *line = Instruction::Jump(next);
+            }
+        }
+    }
 }
 
 /// The translation as a file, with the name and the lists of the document.

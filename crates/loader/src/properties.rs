@@ -1,10 +1,13 @@
 //! Which properties apply to a model.
 
+use std::sync::Arc;
+
 use fencepost_document::SpecError;
 use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_job::Harm;
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::jobs;
 use crate::{Fencing, Model};
 
 impl Model {
@@ -41,8 +44,12 @@ impl Model {
     /// The model that checks one user property or `starvation`.
     #[must_use]
     pub fn select(&self, id: PropertyId) -> Option<Model> {
+        let mut program = id.select(&self.program)?;
+        if let Some((translation, harm)) = self.jobs.as_ref().zip(Harm::named(id.name())) {
+            jobs::omit_other_harms(Arc::make_mut(&mut program), translation, harm);
+        }
         Some(Model {
-            program: id.select(&self.program)?,
+            program,
             ..self.clone()
         })
     }

@@ -1,15 +1,53 @@
 //! The block `state` of the translation.
 
-use indexmap::IndexSet;
+use indexmap::{IndexMap, IndexSet};
 
 use super::code::flag;
 use super::decisions::would_miss;
 use super::locks::NOBODY;
 use super::reads::{Fact, Remembered};
 use super::variables::Variables;
+use crate::harm::Harm;
 use crate::operation::{Operation, is_per_piece};
 
 impl Variables<'_> {
+    /// The variables that only one harm reads, apart from each other.
+    pub(super) fn private(&self) -> IndexMap<String, Harm> {
+        let mut decisions = vec!["misses".to_owned()];
+        decisions.extend(self.missed_jobs().map(|index| would_miss(index + 1)));
+        decisions.extend(self.reads.rows(Fact::Seen).iter().map(|row| self.seen(row)));
+        for row in self.reads.rows(Fact::Version) {
+            decisions.extend([
+                self.newest_version(row),
+                self.read_version(row),
+                self.upper_version(row),
+            ]);
+        }
+        decisions.extend(
+            self.derived_rows
+                .iter()
+                .map(|derived| self.source_version(*derived)),
+        );
+        let mut grants = Vec::new();
+        for guarded in &self.guarded_rows {
+            grants.extend([self.writer(*guarded), self.writing_piece(*guarded)]);
+        }
+        // A fence refuses steps by their tokens.
+        for key in self
+            .token_keys
+            .iter()
+            .filter(|_| self.fenced_rows.is_empty())
+        {
+            grants.extend([self.token(key), self.last_token(key)]);
+        }
+        let decisions = decisions
+            .into_iter()
+            .map(|name| (name, Harm::StaleDecision));
+        decisions
+            .chain(grants.into_iter().map(|name| (name, Harm::StaleOverwrite)))
+            .collect()
+    }
+
     pub(super) fn declarations(&self) -> Vec<String> {
         let mut lines = vec!["state".to_owned()];
         let mut declare = |about: &str, variables: Vec<String>| {

@@ -19,6 +19,7 @@ mod variables;
 use indexmap::IndexMap;
 
 use crate::design::Design;
+use crate::harm::Harm;
 use code::Code;
 use event::Event;
 use variables::Variables;
@@ -30,6 +31,8 @@ pub struct Translation {
     tables: String,
     /// By the name of the action or fault.
     pub(crate) events: IndexMap<String, Event>,
+    /// The variables that affect only one harm, and no step.
+    private: IndexMap<String, Harm>,
 }
 
 impl Translation {
@@ -59,9 +62,15 @@ impl Translation {
         tables.extend(design.harms().map(|harm| variables.property(harm)));
         Translation {
             events: code.events,
+            private: variables.private(),
             design,
             tables,
         }
+    }
+
+    /// Whether the search for this harm can do without the variable.
+    pub fn serves_another(&self, variable: &str, harm: Harm) -> bool {
+        self.private.get(variable).is_some_and(|own| *own != harm)
     }
 
     /// The model file. `keys` are its top-level keys, each on a line.
