@@ -1,15 +1,14 @@
 //! [`Design`]: jobs with their workers and faults.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use fencepost_document::wording::listed;
 use indexmap::IndexSet;
-use petgraph::algo::tarjan_scc;
-use petgraph::graph::DiGraph;
 
 use crate::harm::Harm;
 use crate::job::{Job, Trigger};
 use crate::operation::Operation;
+use crate::workers;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Design {
@@ -95,23 +94,11 @@ impl Fault {
 }
 
 impl Design {
-    /// Two, or one for each key of the largest group of keys that can wait for each other. A shorter cycle in that group
-    /// is not enough, since an outer lock may keep it from closing.
+    /// Two, unless a deadlock or a stale decision can take more.
     pub fn usual_workers(jobs: &[Job]) -> usize {
-        let (mut graph, mut nodes) = (DiGraph::<(), ()>::new(), BTreeMap::new());
-        for job in jobs {
-            for (index, step) in job.steps.iter().enumerate() {
-                let Some(awaited) = step.awaited_key() else {
-                    continue;
-                };
-                for held in job.held_keys(index) {
-                    let [from, to] = [held, awaited]
-                        .map(|key| *nodes.entry(key).or_insert_with(|| graph.add_node(())));
-                    graph.add_edge(from, to, ());
-                }
-            }
-        }
-        tarjan_scc(&graph).iter().map(Vec::len).fold(2, usize::max)
+        workers::for_deadlock(jobs)
+            .max(workers::for_decision(jobs))
+            .max(2)
     }
 
     /// Whether some step can tell that this key outlives its holder. For all others, it makes no difference whether they

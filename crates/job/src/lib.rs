@@ -19,9 +19,11 @@ mod need;
 mod omissions;
 mod operation;
 mod parse;
+mod repeats;
 mod restatement;
 mod rules;
 mod story;
+mod workers;
 
 pub use design::{Design, Fault, worker_name};
 pub use edit::Edit;

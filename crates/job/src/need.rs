@@ -11,6 +11,7 @@ pub enum Need {
     OwnConnection,
     LockedRead,
     UniqueIndex,
+    DeleteById,
     Version,
     Token,
     UniqueRecord,
@@ -25,7 +26,25 @@ impl Need {
         let of_job = |job: &Job| {
             Vec::from_iter(job.steps.iter().flat_map(|step| of_step(job.trigger, step)))
         };
-        jobs.iter().flat_map(of_job).collect()
+        let is_inserted = |row: &String| {
+            let mut all = jobs.iter().flat_map(Job::operations);
+            all.any(|other| {
+                other.is_additive() && !other.modifies() && other.changed_rows().contains(row)
+            })
+        };
+        let deletes_inserted = |job: &Job| {
+            let deletes = job
+                .positions()
+                .filter(|position| job.at(*position).is_delete());
+            deletes
+                .flat_map(|position| job.deleted_after_read(position))
+                .any(is_inserted)
+        };
+        let by_id = jobs
+            .iter()
+            .any(deletes_inserted)
+            .then_some(Need::DeleteById);
+        jobs.iter().flat_map(of_job).chain(by_id).collect()
     }
 
     pub fn sentence(self) -> &'static str {
@@ -38,6 +57,9 @@ impl Need {
             }
             Need::UniqueIndex => {
                 "A read with an insert needs a unique index or a serializable transaction: `FOR UPDATE` locks no absent row."
+            }
+            Need::DeleteById => {
+                "A delete after a read names the rows that were read, since others insert more."
             }
             Need::Version => {
                 "`if unchanged` compares a version column, which every change of the row must raise."

@@ -235,6 +235,22 @@ impl Operation {
         self.change_kind() == Some(ChangeKind::Additive)
     }
 
+    pub(crate) fn is_delete(&self) -> bool {
+        matches!(self, Operation::Change { verb: "delete", .. })
+    }
+
+    /// Whether it gives a row that exists a new value, which a `delete` would lose. An insert adds another row.
+    pub(crate) fn modifies(&self) -> bool {
+        self.is_write()
+            || matches!(
+                self,
+                Operation::Change {
+                    verb: "increment" | "decrement",
+                    ..
+                }
+            )
+    }
+
     pub(crate) fn is_idempotent(&self) -> bool {
         self.change_kind() == Some(ChangeKind::Idempotent)
     }

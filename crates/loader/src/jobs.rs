@@ -47,7 +47,7 @@ const KEYS: &[Key] = &[
         .about("The jobs, each as a trigger and its steps.")
         .takes(|| array(words())),
     key(CLIENTS, "3")
-        .about("The number of workers. Default: 2, or more if that many can deadlock.")
+        .about("The number of workers. Default: 2, or more if a harm takes more.")
         .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
         .about("The faults that can happen. Default: all.")

@@ -10,7 +10,7 @@ use fencepost_document::{Errors, Location, SpecError, read, toml};
 use fencepost_language::program::{ClientId, Program};
 use fencepost_language::settings::client::tables;
 use fencepost_language::settings::{Override, file_kind, overrides};
-use fencepost_loader::{Arrival, Model, ModelFile};
+use fencepost_loader::{Arrival, CLIENT_COUNT, Model, ModelFile};
 use fencepost_trace::time::{instant, short};
 
 use crate::client::{self, ParsedClient};
@@ -144,9 +144,16 @@ impl ScheduleFile {
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
         self.run_in(model.clone()).or_else(|errors| {
+            // A late request of jobs is numbered after the workers, and an earlier release may have run fewer.
+            let workers = model.jobs.as_ref().map_or(0, |jobs| jobs.design.workers);
+            let fewer = (2..workers).filter_map(|count| {
+                let setting = Override::new(CLIENT_COUNT, &count.to_string());
+                self.in_model(&[&[setting], overrides].concat()).ok()
+            });
             // A full link disables events, so the schedule may only lack room for its messages.
-            let mut larger = model.with_growing_links().skip(1);
+            let larger = model.with_growing_links().skip(1);
             larger
+                .chain(fewer)
                 .find_map(|model| self.run_in(model).ok())
                 .ok_or(errors)
         })

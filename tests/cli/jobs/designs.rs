@@ -1,5 +1,5 @@
-//! The designs of `designs.tsv` and `decisions.tsv`. A separate checker computed the cell of each fault alone. All cells are
-//! model-labelled.
+//! The designs of `designs.tsv` and `decisions.tsv`. A separate checker computed the cell of each fault alone,
+//! with two workers. All cells are model-labelled.
 
 use std::collections::BTreeSet;
 
@@ -47,7 +47,7 @@ fn cell(harms: &[&str]) -> String {
 }
 
 fn assert_table(design: &Design) {
-    let output = check(design.jobs, "--format json");
+    let output = check(design.jobs, "--clients 2 --format json");
     let run = run_of(&output);
     let rows = run["job"]["rows"].as_array().unwrap();
     for (fault, expected) in &design.rows {
@@ -89,7 +89,7 @@ fn every_cell_of_a_decision_has_its_harms() {
 fn only_fault_checks_one_row() {
     for design in read(DESIGNS).chain(sample(read(DECISIONS))) {
         for (word, expected) in design.rows {
-            let run = json(design.jobs, &format!("--set only-fault={word}"));
+            let run = json(design.jobs, &format!("--clients 2 --set only-fault={word}"));
             assert_eq!(cell(&violated(&run)), expected, "{}, {word}", design.name);
         }
     }
@@ -106,7 +106,7 @@ fn a_report_has_one_of_three_verdicts_on_one_page_and_no_generated_name() {
             _ => "(broken even while nothing fails)",
         };
         let text = shows(
-            &check(design.jobs, ""),
+            &check(design.jobs, "--clients 2"),
             i32::from(design.together != "safe"),
             &[verdict],
         );
@@ -266,11 +266,90 @@ fn two_harmless_jobs_hide_no_deadlock() {
 #[test]
 fn three_pieces_of_work_can_miss_each_other_in_a_circle() {
     let jobs = "on request: read a; insert b | on request: read b; insert c | on request: read c; insert a";
-    shows(&check(jobs, "--set only-fault=none"), 0, &["2 workers"]);
     shows(
-        &check(jobs, "--set only-fault=none --clients 3"),
+        &check(jobs, "--set only-fault=none --clients 2"),
+        0,
+        &["2 workers"],
+    );
+    shows(
+        &check(jobs, "--set only-fault=none"),
         1,
         &["C has acted on `c` without B's change"],
+    );
+}
+
+#[test]
+fn an_old_copy_is_searched_with_three_workers() {
+    let writer = "on request: read product and write product";
+    let copy = format!("on request: read product; write index | {writer}");
+    shows(
+        &check(&copy, ""),
+        1,
+        &[
+            "after a newer read of `product`",
+            "3 workers",
+            "read product and write index",
+        ],
+    );
+    shows(
+        &check(
+            &format!("on request: read product and write index | {writer}"),
+            "",
+        ),
+        0,
+        &["3 workers"],
+    );
+}
+
+#[test]
+fn a_repeat_can_lose_the_work_of_an_earlier_attempt() {
+    for (job, cause) in [
+        (
+            "on schedule: lock; delete products; claim and insert products; unlock",
+            "has undone `claim and insert products`",
+        ),
+        (
+            "on message: write balance; claim and increment balance",
+            "The repeat of `write balance` has undone",
+        ),
+        (
+            "on message: read staging and delete staging; claim and insert archive",
+            "`staging` was already deleted",
+        ),
+        (
+            "on schedule: read jobs and delete jobs; call mail with key",
+            "`call mail with key` lacks its data",
+        ),
+    ] {
+        shows(&check(job, "--property lost-work"), 1, &[cause]);
+    }
+    for job in [
+        "on schedule: claim and delete products and insert products",
+        "on message: ensure account; claim and increment account",
+        "on message: claim and read staging and delete staging and insert archive",
+    ] {
+        shows(&check(job, ""), 0, &[]);
+    }
+    let import = "on schedule: lock; delete products; insert products; unlock";
+    shows(
+        &check(import, ""),
+        1,
+        &["claim and delete products and insert products"],
+    );
+}
+
+#[test]
+fn a_delete_loses_an_increment_but_no_insert() {
+    let sweep = "on request: lock in database; read wallet; delete wallet; unlock";
+    shows(
+        &check(&format!("{sweep} | on request: increment wallet"), ""),
+        1,
+        &["an update of `wallet` can be lost"],
+    );
+    shows(
+        &check(&format!("{sweep} | on request: insert wallet"), ""),
+        0,
+        &["names the rows that were read"],
     );
 }
 

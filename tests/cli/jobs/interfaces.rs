@@ -292,6 +292,31 @@ fn a_saved_schedule_runs_after_its_replica_read_has_gained_a_choice() {
 }
 
 #[test]
+fn a_saved_schedule_runs_after_its_jobs_have_gained_a_worker() {
+    // Release 0.12.0 ran two workers, so attempt 3 is the late request of the first.
+    let schedule = r#"
+        model = "ideal-lock"
+        set = { jobs = ["on request: lock; read a; write b; unlock", "on request: write a"] }
+        path = [
+          "0 system: start-job-1",
+          "0 system: lock (a = 1)",
+          "0 system: read-a (a = 1)",
+          "0 system: fault, late request",
+          "0 system: start-job-1",
+          "0 system: lock (a = 2)",
+          "0 system: read-a (a = 2)",
+          "0 system: write-b (a = 2)",
+          "0 system: write-b (a = 3)",
+        ]"#;
+    let directory = directory_with(&[("old.toml", schedule)]);
+    shows(
+        &fencepost_in(directory.path(), &["run", "old.toml"]),
+        1,
+        &["under a newer grant"],
+    );
+}
+
+#[test]
 fn the_explorer_shows_the_counterexample_in_the_users_steps() {
     let server = Server::launch(command(&[
         "explore",

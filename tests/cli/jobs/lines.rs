@@ -88,6 +88,8 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
         ("on request: lock a; unlock b", 21, "`unlock a`"),
         ("on message: write row, claim", 13, "with `;`"),
         ("on request: lock; read row, unlock", 19, "with `;`"),
+        ("on request: delete from orders", 20, "`delete ROWS`"),
+        ("on request: insert into orders", 20, "`insert ROWS`"),
         ("on request: lock nowait", 18, "`try lock`"),
         ("on request: lock user no_wait", 23, "`try lock`"),
         ("on request: lock for 30s", 18, "--set ttl=30s"),

@@ -29,8 +29,13 @@ pub(super) fn join_writes(job: &mut Job) {
     for index in 0..job.steps.len() {
         let own = &job.steps[index].operations;
         let written = Vec::from_iter(own.iter().flat_map(Operation::changed_rows));
+        let is_written =
+            |row: &String| job.steps[index].has(|other| other.written_rows().contains(row));
         let may_rely = |other: &Operation| {
-            other.is_call() || other.uses_cache() || other.rows().any(|row| written.contains(&row))
+            other.is_call()
+                || other.uses_cache()
+                || other.read_rows().iter().any(|row| written.contains(&row))
+                || other.written_rows().iter().any(is_written)
         };
         let later =
             (index + 1..job.steps.len()).take_while(|later| !job.steps[*later].has(may_rely));
@@ -38,6 +43,9 @@ pub(super) fn join_writes(job: &mut Job) {
         if let Some(target) = later.next().filter(|_| !written.is_empty()) {
             let moved = std::mem::take(&mut job.steps[index].operations);
             job.steps[target].operations.splice(0..0, moved);
+            job.steps[target]
+                .operations
+                .sort_by_key(|operation| *operation != Operation::Claim);
             job.steps[target].operations.dedup_by(merge_rows);
         }
     }

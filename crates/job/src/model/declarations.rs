@@ -40,11 +40,13 @@ impl Variables<'_> {
         {
             grants.extend([self.token(key), self.last_token(key)]);
         }
+        let losses = self.places().flat_map(|place| self.losses(place));
         let decisions = decisions
             .into_iter()
             .map(|name| (name, Harm::StaleDecision));
         decisions
             .chain(grants.into_iter().map(|name| (name, Harm::StaleOverwrite)))
+            .chain(losses.map(|name| (name, Harm::LostWork)))
             .collect()
     }
 
@@ -140,7 +142,7 @@ impl Variables<'_> {
         );
         let unwritten = self.reads.rows(Fact::Unwritten);
         declare(
-            "Whether nobody else has written the row since the attempt's read, and whether anybody ever has.",
+            "Whether nobody else has modified the row since the attempt's read, and whether anybody ever has.",
             [
                 each_row(&unwritten, &|row| {
                     format!("{}: yes/no per 1..2 * workers", self.unwritten(row))
@@ -250,6 +252,13 @@ impl Variables<'_> {
             "For the properties: the changes and calls that each piece of work has had.",
             effects
                 .map(|place| format!("{}: yes/no per 1..workers", self.did(place)))
+                .collect(),
+        );
+        let losses = self.places().flat_map(|place| self.losses(place));
+        declare(
+            "For the properties: the steps that a repeat has undone, or has left without their data.",
+            losses
+                .map(|name| format!("{name}: yes/no per 1..workers"))
                 .collect(),
         );
         let flags = self.design.harms().filter_map(flag);

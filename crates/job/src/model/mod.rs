@@ -12,6 +12,7 @@ mod locks;
 mod names;
 mod properties;
 mod reads;
+mod repeats;
 mod rows;
 mod steps;
 mod variables;

@@ -47,6 +47,11 @@ impl Variables<'_> {
                 effects.map(|place| format!("system.{}[system.piece[a]]", self.did(place))),
             );
             let mut complete = (!done.is_empty()).then(|| done.join(" and "))?;
+            let losses = self
+                .places()
+                .filter(|place| place.index == index)
+                .flat_map(|place| self.losses(place));
+            complete.extend(losses.map(|name| format!(" and not system.{name}[system.piece[a]]")));
             let nothing = format!("not ({})", done.join(" or "));
             if !job.trigger.retries() {
                 complete += &format!(" or {nothing}");

@@ -12,7 +12,7 @@ use crate::job::{Job, Position};
 pub(super) enum Fact {
     /// Whether nobody else has changed the row since.
     Current,
-    /// Whether nobody else has written it since.
+    /// Whether nobody else has written, incremented or decremented it since.
     Unwritten,
     /// For each other piece of work, whether the read shows its change.
     Seen,
@@ -121,7 +121,7 @@ fn asked_rows<'a>(
         Fact::Current => true,
         Fact::Unwritten => design
             .operations()
-            .any(|operation| operation.written_rows().contains(row)),
+            .any(|operation| operation.modifies() && operation.changed_rows().contains(row)),
         Fact::Seen => rivals(&design.jobs, job, row).next().is_some(),
         Fact::Version => {
             !job.overwritten_rows(position).is_empty()

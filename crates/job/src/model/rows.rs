@@ -167,7 +167,7 @@ impl<'a> Variables<'a> {
         let is_remembered = |fact| self.reads.rows(fact).contains(row);
         let is_replicated = self.replicated_rows.contains(row);
         let mut flags = Vec::from_iter(is_remembered(Fact::Current).then(|| self.current(row)));
-        if is_write && is_remembered(Fact::Unwritten) {
+        if place.job.at(position).modifies() && is_remembered(Fact::Unwritten) {
             flags.push(self.unwritten(row));
             lines.extend(is_replicated.then(|| format!("{} = yes", self.written(row))));
         }

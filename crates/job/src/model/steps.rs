@@ -204,6 +204,7 @@ impl<'a> Variables<'a> {
             );
         }
         lines.extend(self.act(place, position));
+        lines.extend(self.repeat(place, position));
         match operation {
             Operation::Lock { key, .. } => lines.extend(self.take(key)),
             Operation::Unlock { key, .. } => lines.extend(self.release(key)),

@@ -369,6 +369,12 @@ impl Parser {
     }
 
     fn rows(&mut self, form: &Form) -> Parsed<Vec<String>> {
+        if ["from", "into"].contains(&self.peek().text.as_str()) && self.is_before_name() {
+            return Err(self.error(
+                format!("`{}` takes its rows directly", form.verb),
+                format!("write `{}`", form.usage),
+            ));
+        }
         let mut rows = Vec::new();
         while rows.is_empty() || self.take(",") {
             if self.peek().text == "cache" {

@@ -56,6 +56,9 @@ impl<'a> History<'a> {
                 format!("releases {}", the_lock(key))
             }
             Operation::Read { rows, .. } => {
+                if self.empty_read.is_none() {
+                    self.empty_read = self.finding_of_read(attempt, position);
+                }
                 for row in rows {
                     let (newest, is_old) = (self.version(row), old_rows.contains(&row));
                     let seen = if is_old { 0 } else { newest };

@@ -1,11 +1,12 @@
 //! [`Finding`]: names the step, the row or the keys that a harm is about.
 
-use super::history::{Effect, History, the_lock, value};
+use super::history::{Attempt, Effect, History, the_lock, value};
 use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::worker_name;
 use crate::harm::Harm;
-use crate::job::Step;
+use crate::job::{Position, Step};
 use crate::operation::Operation;
+use crate::repeats::EmptyRead;
 
 #[derive(Clone, Debug)]
 pub struct Finding {
@@ -29,7 +30,10 @@ impl<'a> History<'a> {
             Harm::StaleOverwrite => self.stale_overwrite(),
             Harm::StaleDecision => self.stale_decision(),
             Harm::DuplicateEffect => self.duplicate_effect(),
-            Harm::LostWork => self.lost_work(),
+            Harm::LostWork => self
+                .lost_work()
+                .or_else(|| self.undone_change())
+                .or_else(|| self.empty_read.clone()),
             Harm::StaleCache => self.stale_cache(),
             Harm::StuckLock => self.deadlock(),
         }
@@ -51,7 +55,7 @@ impl<'a> History<'a> {
                 let read = last.attempt.reads.get(row).filter(|_| !own.is_additive())?;
                 let mut counted = earlier
                     .iter()
-                    .filter(|other| own.is_write() || other.operation().is_write());
+                    .filter(|other| own.is_write() || other.operation().modifies());
                 Some((row, counted.rfind(|other| other.changes_after(row, *read))?))
             };
             let (row, other) = own.changed_rows().iter().find_map(missed)?;
@@ -164,6 +168,56 @@ impl<'a> History<'a> {
                 conclusion: format!("{reason}, so `{step}` never happens."),
                 things,
             })
+        })
+    }
+
+    fn undone_change(&self) -> Option<Finding> {
+        self.effects.iter().enumerate().find_map(|(index, repeat)| {
+            let (job, (before, after)) = (repeat.attempt.job, self.effects.split_at(index));
+            let has = |effects: &[Effect<'_>], step: usize| {
+                effects.iter().any(|effect| {
+                    effect.attempt.piece == repeat.attempt.piece && effect.position.step == step
+                })
+            };
+            let undone = job
+                .undone_steps(repeat.position)
+                .find(|step| has(before, *step) && !has(after, *step))?;
+            let (own, undone) = (repeat.operation(), &job.steps[undone]);
+            Some(Finding {
+                last_lines: Vec::new(),
+                words: "undoes its own work",
+                possibility: format!("a repeat of `{own}` can undo `{undone}`"),
+                conclusion: format!(
+                    "The repeat of `{own}` has undone `{undone}`, which does not happen again."
+                ),
+                things: [targets(undone), vec![Thing::Record(repeat.attempt.piece)]].concat(),
+            })
+        })
+    }
+
+    /// For a read that is about to be executed.
+    pub(super) fn finding_of_read(
+        &self,
+        attempt: &Attempt<'_>,
+        position: Position,
+    ) -> Option<Finding> {
+        let is_empty = |read: &EmptyRead<'_>| {
+            self.has_executed(attempt.piece, read.delete)
+                && !self.has_executed(attempt.piece, read.last_effect)
+        };
+        let EmptyRead {
+            row, last_effect, ..
+        } = attempt.job.empty_reads(position).find(is_empty)?;
+        let step = &attempt.job.steps[last_effect];
+        Some(Finding {
+            last_lines: Vec::new(),
+            words: "loses what it read",
+            possibility: format!("`{row}` can be deleted before `{step}` has used it"),
+            conclusion: format!(
+                "`{row}` was already deleted for this {}, so `{step}` lacks its data.",
+                attempt.job.trigger.piece()
+            ),
+            things: [targets(step), vec![Thing::Row(row.clone())]].concat(),
         })
     }
 

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::finding::Finding;
 use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::{Design, worker_name};
 use crate::job::{Job, Position, Step, Trigger};
@@ -82,6 +83,8 @@ pub(super) struct History<'a> {
     pub effects: Vec<Effect<'a>>,
     /// The index of the first effect of the last step.
     pub last_step: usize,
+    /// The first read of a row that its own piece of work had deleted too early.
+    pub empty_read: Option<Finding>,
     pub lines: Vec<Line>,
     /// Whether a replica has shown an old value.
     pub has_old_read: bool,
@@ -102,6 +105,7 @@ impl<'a> History<'a> {
             cache: BTreeMap::new(),
             effects: Vec::new(),
             last_step: 0,
+            empty_read: None,
             lines: Vec::new(),
             has_old_read: false,
         }

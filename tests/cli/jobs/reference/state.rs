@@ -89,12 +89,15 @@ pub(super) struct Piece {
     pub changes: Numbers,
     /// The pieces that it has missed.
     pub misses: Set,
+    /// The steps whose changes a repeat has taken back.
+    pub undone: Set,
+    /// Whether it has read a row that it had deleted before its last effect.
+    pub has_read_nothing: bool,
 }
 
 /// The last `write` of a row.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Write {
-    pub version: u8,
     pub grants: Numbers,
     /// The reads that it followed, if it was blind.
     pub reads: Numbers,
@@ -113,6 +116,8 @@ pub(super) struct State {
     pub finished: Numbers,
     /// The highest token that each row has seen.
     pub fences: Numbers,
+    /// For each row, the last version from a write, an increment or a decrement.
+    pub modified: Numbers,
     pub writes: [Write; MAX_ROWS],
     pub cache: Numbers,
 }

@@ -121,6 +121,7 @@ impl Request<'_> {
         }
         if step.has_effect {
             (transaction.state.pieces[piece].effects).add(self.attempt.step);
+            (transaction.state.pieces[piece].undone).remove(self.attempt.step);
         }
         harms.extend(transaction.harms);
         Outcome {
@@ -128,6 +129,15 @@ impl Request<'_> {
             attempt: transaction.attempt,
             answer: Answer::Done,
         }
+    }
+}
+
+/// That of a change.
+fn verb(action: &Action) -> &'static str {
+    match action.operation {
+        Operation::Write { .. } => "write",
+        Operation::Change { verb, .. } => verb,
+        _ => "",
     }
 }
 
@@ -189,13 +199,19 @@ impl Transaction<'_> {
                 };
                 for &row in &action.rows {
                     self.attempt.reads.set(row, shown.get(row));
+                    self.state.pieces[self.piece].has_read_nothing |=
+                        self.is_deleted_early(action, row);
                 }
             }
             Operation::Write { .. } | Operation::Change { .. } => {
                 self.act(action);
                 for &row in &action.rows {
                     self.judge_change(row, action.change);
+                    self.undo(action, row);
                     self.change(row, action.change);
+                    if !matches!(verb(action), "insert" | "delete" | "ensure") {
+                        self.state.modified.set(row, self.state.versions.get(row));
+                    }
                 }
             }
             Operation::Call { with_key: true, .. } if self.is_repeat() => {}
@@ -242,6 +258,44 @@ impl Transaction<'_> {
         })
     }
 
+    /// Whether the next delete of the row after this read has happened, and the job's last effect has not.
+    fn is_deleted_early(&self, read: &Action, row: usize) -> bool {
+        let (steps, effects) = (
+            &self.request.team[self.request.worker].steps,
+            self.state.pieces[self.piece].effects,
+        );
+        let actions = (0..)
+            .zip(steps)
+            .flat_map(|(index, step)| step.actions.iter().map(move |action| (index, action)));
+        let mut later = actions.skip_while(|(_, action)| !std::ptr::eq(*action, read));
+        let delete =
+            later.find(|(_, action)| verb(action) == "delete" && action.rows.contains(&row));
+        let last = steps.iter().rposition(|step| step.has_effect);
+        delete
+            .zip(last)
+            .is_some_and(|((delete, _), last)| effects.has(delete) && !effects.has(last))
+    }
+
+    fn undo(&mut self, action: &Action, row: usize) {
+        let is_blind = self.attempt.reads.get(row) == 0;
+        let undoes = |later: &Action| match verb(action) {
+            _ if later.change.is_none() || !later.rows.contains(&row) => false,
+            "write" => is_blind,
+            "delete" => verb(later) != "delete",
+            "ensure" => verb(later) == "delete",
+            _ => false,
+        };
+        let piece = &mut self.state.pieces[self.piece];
+        for (index, step) in self.request.team[self.piece].steps.iter().enumerate() {
+            if index > self.attempt.step
+                && piece.effects.has(index)
+                && step.actions.iter().any(undoes)
+            {
+                piece.undone.add(index);
+            }
+        }
+    }
+
     fn judge_change(&mut self, row: usize, change: Option<Change>) {
         let (read, last) = (self.attempt.reads.get(row), self.state.writes[row]);
         match change {
@@ -257,7 +311,10 @@ impl Transaction<'_> {
                 self.report("stale-decision", self.attempt.reads.is_behind(last.reads));
             }
             Some(Change::Insert) => self.report("duplicate-effect", self.is_repeat()),
-            Some(Change::Delete) => self.report("lost-update", read != 0 && last.version > read),
+            Some(Change::Delete) => self.report(
+                "lost-update",
+                read != 0 && self.state.modified.get(row) > read,
+            ),
             Some(Change::Write) | None => {}
         }
     }
@@ -269,7 +326,6 @@ impl Transaction<'_> {
         if is_write {
             let reads = (!self.step.has_update).then_some(self.attempt.reads);
             self.state.writes[row] = Write {
-                version,
                 grants: self.attempt.grants,
                 reads: reads.unwrap_or_default(),
             };

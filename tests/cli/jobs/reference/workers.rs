@@ -67,9 +67,10 @@ impl Moves<'_> {
         let piece = &self.state.pieces[plan.piece];
         let may_lack_all = plan.trigger == Trigger::Request || piece.is_excused;
         let mut steps = plan.steps.iter().enumerate();
+        let lacks_step = !(may_lack_all && piece.effects.is_empty())
+            && steps.any(|(index, step)| step.has_effect && !piece.effects.has(index));
         self.state.workers[worker].status == Status::Ended
-            && !(may_lack_all && piece.effects.is_empty())
-            && steps.any(|(index, step)| step.has_effect && !piece.effects.has(index))
+            && (lacks_step || piece.has_read_nothing || !piece.undone.is_empty())
     }
 
     /// The next states without a fault or a restart.
