@@ -6,8 +6,8 @@ use super::stateright::get;
 use crate::process::{command, fencepost, field, stdout, words};
 use crate::server::{Server, request};
 
-const LABELS: [&str; 7] = [
-    "FAILED", "PASSED", "Cause", "Lock", "Fix", "Replay", "Scope",
+const LABELS: [&str; 9] = [
+    "FAILED", "PASSED", "Cause", "Lock", "Fix", "Needs", "Or", "Replay", "Scope",
 ];
 
 /// What a format tells, without its markup.
@@ -139,7 +139,10 @@ fn every_format_tells_the_same_about_a_storage() {
 #[test]
 fn every_format_tells_the_same_about_a_job() {
     let content = assert_same_content(&["--job", "on request: lock; read row; write row; unlock"]);
-    assert_eq!(labels(&content), ["FAILED", "Cause", "Fix", "Scope"]);
+    assert_eq!(
+        labels(&content),
+        ["FAILED", "Cause", "Fix", "Needs", "Scope"]
+    );
     assert_eq!(content.table[0], ["As it is", "With the fix"]);
     assert_eq!(content.table[1], ["The lock holds", "safe", "safe"]);
 }

@@ -175,11 +175,11 @@ fn repeated_waits_with_a_zero_timeout_let_the_clock_move() {
 fn abseil_finds_the_frequency_of_the_cycle_counter() {
     let file = "/sys/devices/system/cpu/cpu0/tsc_freq_khz";
     let programs = Programs::probe();
-    let kilohertz = std::fs::read_to_string(file).unwrap_or("2000000".to_owned());
+    let kilohertz = std::fs::read_to_string(file).unwrap_or("2000000\n".to_owned());
     for mechanism in MECHANISMS {
         let run = |words: &[&str]| programs.run(*mechanism, words);
         assert_eq!(run(&["./probe", "open", file]), "opened", "{mechanism:?}");
-        assert_eq!(run(&["head", file]), kilohertz.trim(), "{mechanism:?}");
+        assert_eq!(run(&["head", file]), kilohertz, "{mechanism:?}");
     }
 }
 
