@@ -156,7 +156,7 @@ impl Search<'_, '_> {
                     return Some(candidate);
                 }
                 Judgement::Harmful(harm) if candidate.edits.len() < MAX_EDITS => {
-                    open.push((harm, candidate))
+                    open.push((harm, candidate));
                 }
                 Judgement::Undecided => {
                     if self.unchecked.is_none() && !candidate.edits.is_empty() {
