@@ -61,14 +61,10 @@ fn is_indirect(path: &Path) -> bool {
 
 /// Whether what is written there is lost, is the command's output, or only keeps libuuid from repeating an identifier.
 fn is_sink(path: &Path) -> bool {
-    let sinks = [
-        "/dev/null",
-        "/dev/stderr",
-        "/dev/stdout",
-        "/dev/tty",
-        "/var/lib/libuuid/clock.txt",
-    ];
-    sinks.iter().any(|it| path == Path::new(it))
+    let devices = ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/tty"];
+    // A conda environment has its own libuuid, with the file under its prefix.
+    devices.iter().any(|device| path == Path::new(device))
+        || path.ends_with("var/lib/libuuid/clock.txt")
 }
 
 impl Inputs {
