@@ -11,7 +11,7 @@ const DESIGNS: &str = include_str!("../../tests/cli/jobs/designs.tsv");
 /// In the same form, and then further options.
 const LARGER: &str = "\
 twelve steps\ton message: lock a; lock b; skip if done; read a, b; read c; call mail; publish event; write a, b if unchanged; write c; mark done; unlock b; unlock a
-twelve steps, repaired\ton message: lock a; lock b; skip if done; read a; read b; read c; call mail with key; publish event with key; claim and write a, b, c if unchanged; delete cache; unlock b; unlock a
+twelve steps, repaired\ton message: lock a; lock b; skip if done; call mail with key; publish event with key; call audit with key; read a; read b; read c; claim and write a, b, c if unchanged; unlock b; unlock a
 outbox, three workers\ton schedule: lock; skip if done; call mail; mark done; unlock\t--clients=3
 consumer, three workers\ton message: lock; read row; write row if unchanged; unlock\t--clients=3";
 
