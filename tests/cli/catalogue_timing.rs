@@ -103,6 +103,9 @@ fn smallest_faults(model: &str) -> [(&'static str, Vec<String>); 12] {
     };
     let delay = "network.delay=[0,'1ms']";
     let delayed = |setting: &str| vec![delay.to_owned(), setting.to_owned()];
+    let mut reordered = delayed("network.reorder=true");
+    // Its messages pile up if later ones overtake them, so only a stated bound gives a proof.
+    reordered.extend((model == "redis-single").then(|| "network.under-way=3".to_owned()));
     [
         ("pause", vec![one_pause("1ms")]),
         (
@@ -115,7 +118,7 @@ fn smallest_faults(model: &str) -> [(&'static str, Vec<String>); 12] {
         ("lost-answer", each("lost-answers")),
         ("delay", one(delay)),
         ("duplicate", delayed(&each("duplicates")[0])),
-        ("reorder", delayed("network.reorder=true")),
+        ("reorder", reordered),
         ("drift", one("clock.drift=100ppm")),
         ("offset", one("clock.offset=1ms")),
         ("jump", one("clock.jump={ahead='1ms',back='1ms',times=1}")),
