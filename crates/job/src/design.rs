@@ -33,19 +33,6 @@ pub fn worker_name(worker: usize) -> String {
     String::from_iter(('A'..='Z').nth(worker))
 }
 
-/// The indexes of the jobs in which another piece of work than that of `own` changes the row. All workers of a scheduled job
-/// have the same piece.
-pub(crate) fn rivals<'a>(
-    jobs: &'a [Job],
-    own: &'a Job,
-    row: &'a String,
-) -> impl Iterator<Item = usize> {
-    (0..jobs.len()).filter(move |index| {
-        let other = &jobs[*index];
-        other.changes(row) && (own.trigger != Trigger::Schedule || !std::ptr::eq(own, other))
-    })
-}
-
 impl Fault {
     pub const ALL: [Fault; 5] = [
         Fault::LostLock,

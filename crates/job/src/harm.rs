@@ -1,7 +1,6 @@
 //! [`Harm`]: the properties of jobs, and when each applies.
 
-use crate::design::rivals;
-use crate::job::{Job, Position};
+use crate::job::{Job, Position, rivals};
 use crate::operation::Operation;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

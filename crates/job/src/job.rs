@@ -249,6 +249,19 @@ impl Job {
     }
 }
 
+/// The indexes of the jobs in which another piece of work than that of `own` changes the row. All workers of a scheduled job
+/// have the same piece.
+pub(crate) fn rivals<'a>(
+    jobs: &'a [Job],
+    own: &'a Job,
+    row: &'a String,
+) -> impl Iterator<Item = usize> {
+    (0..jobs.len()).filter(move |index| {
+        let other = &jobs[*index];
+        other.changes(row) && (own.trigger != Trigger::Schedule || !std::ptr::eq(own, other))
+    })
+}
+
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let operations = Vec::from_iter(self.operations.iter().map(Operation::to_string));

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::DiGraph;
 
-use crate::design::rivals;
-use crate::job::Job;
+use crate::job::{Job, rivals};
 
 /// Two that copy a row, and one that changes it between their reads.
 const FOR_OLD_COPY: usize = 3;

@@ -59,7 +59,7 @@ const KEYS: &[Key] = &[
 ];
 
 const LOCK_KEYS: &[Key] = &[
-    key("model", r#""redis-single""#)
+    key("model", r#""lease""#)
         .about("A lock of the catalogue, or the path of a model file.")
         .takes(words),
     key("variant", r#""defaults""#)
@@ -72,7 +72,7 @@ const LOCK_KEYS: &[Key] = &[
 
 fn all_keys() -> Vec<Key> {
     let others = [
-        key(LOCK, r#"{ model = "redis-single", set = { ttl = "30s" } }"#)
+        key(LOCK, r#"{ model = "lease", set = { ttl = "30s" } }"#)
             .about("The real lock. The report says which faults lose it.")
             .takes(|| json!({ "anyOf": [words(), table(LOCK_KEYS, &["model"])] })),
         common::FORMAT.takes(|| number(&FORMATS)),

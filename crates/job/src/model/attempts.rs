@@ -6,8 +6,9 @@ use indexmap::IndexSet;
 
 use super::code::{Code, any_of, when};
 use super::event::Event;
+use super::place::Place;
 use super::rows::Slot;
-use super::variables::{Place, Variables};
+use super::variables::Variables;
 use crate::design::Fault;
 use crate::job::{Job, Position, Trigger};
 use crate::operation::{Operation, with_key_name};

@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::code::{Code, any_of, record};
+use super::place::Place;
 use super::reads::Fact;
-use super::variables::{Place, Variables};
-use crate::design::rivals;
+use super::variables::Variables;
 use crate::harm::Harm;
-use crate::job::Position;
+use crate::job::{Position, rivals};
 
 impl Variables<'_> {
     pub(super) fn has_misses(&self) -> bool {

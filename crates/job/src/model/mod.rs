@@ -10,6 +10,7 @@ mod declarations;
 pub(crate) mod event;
 mod locks;
 mod names;
+mod place;
 mod properties;
 mod reads;
 mod repeats;

@@ -4,9 +4,9 @@
 
 use indexmap::IndexSet;
 
-use super::variables::Place;
-use crate::design::{Design, rivals};
-use crate::job::{Job, Position};
+use super::place::Place;
+use crate::design::Design;
+use crate::job::{Job, Position, rivals};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Fact {

@@ -1,6 +1,7 @@
 //! The statements for the work that a repeated step loses.
 
-use super::variables::{Place, Variables};
+use super::place::Place;
+use super::variables::Variables;
 use crate::job::Position;
 
 impl Variables<'_> {

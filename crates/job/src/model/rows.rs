@@ -5,8 +5,9 @@
 use indexmap::IndexSet;
 
 use super::code::{record, when};
+use super::place::Place;
 use super::reads::{Fact, Remembered};
-use super::variables::{Place, Variables};
+use super::variables::Variables;
 use crate::harm::Harm;
 use crate::job::Position;
 use crate::operation::is_per_piece;

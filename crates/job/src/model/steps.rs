@@ -2,7 +2,8 @@
 
 use super::code::{Code, any_of, record};
 use super::event::{Event, Outcome};
-use super::variables::{Place, Variables};
+use super::place::Place;
+use super::variables::Variables;
 use crate::harm::Harm;
 use crate::job::{Position, Trigger};
 use crate::operation::Operation;

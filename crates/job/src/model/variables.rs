@@ -5,31 +5,12 @@ use std::collections::BTreeSet;
 use indexmap::IndexSet;
 
 use super::names::Names;
+use super::place::Place;
 use super::reads::{Fact, Reads};
 use crate::design::Design;
 use crate::harm::Harm;
-use crate::job::{Job, Position};
+use crate::job::Position;
 use crate::operation::{Operation, is_per_piece, with_key_name};
-
-/// A step of one of the jobs.
-#[derive(Clone, Copy)]
-pub(super) struct Place<'a> {
-    pub job: &'a Job,
-    /// The index of the job.
-    pub index: usize,
-    pub step: usize,
-}
-
-impl<'a> Place<'a> {
-    pub(super) fn has(&self, test: impl Fn(&Operation) -> bool) -> bool {
-        self.job.steps[self.step].has(test)
-    }
-
-    pub(super) fn positions(self) -> impl Iterator<Item = Position> + 'a {
-        let all = self.job.positions();
-        all.filter(move |position| position.step == self.step)
-    }
-}
 
 /// A row that is written blind after a key was taken.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -40,7 +40,7 @@ const CONDITION: &str = "write `read ROWS`: what follows a read may depend on it
     For finished work, write `skip if done` or `read pending ROWS`";
 
 const DURATION: &str = "write `lock`, which can be lost at any time. Without `unlock`, it only expires. \
-    For real durations, name the lock: `fencepost check redis-single --set ttl=30s --job …`";
+    For real durations, name the lock: `fencepost check LOCK --set ttl=30s --job …`";
 
 /// Words that begin no step, separated by spaces, and the help for them.
 const OTHER_WORDS: [(&str, &str); 19] = [

@@ -2,10 +2,10 @@
 
 use std::collections::VecDeque;
 
-use super::finding::{Finding, last_write, targets};
+use super::finding::{last_write, targets};
 use super::history::{Effect, History};
 use super::line::Thing;
-use super::series;
+use super::{Finding, series};
 use crate::design::worker_name;
 use crate::operation::Operation;
 

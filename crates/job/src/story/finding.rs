@@ -1,5 +1,6 @@
-//! [`Finding`]: names the step, the row or the keys that a harm is about.
+//! Makes the [`Finding`], which names the step, the row or the keys that a harm is about.
 
+use super::Finding;
 use super::history::{Attempt, Effect, History, the_lock, value};
 use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::worker_name;
@@ -7,20 +8,6 @@ use crate::harm::Harm;
 use crate::job::{Position, Step};
 use crate::operation::Operation;
 use crate::repeats::EmptyRead;
-
-#[derive(Clone, Debug)]
-pub struct Finding {
-    /// For a cell of the table: "sends twice".
-    pub words: &'static str,
-    /// For the verdict: "`call mail` can happen twice".
-    pub possibility: String,
-    /// The end of the cause, as whole sentences.
-    pub(super) conclusion: String,
-    /// The steps that touch one of these bear on the harm.
-    pub(super) things: Vec<Thing>,
-    /// They show what does not happen.
-    pub(super) last_lines: Vec<Line>,
-}
 
 impl<'a> History<'a> {
     /// `None` if the history does not end with this harm.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::finding::Finding;
+use super::Finding;
 use super::line::{Cell, Line, LineKind, Thing};
 use crate::design::{Design, worker_name};
 use crate::job::{Job, Position, Step, Trigger};

@@ -15,7 +15,6 @@ use crate::job::Job;
 use crate::model::Translation;
 use crate::model::event::{Event, Outcome};
 use crate::operation::with_key_name;
-pub use finding::Finding;
 use history::History;
 pub use line::{Line, LineKind, Thing};
 
@@ -27,6 +26,21 @@ pub struct Story {
     pub jobs: Vec<usize>,
     pub lines: Vec<Line>,
     pub finding: Finding,
+}
+
+/// The harm of a story, in words.
+#[derive(Clone, Debug)]
+pub struct Finding {
+    /// For a cell of the table: "sends twice".
+    pub words: &'static str,
+    /// For the verdict: "`call mail` can happen twice".
+    pub possibility: String,
+    /// The end of the cause, as whole sentences.
+    conclusion: String,
+    /// The steps that touch one of these bear on the harm.
+    things: Vec<Thing>,
+    /// They show what does not happen.
+    last_lines: Vec<Line>,
 }
 
 /// An action or fault of the translation, as a path has it.

@@ -2,32 +2,12 @@
 
 use fencepost_check::{CheckResult, Conclusion, JobAnswer, JobQuestion};
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Job, Need};
+use fencepost_job::{Design, Need};
 use fencepost_loader::jobs;
 
+use super::lines::Lines;
 use super::{design_and_answer, fix};
 use crate::output::block::Block;
-
-/// Writes jobs as the user has given them: as options, or as entries of `jobs` in a file.
-pub(super) struct Lines {
-    is_option: bool,
-    written: Vec<String>,
-}
-
-impl Lines {
-    pub(super) fn of(&mut self, jobs: &[Job]) -> Vec<String> {
-        let line = |job: &Job| {
-            if self.is_option {
-                format!("--job '{job}'")
-            } else {
-                format!("\"{job}\",")
-            }
-        };
-        let lines = Vec::from_iter(jobs.iter().map(line));
-        self.written.extend_from_slice(&lines);
-        lines
-    }
-}
 
 pub(super) fn add(check: &CheckResult, block: &mut Block) {
     let Some((design, answer)) = design_and_answer(check) else {

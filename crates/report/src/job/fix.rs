@@ -5,8 +5,8 @@ use fencepost_document::wording::joined;
 use fencepost_job::{Design, Edit, Harm, Job, Operation};
 use indexmap::IndexSet;
 
-use super::advice::Lines;
 use super::design_and_answer;
+use super::lines::Lines;
 
 /// What to change. The field `Needs` has the conditions.
 fn instruction(edit: Edit) -> &'static str {

@@ -4,6 +4,7 @@ mod advice;
 pub(crate) mod closing;
 mod fix;
 pub(crate) mod json;
+mod lines;
 mod lock;
 pub(crate) mod table;
 pub(crate) mod text;

@@ -1,0 +1,24 @@
+//! [`Lines`]: the jobs that a report prints to be pasted.
+
+use fencepost_job::Job;
+
+/// Writes jobs as the user has given them: as options, or as entries of `jobs` in a file.
+pub(super) struct Lines {
+    pub is_option: bool,
+    pub written: Vec<String>,
+}
+
+impl Lines {
+    pub(super) fn of(&mut self, jobs: &[Job]) -> Vec<String> {
+        let line = |job: &Job| {
+            if self.is_option {
+                format!("--job '{job}'")
+            } else {
+                format!("\"{job}\",")
+            }
+        };
+        let lines = Vec::from_iter(jobs.iter().map(line));
+        self.written.extend_from_slice(&lines);
+        lines
+    }
+}
