@@ -31,7 +31,7 @@ pub use harm::Harm;
 pub use job::{Job, Step, Trigger};
 pub use model::Translation;
 pub use need::Need;
-pub use operation::{ChangeKind, Operation};
+pub use operation::Operation;
 pub use parse::{LineError, omissions, parse};
 pub use restatement::Restatement;
 pub use story::{Finding, Line, LineKind, Story, Thing, Transition};

@@ -48,7 +48,7 @@ pub enum Operation {
 
 /// The ways to change a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ChangeKind {
+pub(crate) enum ChangeKind {
     Write,
     /// `insert`, `increment` and `decrement`.
     Additive,
@@ -131,7 +131,7 @@ impl Operation {
         self.read_rows().iter().chain(self.changed_rows())
     }
 
-    pub fn change_kind(&self) -> Option<ChangeKind> {
+    pub(crate) fn change_kind(&self) -> Option<ChangeKind> {
         match self {
             Operation::Write { .. } => Some(ChangeKind::Write),
             Operation::Change {
@@ -257,6 +257,11 @@ impl Operation {
 
     pub fn is_call(&self) -> bool {
         matches!(self, Operation::Call { .. })
+    }
+
+    /// Whether it may depend on the reads before it.
+    pub(crate) fn uses_reads(&self) -> bool {
+        self.is_effect() || *self == Operation::FillCache
     }
 
     /// Whether a piece of work is incomplete without it.

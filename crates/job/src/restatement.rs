@@ -121,8 +121,6 @@ fn later_read(job: &Job, position: Position) -> Vec<OfJob> {
         .operations
         .iter()
         .all(|operation| operation.is_read() && operation.pending_rows().is_empty());
-    let uses_reads =
-        |operation: &Operation| operation.is_effect() || *operation == Operation::FillCache;
     let builds_on = |operation: &Operation| {
         *operation == Operation::FillCache
             || operation
@@ -130,7 +128,8 @@ fn later_read(job: &Job, position: Position) -> Vec<OfJob> {
                 .iter()
                 .any(|row| rows.contains(&row))
     };
-    let acting = (position.step..job.steps.len()).find(|later| job.steps[*later].has(uses_reads));
+    let acting =
+        (position.step..job.steps.len()).find(|later| job.steps[*later].has(Operation::uses_reads));
     let acting = acting
         .filter(|later| position.operation == 0 && is_plain && !job.steps[*later].has(builds_on));
     Vec::from_iter(acting.map(|acting| {

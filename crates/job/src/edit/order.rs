@@ -9,11 +9,10 @@ pub(super) fn join_reads(job: &mut Job) {
     let is_test = |operation: &Operation| {
         operation.is_read() && operation.uses_database() || *operation == Operation::SkipIfDone
     };
-    let uses_reads =
-        |operation: &Operation| operation.is_effect() || *operation == Operation::FillCache;
     for index in (0..job.steps.len()).rev() {
         let step = &job.steps[index];
-        let next = (index + 1..job.steps.len()).find(|later| job.steps[*later].has(uses_reads));
+        let next =
+            (index + 1..job.steps.len()).find(|later| job.steps[*later].has(Operation::uses_reads));
         if let Some(target) = next.filter(|later| job.steps[*later].has(Operation::is_change))
             && step.has(Operation::is_read)
             && step.operations.iter().all(is_test)
