@@ -8,7 +8,7 @@ use indexmap::IndexSet;
 use crate::harm::Harm;
 use crate::job::{Job, Trigger};
 use crate::operation::Operation;
-use crate::workers;
+use crate::{omissions, workers};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Design {
@@ -88,6 +88,21 @@ impl Design {
             .max(2)
     }
 
+    pub fn with_jobs(&self, jobs: &[Job]) -> Design {
+        Design {
+            jobs: jobs.to_vec(),
+            workers: self.workers,
+            faults: self.faults.clone(),
+        }
+    }
+
+    pub fn with_faults(&self, faults: &[Fault]) -> Design {
+        Design {
+            faults: faults.to_vec(),
+            ..self.clone()
+        }
+    }
+
     /// Whether some step can tell that this key outlives its holder. For all others, it makes no difference whether they
     /// expire at once.
     pub(crate) fn shows_expiry(&self, key: &str) -> bool {
@@ -95,6 +110,27 @@ impl Design {
             .iter()
             .flat_map(Job::skipping_keys)
             .any(|tried| tried == key)
+    }
+
+    /// Whether the step can have an effect after its attempt has ended.
+    pub(crate) fn can_be_late(&self, job: &Job, step: usize) -> bool {
+        let occurs = |test: fn(&Operation) -> bool| self.operations().any(test);
+        let has_effect = |operation: &Operation| {
+            operation.is_effect()
+                || operation.has_token()
+                || operation.sets_record() && occurs(Operation::tests_record)
+                || operation.uses_cache() && occurs(|other| *other == Operation::FillCache)
+        };
+        job.steps[step].has(has_effect) && job.guarding_keys(step).next().is_none()
+    }
+
+    /// Whether it has a read or a cache that no search can judge, and that the other design has not.
+    pub fn omits_more_than(&self, other: &Design) -> bool {
+        let titles = |design: &Design| {
+            let all = omissions::all(&design.jobs).into_iter();
+            BTreeSet::from_iter(all.map(|omission| omission.problem.title))
+        };
+        !titles(self).is_subset(&titles(other))
     }
 
     /// The faults of each row of the table, apart from the last, which has them all.

@@ -2,11 +2,12 @@
 //!
 //! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
 //! - A [`Design`] adds the workers and the faults. Its [`Translation`] is the text of an ordinary model.
+//! - A [`Search`] decides the harms of a design from the steps themselves.
 //! - A [`Story`] tells a path of that model in the user's steps.
 //! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
 //! - A [`Need`] is what a proof requires of the real system.
 //!
-//! Nothing here decides a verdict. `docs/reference/jobs.md` defines the steps, the faults and the harms.
+//! `docs/reference/jobs.md` defines the steps, the faults and the harms.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
@@ -22,6 +23,7 @@ mod parse;
 mod repeats;
 mod restatement;
 mod rules;
+mod search;
 mod story;
 mod workers;
 
@@ -34,4 +36,5 @@ pub use need::Need;
 pub use operation::Operation;
 pub use parse::{LineError, omissions, parse};
 pub use restatement::Restatement;
+pub use search::{Decision, Search, Visited};
 pub use story::{Finding, Line, LineKind, Story, Thing, Transition};

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use crate::job::{Job, Position, Trigger};
 use crate::operation::{Operation, is_per_piece, with_key_name};
 
-/// These keep the translation within the limits of the language.
-const MAX_JOBS: usize = 8;
+/// These keep the translation within the limits of the language, and the sets of the search within their words.
+pub(crate) const MAX_JOBS: usize = 8;
 const MAX_OPERATIONS: usize = 64;
 const MAX_KEYS: usize = 8;
-const MAX_ROWS: usize = 12;
+pub(crate) const MAX_ROWS: usize = 12;
 
 pub(crate) struct Violation {
     pub job: usize,

@@ -11,6 +11,7 @@ pub mod random_calls;
 pub mod random_clients;
 pub mod random_data;
 pub mod random_durations;
+pub mod random_jobs;
 pub mod random_losses;
 pub mod random_model;
 pub mod random_property;

@@ -1,5 +1,7 @@
 //! [`Event`]: what an action or fault of the translation stands for.
 
+use crate::design::Fault;
+
 /// The binders of the action say to which attempt, worker or piece of work it happens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
@@ -28,6 +30,23 @@ pub(crate) enum Event {
     Crash,
     LostAnswer,
     LateRequest,
+}
+
+impl Event {
+    pub(crate) fn fault(&self) -> Option<Fault> {
+        match self {
+            Event::LostLock { .. } => Some(Fault::LostLock),
+            Event::Crash => Some(Fault::Crash),
+            Event::LostAnswer => Some(Fault::LostAnswer),
+            Event::LateRequest => Some(Fault::LateRequest),
+            Event::Redelivery => Some(Fault::Redelivery),
+            Event::Start { .. }
+            | Event::Retry
+            | Event::Step { .. }
+            | Event::Finish
+            | Event::Expiry { .. } => None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

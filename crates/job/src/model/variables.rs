@@ -116,15 +116,8 @@ impl<'a> Variables<'a> {
         self.design.operations().any(Operation::tests_record)
     }
 
-    /// Whether the step can have an effect after its attempt has ended.
     pub(super) fn can_be_late(&self, place: Place<'_>) -> bool {
-        let has_effect = |operation: &Operation| {
-            operation.is_effect()
-                || operation.has_token()
-                || operation.sets_record() && self.has_record()
-                || operation.uses_cache() && !self.entries.is_empty()
-        };
-        place.has(has_effect) && place.job.guarding_keys(place.step).next().is_none()
+        self.design.can_be_late(place.job, place.step)
     }
 
     pub(super) fn has_pieces(&self) -> bool {

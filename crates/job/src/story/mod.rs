@@ -6,10 +6,12 @@ mod finding;
 mod history;
 mod line;
 
+use std::collections::BTreeSet;
+
 use fencepost_document::wording::listed;
 use indexmap::IndexSet;
 
-use crate::design::worker_name;
+use crate::design::{Fault, worker_name};
 use crate::harm::Harm;
 use crate::job::Job;
 use crate::model::Translation;
@@ -18,13 +20,15 @@ use crate::operation::with_key_name;
 use history::History;
 pub use line::{Line, LineKind, Thing};
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Story {
     /// The heading of each worker's column.
     pub workers: Vec<String>,
     /// The index of each worker's job.
     pub jobs: Vec<usize>,
     pub lines: Vec<Line>,
+    /// The kinds that it needs.
+    pub faults: BTreeSet<Fault>,
     pub finding: Finding,
 }
 
@@ -93,9 +97,11 @@ impl Translation {
         path: impl Iterator<Item = Transition<'a>>,
         harm: Harm,
     ) -> Option<Story> {
-        let mut history = History::new(&self.design);
+        let (mut history, mut faults) = (History::new(&self.design), BTreeSet::new());
         for transition in path {
-            history.follow(self.events.get(transition.name)?, transition.binders);
+            let event = self.events.get(transition.name)?;
+            history.follow(event, transition.binders);
+            faults.extend(event.fault());
         }
         let mut finding = history.finding(harm)?;
         // Such a key decides whether a message is attempted at all.
@@ -149,6 +155,7 @@ impl Translation {
             finding.conclusion += &format!(" {} {verb} outside the lock.", listed(outside, "and"));
         }
         Some(Story {
+            faults,
             workers,
             jobs,
             lines,
