@@ -25,6 +25,7 @@ pub use acceptance::acceptable;
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;
+pub use advice::job::lost_lock::complete_lock_rows;
 pub use advice::results::{Advice, Candidate, CheckedFix};
 pub use advice::storage::advise_on_storage;
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};

@@ -43,6 +43,7 @@
 //! ```toml
 //! [profile.dev.package]
 //! fencepost-ir = { opt-level = 2, codegen-units = 1, debug-assertions = false }
+//! fencepost-job = { opt-level = 2, codegen-units = 1, debug-assertions = false }
 //! fencepost-search = { opt-level = 2, codegen-units = 1, debug-assertions = false }
 //! fencepost-semantics = { opt-level = 2, codegen-units = 1, debug-assertions = false }
 //! ```

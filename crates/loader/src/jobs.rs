@@ -36,7 +36,7 @@ const LOCK: &str = "lock";
 const ONLY_FAULT: &str = "only-fault";
 
 /// The value of `only-fault` for no fault.
-pub const NO_FAULT: &str = "none";
+const NO_FAULT: &str = "none";
 
 /// Those that an override can set.
 const KEYS: &[Key] = &[
@@ -106,6 +106,16 @@ pub fn option(lines: &[String]) -> Override {
     let list = Value::List(lines.iter().map(node).collect());
     let written = Override::new(JOBS, &list.written());
     Override::of_entry(&derived(written.entry(), JOBS, list))
+}
+
+/// The overrides that turn any file of jobs into this design.
+#[must_use]
+pub fn options(design: &Design) -> [Override; 3] {
+    [
+        option(&Vec::from_iter(design.jobs.iter().map(Job::to_string))),
+        Override::new(CLIENT_COUNT, &design.workers.to_string()),
+        Override::new(ONLY_FAULT, &only_fault(&design.faults)),
+    ]
 }
 
 pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
@@ -245,6 +255,15 @@ fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
         jobs,
         faults,
     })
+}
+
+/// The value of `only-fault` that turns all other faults off.
+#[must_use]
+pub fn only_fault(faults: &[Fault]) -> String {
+    match faults {
+        [] => NO_FAULT.to_owned(),
+        _ => Vec::from_iter(faults.iter().map(|fault| fault.word())).join(","),
+    }
 }
 
 /// The choices of `only-fault`.

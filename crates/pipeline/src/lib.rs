@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use fencepost_check::{
     CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
-    advise, advise_on_jobs, advise_on_storage, check_compared, complete_storage_table,
-    prove_rule_first, try_faults,
+    advise, advise_on_jobs, advise_on_storage, check_compared, complete_lock_rows,
+    complete_storage_table, prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -32,7 +32,7 @@ pub enum Error<E> {
 pub enum Stage {
     /// The verdicts, the counterexamples, and whether each check passes.
     Verdicts,
-    /// Also the whole table of a storage, the fix, the comparison and the faults that were tried.
+    /// Also the whole table of a storage or a named lock, the fix, the comparison and the faults that were tried.
     Advice,
 }
 
@@ -126,9 +126,12 @@ impl Stages {
         for check in &mut checks {
             session.decide(check, None)?;
         }
-        // A report on variants begins with their fix, for which the search is short.
+        // The first part of a report on variants or on jobs has their fix, for which the search is short.
+        let fixes = self.options.fixes;
         if plans[0].checks_expectations() {
-            advise(&mut checks, self.options.fixes, self.is_only_model, session);
+            advise(&mut checks, fixes, self.is_only_model, session);
+        } else if checks[0].job_answer.is_some() {
+            advise_on_jobs(&mut checks[0], fixes != WantedFixes::None, session);
         }
         Ok(checks)
     }
@@ -144,9 +147,7 @@ impl Stages {
             Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
             Some(_) => advise_on_storage(first, session),
             None if first.plan.checks_expectations() => {}
-            None if first.job_answer.is_some() => {
-                advise_on_jobs(first, fixes != WantedFixes::None, session);
-            }
+            None if first.job_answer.is_some() => complete_lock_rows(first, session),
             None => advise(checks, fixes, self.is_only_model, session),
         }
         if let Some(variant) = self.compared.take() {

@@ -18,7 +18,7 @@ pub(crate) use fencepost_semantics::cancel::{MEMORY_STRIDE, checkpoint, checkpoi
 use fencepost_semantics::cancel::{Poll, set_handler};
 use web_time::Instant;
 
-use super::{Limit, Limits};
+use super::{Limit, Limits, memory};
 
 /// How long work that is nearly done may continue after a timeout or an interrupt.
 pub(super) const GRACE: Duration = Duration::from_secs(1);
@@ -121,19 +121,6 @@ impl Deadline {
             _ => Some(limit),
         }
     }
-
-    fn lacks(&self, bytes: usize) -> Option<Limit> {
-        let needed = || {
-            fencepost_memory::resident()
-                .unwrap_or(0)
-                .saturating_add(bytes)
-        };
-        match self.limits.memory {
-            Some(max) if needed() > max => Some(Limit::Memory(max)),
-            _ => (!fencepost_memory::can_allocate(bytes.saturating_mul(2)))
-                .then_some(Limit::NoMemory),
-        }
-    }
 }
 
 /// Runs `work` and returns the limit that cancelled it, if one did. Panics pass through.
@@ -183,14 +170,14 @@ pub(super) fn charge(states: usize) {
 
 /// Cancels the current work unless there is room for `bytes` more.
 pub(super) fn reserve(bytes: usize) {
-    cancel_if(|it| it.lacks(bytes));
+    cancel_if(|deadline| memory::lacks(&deadline.limits, bytes));
 }
 
 #[cold]
 fn cancel_at_limit(poll: Poll) {
     cancel_if(|deadline| match poll {
         Poll::Time => deadline.expired(),
-        Poll::Memory(bytes) => deadline.lacks(bytes),
+        Poll::Memory(bytes) => memory::lacks(&deadline.limits, bytes),
     });
 }
 

@@ -82,7 +82,7 @@ impl Limits {
     }
 
     /// Publishes progress and checks every limit but memory, which each engine tracks itself.
-    pub(crate) fn exceeded(&self, begin: Instant, progress: Progress) -> Option<Limit> {
+    pub fn exceeded(&self, begin: Instant, progress: Progress) -> Option<Limit> {
         if let Some(watch) = &self.watch {
             watch.publish(progress);
         }

@@ -2,9 +2,18 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use fencepost_memory::can_allocate;
+use fencepost_memory::{can_allocate, resident};
 
-use super::Limit;
+use super::{Limit, Limits};
+
+/// The limit that `bytes` more would exceed.
+pub fn lacks(limits: &Limits, bytes: usize) -> Option<Limit> {
+    let needed = || resident().unwrap_or(0).saturating_add(bytes);
+    match limits.memory {
+        Some(max) if needed() > max => Some(Limit::Memory(max)),
+        _ => (!can_allocate(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
+    }
+}
 
 /// A periodic free-memory check for searches that do not track their allocations.
 #[derive(Debug, Default)]

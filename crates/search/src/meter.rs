@@ -166,7 +166,7 @@ impl Meter {
     ) -> T {
         let (begin, enclosing) = (Instant::now(), RUNNING.take());
         let (result, end) = search();
-        lock(&self.items).push(Item::Search(Entry {
+        self.add(Entry {
             reason,
             purposes: Vec::new(),
             asked: asked.iter().map(|check| check.id(program)).collect(),
@@ -177,8 +177,13 @@ impl Meter {
             },
             end,
             time: begin.elapsed(),
-        }));
+        });
         result
+    }
+
+    /// Lists a search that no engine has run.
+    pub fn add(&self, entry: Entry) {
+        lock(&self.items).push(Item::Search(entry));
     }
 
     /// The searches so far, in order.

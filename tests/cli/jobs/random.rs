@@ -1,7 +1,8 @@
-//! Random jobs have the same harms in each row as in the [`reference`](super::reference) checker.
+//! Random jobs have the same harms in each row as in the [`reference`](super::reference) checker, and as in their translation.
 
 use fencepost_job::{Fault, Job};
-use fencepost_test_support::rng::{Rng, each_seed, seeds};
+use fencepost_test_support::random_jobs;
+use fencepost_test_support::rng::{each_seed, seeds};
 use serde_json::Value;
 
 use super::reference::{Harms, Search};
@@ -27,112 +28,18 @@ const PRODUCT_STATES: usize = 50_000;
 const QUICK: u64 = 20;
 const FULL: u64 = 200;
 
-fn lock(rng: &mut Rng, trigger: &str) -> String {
-    let own = match trigger {
-        "schedule" => String::new(),
-        other => format!(" per {other}"),
-    };
-    format!(
-        "{}lock{}{}",
-        rng.one(&["", "", "try "]),
-        rng.one(&["", "", "", " k", " k", &own]),
-        rng.one(&["", "", "", " in database"])
-    )
-}
-
-fn operation(rng: &mut Rng, trigger: &str) -> String {
-    let rows = rng.one(&["a", "a", "a", "b", "b", "a, b", "c"]);
-    match rng.below(20) {
-        0 => lock(rng, trigger),
-        1 => rng.one(&["unlock", "unlock", "unlock k"]).to_owned(),
-        2..=6 => read(rng, rows),
-        7..=10 => {
-            let condition = rng.one(&["", "", "", " if unchanged", " if unchanged", " with token"]);
-            format!("write {rows}{condition}")
-        }
-        11 | 12 => format!("{} {rows}", rng.one(&["insert", "increment", "decrement"])),
-        13 | 14 => format!("{} {rows}", rng.one(&["delete", "ensure"])),
-        15 | 16 => rng.one(&["skip if done", "mark done", "claim"]).to_owned(),
-        17 | 18 => format!(
-            "{} x{}",
-            rng.one(&["call", "publish"]),
-            rng.one(&["", " with key"])
-        ),
-        _ => rng
-            .one(&["fill cache", "fill cache", "delete cache"])
-            .to_owned(),
-    }
-}
-
-fn read(rng: &mut Rng, rows: &str) -> String {
-    format!(
-        "read {}{rows}{}",
-        rng.one(&["", "", "", "pending "]),
-        rng.one(&["", "", "", "", " from replica", " with token"])
-    )
-}
-
 fn parse(jobs: &str) -> Option<Vec<Job>> {
     fencepost_job::parse(&Vec::from_iter(jobs.split(" | "))).ok()
 }
 
-/// Adds a job of up to `steps` steps to the text, which is empty or ends with a separator.
-fn add_job(rng: &mut Rng, text: &mut String, steps: usize, nests_locks: bool) {
-    let trigger = rng.one(&["request", "message", "schedule"]);
-    *text += &format!("on {trigger}: ");
-    let mut extend = |separator: &str, words: &str| {
-        let separator = if text.ends_with(": ") { "" } else { separator };
-        let longer = format!("{text}{separator}{words}");
-        let jobs = parse(&longer).unwrap_or_default();
-        // An `unlock` may exceed the length, or few jobs would have one.
-        let fits = (jobs.last()).is_some_and(|job| job.steps.len() <= steps || words == "unlock");
-        if fits {
-            *text = longer;
-        }
-        fits
-    };
-    if nests_locks {
-        for _ in 0..2 {
-            while !extend("; ", rng.one(&["lock", "lock k", "lock m"])) {}
-        }
-    } else if steps > 2 && rng.once_in(2) {
-        extend("; ", &lock(rng, trigger));
-    }
-    // Most harms follow from a read, so most jobs that have room begin with one.
-    if steps > 1 && !rng.once_in(3) {
-        let rows = rng.one(&["a", "b", "a, b"]);
-        extend("; ", &read(rng, rows));
-    }
-    let mut missing = 2 + rng.below(4);
-    for _ in 0..20 {
-        let separator = rng.one(&["; ", "; ", " and "]);
-        if missing > 0 && extend(separator, &operation(rng, trigger)) {
-            missing -= 1;
-        }
-    }
-    while !rng.once_in(4) && extend("; ", "unlock") {}
+fn design(seed: u64) -> (String, usize) {
+    random_jobs::design(seed, &|text| Some(parse(text)?.last()?.steps.len()))
 }
 
-/// The jobs, separated by ` | `, and the number of workers. More of either get shorter jobs.
-fn design(seed: u64) -> (String, usize) {
-    let (mut rng, mut text) = (Rng::new(seed), String::new());
-    let (workers, lengths, nests_locks): (_, &[usize], _) = match rng.below(16) {
-        0..=4 => (2, &[5], false),
-        5..=7 => (2, &[4, 3], false),
-        8..=10 => (2, &[5, 2], false),
-        11 => (2, &[3, 2, 2], false),
-        12 => (3, &[3, 1], false),
-        13 => (3, &[2, 2, 1], false),
-        14 => (2, &[4, 3], true),
-        _ => (3, &[2, 2, 2], true),
-    };
-    for steps in lengths {
-        if !text.is_empty() {
-            text += " | ";
-        }
-        add_job(&mut rng, &mut text, *steps, nests_locks);
-    }
-    (text, workers)
+/// Accepted harms need no fix, whose search would take most of the time.
+fn options(workers: usize) -> String {
+    let accepted = HARMS.join(" --accept ");
+    format!("--clients {workers} --max-states {PRODUCT_STATES} --accept {accepted}")
 }
 
 /// `words` are a value of `only-fault`.
@@ -156,10 +63,7 @@ fn reference(jobs: &str, workers: usize, faults: &[Fault], claimed: &Harms<'_>) 
 
 /// The harms of the design under all faults, unless it is too large. An error says what is wrong with the product's report.
 fn compare(jobs: &str, workers: usize) -> Result<Option<Harms<'static>>, String> {
-    // Accepted harms need no fix, whose search would take most of the time.
-    let accepted = HARMS.join(" --accept ");
-    let options = format!("--clients {workers} --max-states {PRODUCT_STATES} --accept {accepted}");
-    let run = json(jobs, &options);
+    let run = json(jobs, &options(workers));
     if run["complete"] == false {
         return Ok(None);
     }
@@ -209,6 +113,50 @@ fn random_jobs_have_the_harms_of_the_reference() {
     assert!(too_large <= 1 + harms.len() / 5, "{too_large} are left out");
     let seen = Harms::from_iter(harms.into_iter().flatten().flatten());
     assert!(required.iter().all(|harm| seen.contains(harm)), "{seen:?}");
+}
+
+/// The harms of the design, unless its translation is too large.
+fn compare_with_translation(jobs: &str, workers: usize) -> Result<Option<Vec<String>>, String> {
+    let [own, translated] =
+        ["", "--no-reductions"].map(|more| json(jobs, &format!("{} {more}", options(workers))));
+    let rows = |run: &Value| run["job"]["rows"].as_array().unwrap().clone();
+    if translated["complete"] == false
+        || rows(&translated).iter().any(|row| row["undecided"] == true)
+    {
+        return Ok(None);
+    }
+    let harms = |run: &Value| Vec::from_iter(rows(run).iter().map(|row| row["harms"].clone()));
+    if violated(&own) != violated(&translated) || harms(&own) != harms(&translated) {
+        let (own, translated) = (harms(&own), harms(&translated));
+        return Err(format!(
+            "`{jobs}` with {workers} workers has {own:?}, but its translation {translated:?}"
+        ));
+    }
+    Ok(Some(violated(&own).into_iter().map(String::from).collect()))
+}
+
+#[test]
+#[ignore = "slow"]
+fn random_jobs_have_the_harms_of_their_translation() {
+    let harms = each_seed(seeds(QUICK, FULL), |seed| {
+        // The comparison with the reference has the first seeds.
+        let (jobs, workers) = design(FULL + seed);
+        compare_with_translation(&jobs, workers)
+    });
+    let too_large = harms.iter().filter(|harms| harms.is_none()).count();
+    assert!(too_large <= 1 + harms.len() / 4, "{too_large} are left out");
+}
+
+#[test]
+fn keys_deadlock_as_in_the_translation() {
+    let circle =
+        "on request: lock a; lock b | on request: lock b; lock c | on request: lock c; lock a";
+    let guarded =
+        "on request: lock outer; lock a; lock b; write x | on request: lock outer; lock b; lock a";
+    for (jobs, workers, deadlocks) in [(circle, 2, false), (circle, 3, true), (guarded, 2, true)] {
+        let harms = compare_with_translation(jobs, workers).unwrap().unwrap();
+        assert_eq!(harms.contains(&"stuck-lock".to_owned()), deadlocks);
+    }
 }
 
 #[test]

@@ -92,6 +92,10 @@ impl Budget {
         Budget::new(&self.limits_for(self.time_left() / 2, None))
     }
 
+    pub(crate) fn limits(&self) -> &Limits {
+        &self.limits
+    }
+
     pub(crate) fn limits_time(&self) -> bool {
         self.limits.time.is_some()
     }

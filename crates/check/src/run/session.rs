@@ -244,15 +244,19 @@ impl Session {
 
     /// Advice survives a failed search, but the command must not survive a lost peer.
     pub fn check_peers(&self, plan: &CheckPlan) -> Result<(), SearchError> {
-        let Backend::Cluster(_, cluster) = &self.backend else {
-            return Ok(());
-        };
-        on_process_0(Some(cluster), || ())
+        on_process_0(self.cluster(), || ())
             .map_err(|failure| Box::new((failure, plan.model.clone())))
+    }
+
+    pub(crate) fn cluster(&self) -> Option<&ClusterSession> {
+        match &self.backend {
+            Backend::Cluster(_, cluster) => Some(cluster),
+            Backend::Fast(_) | Backend::Interpreted(_) => None,
+        }
     }
 
     /// Whether another process of the cluster writes the reports.
     pub fn is_worker(&self) -> bool {
-        matches!(&self.backend, Backend::Cluster(_, session) if !session.reports())
+        self.cluster().is_some_and(|session| !session.reports())
     }
 }

@@ -80,10 +80,7 @@ pub fn verdicts(
     omissions::text(model, options.color)
         + &match model[0].plan.checks_expectations() {
             true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
-            // The verdict on jobs depends on their table, so all of it comes with the advice.
-            false if model[0].plan.model.jobs.is_some() && model[0].model_error().is_none() => {
-                String::new()
-            }
+            false if model[0].job_answer.is_some() => of_jobs(&model[0], options, verbose).answer,
             false if verbose => body(&model[0], options, Detail::Verbose),
             false => body(&model[0], options, Detail::BeforeBlock),
         }
@@ -94,9 +91,7 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
     if let [check] = model
         && check.job_answer.is_some()
     {
-        let heading = format!("{}: {}", title(check), result(check));
-        let block = configuration::of_configuration(check, &options.invocation, verbose);
-        return job::text::report(check, &heading, &block, options, verbose);
+        return of_jobs(check, options, verbose).rest;
     }
     let tables = model
         .iter()
@@ -109,6 +104,12 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
     }
     let block = configuration::of_configuration(&model[0], &options.invocation, verbose);
     format!("\n{tables}{}", block.text(options.color, verbose))
+}
+
+fn of_jobs(check: &CheckResult, options: &ReportOptions, verbose: bool) -> job::text::Parts {
+    let heading = format!("{}: {}", title(check), result(check));
+    let block = configuration::of_configuration(check, &options.invocation, verbose);
+    job::text::report(check, &heading, &block, options, verbose)
 }
 
 /// "as expected in 9 of 9 variants", and its tone.

@@ -3,6 +3,7 @@
 use fencepost_check::{Cell, CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
 use fencepost_document::wording::joined;
 use fencepost_job::{Design, Harm, Job};
+use fencepost_search::Limit;
 use fencepost_trace::capital;
 
 use super::timeline::Timeline;
@@ -147,6 +148,11 @@ fn result(check: &CheckResult, answer: &JobAnswer) -> String {
     });
     let open = joined(open.map(|row| row.name().to_owned()).collect(), "and");
     let gap = match check.cut_off() {
+        Some(limit @ Limit::States(_)) => {
+            format!(
+                "The search for {open} was CUT OFF by {limit}. Raise --max-states, or check fewer jobs or workers."
+            )
+        }
         Some(limit) => format!("The search for {open} was CUT OFF by {limit}."),
         None => format!("--verbose also decides {open}."),
     };

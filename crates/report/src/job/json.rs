@@ -2,7 +2,7 @@
 
 use fencepost_check::{CheckResult, JobFix, JobQuestion, PropertyResult};
 use fencepost_job::{Harm, Job, worker_name};
-use fencepost_loader::jobs::NO_FAULT;
+use fencepost_loader::jobs::only_fault;
 use serde_json::{Value, json};
 
 use super::timeline::Timeline;
@@ -16,10 +16,9 @@ fn lines(jobs: &[Job]) -> Vec<String> {
 pub(crate) fn of_check(check: &CheckResult) -> Option<Value> {
     let (design, answer) = design_and_answer(check)?;
     let rows = answer.rows.iter().enumerate().map(|(index, row)| {
-        let words = Vec::from_iter(row.faults.iter().map(|fault| fault.word())).join(",");
         json!({
             "fault": table::label(design, row),
-            "only_fault": if words.is_empty() { NO_FAULT } else { &words },
+            "only_fault": only_fault(&row.faults),
             "harms": Vec::from_iter(row.violations.iter().map(PropertyResult::name)),
             "undecided": row.is_undecided,
             "as_it_is": table::words(row),

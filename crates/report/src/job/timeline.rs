@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use fencepost_check::PropertyResult;
+use fencepost_check::verdict::story::{story, transition};
 use fencepost_document::wording::counted;
-use fencepost_job::{Harm, Line, LineKind, Story, Transition, Translation, worker_name};
-use fencepost_semantics::interpreter::Event;
+use fencepost_job::{Harm, Line, LineKind, Story, Translation, worker_name};
 use fencepost_trace::escape::markup;
 use fencepost_trace::svg::recorded::{Kind, Step};
 use fencepost_trace::{Trace, capital};
@@ -23,19 +23,16 @@ pub struct Timeline {
 impl Timeline {
     /// `None` unless the row has jobs and a counterexample.
     pub(crate) fn of(row: &PropertyResult) -> Option<Timeline> {
-        let translation = row.model().jobs.as_deref()?;
-        Timeline::of_path(translation, &row.trace()?, row.name())
+        Some(Timeline {
+            story: row.story()?.clone(),
+            harm: Harm::named(row.name())?,
+        })
     }
 
     /// The steps up to the violation of this property, which the trace must monitor.
     pub fn of_path(translation: &Translation, trace: &Trace, property: &str) -> Option<Timeline> {
-        let end = trace
-            .steps
-            .iter()
-            .position(|step| !step.violated.is_empty())?;
-        let path = (0..=end).filter_map(|position| transition(trace, position));
         let harm = Harm::named(property)?;
-        let story = translation.story(path, harm)?;
+        let story = story(translation, trace, harm)?;
         Some(Timeline { story, harm })
     }
 
@@ -193,26 +190,6 @@ impl Timeline {
         let harm = Step::new(Kind::Violation, self.story.finding.words.to_owned());
         self.story.lines.iter().map(of_line).chain([harm]).collect()
     }
-}
-
-/// `None` for a tick.
-fn transition(trace: &Trace, position: usize) -> Option<Transition<'_>> {
-    let service = trace.program().services.first()?;
-    let (name, instance) = match &trace.steps.get(position)?.event {
-        Event::Serve { instance, .. } => (
-            service.acts[usize::from(instance.number)].given_name()?,
-            instance,
-        ),
-        Event::Fault { instance, .. } => (
-            &*service.faults[usize::from(instance.number)].name,
-            instance,
-        ),
-        _ => return None,
-    };
-    Some(Transition {
-        name,
-        binders: &instance.bound,
-    })
 }
 
 /// One step of a trace in the user's words, if the model has jobs.

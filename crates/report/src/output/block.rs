@@ -15,7 +15,7 @@ pub const MEASURED: &str = "MARGIN";
 const WARNING: &str = "Warning";
 const MAX_ROWS: usize = 18;
 /// The position of `Fix` among the fields.
-const FIX: usize = 3;
+const FIX: usize = 2;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
 
@@ -31,8 +31,6 @@ pub struct Block {
     pub label: &'static str,
     pub result: String,
     pub cause: Vec<String>,
-    /// Which faults lose the lock that is named beside jobs.
-    pub lock: Vec<String>,
     /// A checked remedy, a defect's usual repair, or why there is none.
     pub fix: Vec<String>,
     /// What a pass or a fix of jobs requires of the real system.
@@ -41,6 +39,8 @@ pub struct Block {
     pub questions: Vec<String>,
     /// What the counterexample's schedule does with the fix, or in another variant.
     pub replay: Vec<String>,
+    /// Which faults lose the lock that is named beside jobs.
+    pub lock: Vec<String>,
     pub warnings: Vec<String>,
     /// What the result covers, the most important first.
     pub scope: Vec<String>,
@@ -80,11 +80,11 @@ impl Block {
         [
             (self.label, std::slice::from_ref(&self.result)),
             ("Cause", &self.cause),
-            ("Lock", &self.lock),
             ("Fix", &self.fix),
             ("Needs", &self.needs),
             ("Or", &self.questions),
             ("Replay", &self.replay),
+            ("Lock", &self.lock),
             (WARNING, &self.warnings),
             ("Scope", &self.scope),
         ]

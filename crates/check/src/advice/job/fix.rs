@@ -10,17 +10,13 @@ use std::collections::{HashSet, VecDeque};
 use fencepost_job::{Design, Edit, Fault, Harm, Job};
 use fencepost_semantics::property::PropertyId;
 
-use crate::table::job::answer::{Finding, JobAnswer, JobFix};
+use crate::table::job::answer::{JobAnswer, JobFix};
 use crate::table::job::assessor::Assessor;
-use crate::verdict::result::CheckResult;
 
-const MAX_EDITS: usize = 4;
-
-/// A job with more steps takes longer to search than to load, if it is retried.
-const LARGE_JOB: usize = 6;
+const MAX_EDITS: usize = 8;
 
 /// Those of one search.
-const MAX_CANDIDATES: usize = 20;
+const MAX_CANDIDATES: usize = 200;
 
 struct Search<'a, 'b> {
     assessor: &'a mut Assessor<'b>,
@@ -42,42 +38,37 @@ enum Judgement {
     Undecided,
 }
 
-pub(super) fn search(
-    answer: &mut JobAnswer,
-    check: &CheckResult,
-    own: &Design,
-    assessor: &mut Assessor<'_>,
-) {
-    let design = Design {
-        faults: Fault::possible(&own.jobs),
-        ..own.clone()
-    };
-    let is_present = |harm: &Harm| matches!(assessor.assess(&design, *harm), Finding::Present(_));
+pub(super) fn search(answer: &mut JobAnswer, own: &Design, assessor: &mut Assessor<'_>) {
+    let (design, check) = (own.with_faults(&Fault::possible(&own.jobs)), assessor.check);
+    let is_present = |harm: &Harm| assessor.has(&design, *harm) == Some(true);
     let (mut present, absent): (Vec<_>, Vec<_>) = Harm::ALL.into_iter().partition(is_present);
     // A harm that the user tolerates, or whose faults are turned off, may stay. But no edit may add one.
     present.retain(|harm| {
         check.plan.requires(PropertyId::Named(harm.name()))
-            && !matches!(assessor.assess(own, *harm), Finding::Absent)
+            && assessor.has(own, *harm) != Some(false)
     });
+    // Few edits bear on the cache and most fail, so the search learns that before it tries the others.
+    let mut forbidden = [&present[..], &absent].concat();
+    forbidden[..present.len()].sort_by_key(|harm| *harm != Harm::StaleCache);
     let mut search = Search {
         assessor,
         design,
-        forbidden: [&present[..], &absent].concat(),
+        forbidden,
         // The tokens of a real lock may not increase.
         excluded: Vec::from_iter(check.plan.named_lock.as_ref().map(|_| Edit::AddToken)),
         is_stopped: false,
         unchecked: None,
     };
-    let starts = search.starts(&present);
-    answer.fix = starts
-        .into_iter()
-        .find_map(|start| search.best_edits(start, false));
+    answer.fix = search.first_fix(None);
     if answer.fix.is_none() {
         answer.unchecked = search.unchecked.take();
     }
     if answer.fix.is_none() && !search.is_stopped {
-        let mut partial = (present.iter().rev())
-            .filter_map(|harm| search.best_edits(search.unchanged(Some(*harm)), false));
+        let mut partial = present.iter().rev().filter_map(|harm| match harm {
+            // It has ended the search for a whole fix before any other edit was tried.
+            Harm::StaleCache => search.first_fix(Some(*harm)),
+            _ => search.best_edits(search.unchanged(Some(*harm)), false),
+        });
         answer.fix = partial.find(|fix| !fix.edits.is_empty());
     }
     if (answer.fix.as_ref())
@@ -102,26 +93,23 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Where the search for a whole fix begins, the best first. A step outside the lock is mended even if other edits
+    fn first_fix(&mut self, remaining: Option<Harm>) -> Option<JobFix> {
+        let starts = self.starts(remaining);
+        starts
+            .into_iter()
+            .find_map(|start| self.best_edits(start, false))
+    }
+
+    /// Where a search begins, the best first. A step outside the lock is mended even if other edits
     /// would hide it, and an outbox is the last resort, since it adds a job.
-    fn starts(&mut self, present: &[Harm]) -> Vec<JobFix> {
-        let own = self.unchanged(None);
+    fn starts(&mut self, remaining: Option<Harm>) -> Vec<JobFix> {
+        let own = self.unchanged(remaining);
         let extensions = self.edited(&own, &[Edit::ExtendLock]);
-        let mut outboxes = self.edited(&own, &[Edit::Outbox, Edit::OutboxBeforeCall]);
-        outboxes.retain(|_| !present.contains(&Harm::StaleCache));
+        let outboxes = self.edited(&own, &[Edit::Outbox, Edit::OutboxBeforeCall]);
         let mut faultless_harms = |jobs: &[Job]| {
-            let design = Design {
-                jobs: jobs.to_vec(),
-                faults: Vec::new(),
-                ..self.design.clone()
-            };
-            let findings = self
-                .forbidden
-                .iter()
-                .map(|harm| self.assessor.assess(&design, *harm));
-            findings
-                .filter(|finding| !matches!(finding, Finding::Absent))
-                .count()
+            let design = self.design.with_jobs(jobs).with_faults(&[]);
+            let may_have = |harm: &&Harm| self.assessor.has(&design, **harm) != Some(false);
+            self.forbidden.iter().filter(may_have).count()
         };
         let before = faultless_harms(&own.jobs);
         let extended = extensions
@@ -147,11 +135,9 @@ impl Search<'_, '_> {
                 next.retain(|candidate| seen.insert(candidate.jobs.clone()));
             }
             let candidate = next.pop_front()?;
-            let design = Design {
-                jobs: candidate.jobs.clone(),
-                ..self.design.clone()
-            };
+            let design = self.design.with_jobs(&candidate.jobs);
             match self.judge(&design, remaining) {
+                Judgement::Safe if design.omits_more_than(&self.design) => {}
                 Judgement::Safe if may_trade || !self.is_worse(&design, remaining) => {
                     return Some(candidate);
                 }
@@ -189,22 +175,23 @@ impl Search<'_, '_> {
     }
 
     fn judge(&mut self, design: &Design, remaining: Option<Harm>) -> Judgement {
-        // Most candidates have a harm that one crash shows, in a fraction of the states that the proof for another takes.
-        let is_large = design
-            .jobs
-            .iter()
-            .any(|job| job.trigger.retries() && job.steps.len() > LARGE_JOB);
-        let first = is_large.then_some(&[Fault::LostLock, Fault::Crash][..]);
-        for faults in first.into_iter().chain([&design.faults[..]]) {
+        // Most candidates have a harm with two workers, which takes a fraction of the states that a proof for more does.
+        for workers in [2, design.workers] {
+            let design = Design {
+                workers,
+                ..design.clone()
+            };
+            let faultless = design.with_faults(&[]);
             for &harm in &self.forbidden {
-                let mut design = design.clone();
-                design
-                    .faults
-                    .retain(|fault| faults.contains(fault) && remaining != Some(harm));
-                match self.assessor.assess(&design, harm) {
-                    Finding::Absent => {}
-                    Finding::Present(_) => return Judgement::Harmful(harm),
-                    Finding::Undecided => return Judgement::Undecided,
+                let design = if remaining == Some(harm) {
+                    &faultless
+                } else {
+                    &design
+                };
+                match self.assessor.has(design, harm) {
+                    Some(false) => {}
+                    Some(true) => return Judgement::Harmful(harm),
+                    None => return Judgement::Undecided,
                 }
             }
         }
@@ -215,14 +202,13 @@ impl Search<'_, '_> {
     fn is_worse(&mut self, design: &Design, remaining: Option<Harm>) -> bool {
         let may_stay = |harm: &Harm| remaining == Some(*harm) || !self.forbidden.contains(harm);
         let harms = Vec::from_iter(Harm::ALL.into_iter().filter(may_stay));
-        let before = self.assessor.table(&self.design, &harms);
-        let after = self.assessor.table(design, &harms);
-        before.iter().zip(&after).any(|(before, after)| {
-            after.is_undecided
-                || after
-                    .violations
-                    .iter()
-                    .any(|violation| !before.has(violation.name()))
+        let mut rows = design.rows().into_iter().chain([design.faults.clone()]);
+        rows.any(|faults| {
+            let [before, after] = [&self.design, design].map(|own| own.with_faults(&faults));
+            harms.iter().any(|harm| {
+                self.assessor.has(&before, *harm) != Some(true)
+                    && self.assessor.has(&after, *harm) != Some(false)
+            })
         })
     }
 }

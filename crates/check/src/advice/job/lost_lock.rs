@@ -12,6 +12,7 @@ use crate::table::job::answer::LostLock;
 use crate::table::job::named_lock::lock_row;
 use crate::table::storage::answer::{Cell, StorageRow};
 use crate::table::storage::cells::Cells;
+use crate::verdict::result::CheckResult;
 
 /// The other rows concern the storage, or a holder that no longer runs.
 const FAULTS: [SingleFault; 3] = [
@@ -20,11 +21,8 @@ const FAULTS: [SingleFault; 3] = [
     SingleFault::Restart,
 ];
 
-/// `plan` has the storage `sql`, without a rule.
-pub(super) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
-    let row = |fault| -> Task<'_, StorageRow> {
-        Box::new(move |session, base| lock_row(session, base, fault))
-    };
+/// The row without a fault, which the verdict's words depend on. `plan` has the storage `sql`, without a rule.
+pub(super) fn without_fault(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
     let mut lost = LostLock {
         plan: Arc::clone(plan),
         rows: vec![lock_row(session, plan, SingleFault::None)],
@@ -32,8 +30,6 @@ pub(super) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
         repair: Vec::new(),
     };
     let Cell::Violates(harm) = lost.rows[0].as_it_is else {
-        lost.rows
-            .extend(session.side_by_side(plan, FAULTS.map(row).into()));
         return lost;
     };
     let check = session.check_derived(DerivedCheck {
@@ -52,4 +48,20 @@ pub(super) fn of(plan: &Arc<CheckPlan>, session: &mut Session) -> LostLock {
         .lock_and_repair(std::iter::empty())
         .1;
     lost
+}
+
+/// Adds the rows of the faults, if a lock is named beside jobs and holds without any.
+pub fn complete_lock_rows(check: &mut CheckResult, session: &mut Session) {
+    let row = |fault| -> Task<'_, StorageRow> {
+        Box::new(move |session, base| lock_row(session, base, fault))
+    };
+    if let Some(lost) = check
+        .job_answer
+        .as_mut()
+        .and_then(|answer| answer.lock.as_mut())
+        && !matches!(lost.rows[0].as_it_is, Cell::Violates(_))
+    {
+        let rows = session.side_by_side(&lost.plan, FAULTS.map(row).into());
+        lost.rows.extend(rows);
+    }
 }

@@ -1,19 +1,20 @@
 //! What a report on jobs adds to their table: the corrected lines with their column, the restatements, and the faults that lose a named lock.
 
 mod fix;
-mod lost_lock;
+pub(crate) mod lost_lock;
 mod questions;
 
-use fencepost_job::{Design, Harm};
+use fencepost_job::Harm;
+use fencepost_search::meter::Purpose;
 
 use crate::run::session::Session;
 use crate::table::job::answer::JobRow;
 use crate::table::job::assessor::Assessor;
-use crate::table::job::checked_harms;
+use crate::table::job::column;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
-/// For a check with a table of jobs.
+/// For a check with a table of jobs. It leaves out the slow part, the [rows of a named lock](lost_lock::complete_lock_rows).
 pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Session) {
     let has_failed = check.conclusion_without_warnings() == Conclusion::Fails;
     let failures = check.job_failures().into_iter();
@@ -22,19 +23,15 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
         return;
     };
     let design = &jobs.design;
-    let mut assessor = Assessor::new(&check.plan, std::mem::take(&mut answer.findings), session);
     if wants_fix && has_failed {
-        fix::search(&mut answer, check, design, &mut assessor);
-        assessor.renew_limit();
-        answer.questions = questions::search(design, &harms, &mut assessor);
-    }
-    if let Some(fix) = &mut answer.fix {
-        let fixed = Design {
-            jobs: fix.jobs.clone(),
-            ..design.clone()
-        };
-        assessor.renew_limit();
-        fix.rows = assessor.table(&fixed, &checked_harms(check, design));
+        let assessor = &mut Assessor::new(check, design, session);
+        fix::search(&mut answer, design, assessor);
+        assessor.end_part(design, Purpose::Fix);
+        answer.questions = questions::search(design, &harms, assessor);
+        assessor.end_part(design, Purpose::Fix);
+        if let Some(fix) = &mut answer.fix {
+            fix.rows = column::rows(assessor, &design.with_jobs(&fix.jobs));
+        }
     }
     let fixed = answer.fix.as_mut().map(|fix| &mut fix.rows);
     let mut columns = Vec::from_iter([&mut answer.rows].into_iter().chain(fixed));
@@ -43,7 +40,8 @@ pub fn advise_on_jobs(check: &mut CheckResult, wants_fix: bool, session: &mut Se
             column.pop();
         }
     }
-    answer.lock = (check.plan.named_lock.as_ref()).map(|lock| lost_lock::of(lock, session));
+    answer.lock =
+        (check.plan.named_lock.as_ref()).map(|lock| lost_lock::without_fault(lock, session));
     check.job_answer = Some(answer);
 }
 

@@ -4,11 +4,8 @@ use std::cmp::Reverse;
 
 use fencepost_job::{Design, Harm, Restatement};
 
-use crate::table::job::answer::{Finding, JobQuestion};
+use crate::table::job::answer::JobQuestion;
 use crate::table::job::assessor::Assessor;
-
-/// Each takes a search for each harm.
-const MAX_RESTATEMENTS: usize = 8;
 
 pub(super) fn search(
     own: &Design,
@@ -16,16 +13,13 @@ pub(super) fn search(
     assessor: &mut Assessor<'_>,
 ) -> Vec<JobQuestion> {
     let ask = |restatement: Restatement| {
-        let design = Design {
-            jobs: restatement.jobs.clone(),
-            ..own.clone()
-        };
+        let design = own.with_jobs(&restatement.jobs);
         let mut ends = harms.to_vec();
-        ends.retain(|harm| matches!(assessor.assess(&design, *harm), Finding::Absent));
-        (!ends.is_empty()).then_some(JobQuestion { restatement, ends })
+        ends.retain(|harm| assessor.has(&design, *harm) == Some(false));
+        let is_useful = !ends.is_empty() && !design.omits_more_than(own);
+        is_useful.then_some(JobQuestion { restatement, ends })
     };
-    let all = Restatement::all(&own.jobs).into_iter();
-    let mut questions = Vec::from_iter(all.take(MAX_RESTATEMENTS).filter_map(ask));
+    let mut questions = Vec::from_iter(Restatement::all(&own.jobs).into_iter().filter_map(ask));
     questions.sort_by_key(|question| Reverse(question.ends.len()));
     questions
 }

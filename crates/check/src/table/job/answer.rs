@@ -1,19 +1,17 @@
 //! [`JobAnswer`]: the table, the fix and the named lock of a check of jobs.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
-use fencepost_job::{Design, Edit, Fault, Harm, Job, Restatement};
+use fencepost_job::{Edit, Fault, Harm, Job, Restatement};
 use fencepost_loader::Override;
 
 use crate::plan::check_plan::CheckPlan;
 use crate::table::storage::answer::StorageRow;
-use crate::verdict::assessment::Assessment;
 use crate::verdict::property_result::PropertyResult;
 
 #[derive(Debug, Default)]
 pub struct JobAnswer {
-    /// Those of [`Design::rows`], and all faults together if that adds a harm here or with the fix.
+    /// Those of [`Design::rows`](fencepost_job::Design::rows), and all faults together if that adds a harm here or with the fix.
     pub rows: Vec<JobRow>,
     /// It ends every harm, or else as much as an edit can.
     pub fix: Option<JobFix>,
@@ -24,28 +22,6 @@ pub struct JobAnswer {
     /// Those that end the most harms come first.
     pub questions: Vec<JobQuestion>,
     pub lock: Option<LostLock>,
-    /// What the rows were made from. The search for a fix begins with it.
-    pub(crate) findings: Findings,
-}
-
-pub(crate) type Findings = HashMap<(Design, Harm), Finding>;
-
-/// Whether a design has a harm.
-#[derive(Clone, Debug)]
-pub(crate) enum Finding {
-    Absent,
-    Present(Box<PropertyResult>),
-    Undecided,
-}
-
-impl Finding {
-    pub(super) fn of(row: &PropertyResult) -> Finding {
-        match Assessment::of(row, false) {
-            Assessment::Holds => Finding::Absent,
-            Assessment::Violated => Finding::Present(Box::new(row.clone())),
-            _ => Finding::Undecided,
-        }
-    }
 }
 
 #[derive(Clone, Debug)]

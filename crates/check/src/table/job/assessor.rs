@@ -1,161 +1,99 @@
-//! [`Assessor`]: whether some design has some harm. It loads each design once, and searches for each harm once.
+//! [`Assessor`]: whether some design has some harm. It searches the steps, and each question once.
 
 use std::collections::HashMap;
 
-use fencepost_job::{Design, Fault, Harm, Job};
-use fencepost_loader::jobs::{self, NO_FAULT};
-use fencepost_loader::{CLIENT_COUNT, SingleFault, origin};
+use fencepost_job::{Decision, Design, Harm, Search};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
-use super::answer::{Finding, Findings, JobRow};
-use crate::derived::DerivedCheck;
-use crate::derived::limits::StateLimit;
-use crate::plan::check_plan::CheckPlan;
+use crate::run::budget::limited;
+use crate::run::jobs::Searches;
 use crate::run::session::Session;
+use crate::verdict::assessment::Assessment;
+use crate::verdict::result::CheckResult;
 
-/// The states of all searches for the table, and again of those for the fix. They take a few seconds.
-const MAX_STATES: usize = 6_000_000;
-
-/// The setting that turns all other faults off.
-pub(super) fn only_fault(faults: &[Fault]) -> String {
-    let words = Vec::from_iter(faults.iter().map(|fault| fault.word())).join(",");
-    let value = if words.is_empty() { NO_FAULT } else { &words };
-    format!("{}={value}", SingleFault::KEY)
-}
+/// The states of all searches for one part of the report, such as the table or the fix. They take a second or two.
+const MAX_STATES: usize = 3_000_000;
 
 pub(crate) struct Assessor<'a> {
-    base: &'a CheckPlan,
-    session: &'a mut Session,
-    plans: HashMap<Design, CheckPlan>,
-    pub findings: Findings,
-    limit: StateLimit,
+    pub check: &'a CheckResult,
+    pub session: &'a mut Session,
+    known: HashMap<Design, Known>,
+    searches: Searches,
+}
+
+struct Known {
+    search: Search,
+    decisions: HashMap<Harm, Decision>,
+}
+
+impl Known {
+    fn new(design: &Design) -> Known {
+        Known {
+            search: Search::new(design),
+            decisions: HashMap::new(),
+        }
+    }
 }
 
 impl<'a> Assessor<'a> {
+    /// It knows the verdicts of the check, which is of this design.
     pub(crate) fn new(
-        base: &'a CheckPlan,
-        findings: Findings,
+        check: &'a CheckResult,
+        design: &Design,
         session: &'a mut Session,
     ) -> Assessor<'a> {
+        let mut own = Known::new(design);
+        own.decisions.extend(check.rows().filter_map(|row| {
+            let decision = match Assessment::of(row, false) {
+                Assessment::Holds => Decision::Absent,
+                Assessment::Violated => Decision::Present {
+                    fewest_workers: design.workers,
+                },
+                _ => return None,
+            };
+            Some((Harm::named(row.name())?, decision))
+        }));
         Assessor {
-            base,
+            check,
+            known: HashMap::from([(design.clone(), own)]),
+            searches: Assessor::searches(design, session),
             session,
-            plans: HashMap::new(),
-            findings,
-            limit: StateLimit {
-                states: MAX_STATES,
-                is_total: true,
-                ..StateLimit::default()
-            },
         }
     }
 
-    pub(crate) fn renew_limit(&mut self) {
-        self.limit.states = MAX_STATES;
+    fn searches(design: &Design, session: &Session) -> Searches {
+        Searches::new(limited(
+            session.budget.limits(),
+            MAX_STATES / design.workers,
+        ))
     }
 
-    pub(crate) fn assess(&mut self, design: &Design, harm: Harm) -> Finding {
-        if harm.why_inapplicable(&design.jobs).is_some() {
-            return Finding::Absent;
+    /// Lists the searches so far, and gives the next ones a limit of their own.
+    pub(crate) fn end_part(&mut self, design: &Design, purpose: Purpose) {
+        let ended = std::mem::replace(&mut self.searches, Assessor::searches(design, self.session));
+        let harms = design.harms().map(|harm| PropertyId::Named(harm.name()));
+        if ended.visited.states > 0 {
+            ended.list(&self.check.plan.meter.part(Some(purpose)), harms.collect());
         }
-        let key = (design.clone(), harm);
-        if let Some(finding) = self.findings.get(&key) {
-            return finding.clone();
-        }
-        // A further worker need not start, so a harm with fewer is found far sooner.
-        let fewer = (design.workers > 2).then(|| Design {
-            workers: 2,
-            ..design.clone()
-        });
-        let finding = match fewer.map(|fewer| self.assess(&fewer, harm)) {
-            Some(present @ Finding::Present(_)) => present,
-            _ => self.search(design, harm).unwrap_or(Finding::Undecided),
-        };
-        self.findings.insert(key, finding.clone());
-        finding
     }
 
-    fn search(&mut self, design: &Design, harm: Harm) -> Option<Finding> {
-        let base = self.base;
-        let only = only_fault(&design.faults);
-        if !self.plans.contains_key(design) {
-            let lines = Vec::from_iter(design.jobs.iter().map(Job::to_string));
-            let settings = [
-                jobs::option(&lines).argument(),
-                format!("{CLIENT_COUNT}={}", design.workers),
-                only.clone(),
-            ];
-            let plan = match base.with_settings(base.file.as_deref()?, &settings) {
-                Ok(plan) => plan,
-                // The user's lines and keys can forbid an edit. But lines that are accepted must have a valid translation.
-                Err(error) if !error.origin().is_some_and(origin::is_expansion) => return None,
-                Err(error) => panic!(
-                    "the model of {lines:?} does not load: {}",
-                    error.render(false)
-                ),
-            };
-            self.plans.insert(design.clone(), plan);
+    /// `None` if a limit has stopped the search.
+    pub(crate) fn decide(&mut self, design: &Design, harm: Harm) -> Option<Decision> {
+        if !self.known.contains_key(design) {
+            self.known.insert(design.clone(), Known::new(design));
         }
-        let is_own = (base.model.jobs.as_ref()).is_some_and(|own| own.design.jobs == design.jobs);
-        let check = self.session.check_derived(DerivedCheck {
-            plan: CheckPlan {
-                properties: vec![PropertyId::Named(harm.name())],
-                ..self.plans[design].clone()
-            },
-            decisive: Vec::new(),
-            purpose: if is_own {
-                Purpose::Fault(only)
-            } else {
-                Purpose::Fix
-            },
-            limit: &mut self.limit,
-        });
-        check.ok()?.rows().next().map(Finding::of)
+        let Known { search, decisions } = self.known.get_mut(design)?;
+        // Like a derived check, it takes nothing that a later verdict may need.
+        if !decisions.contains_key(&harm) && !self.session.budget.is_reserved() {
+            let decision = self.searches.decide(search, harm, self.session.cluster());
+            decisions.insert(harm, decision.ok()?.ok()?);
+        }
+        decisions.get(&harm).copied()
     }
 
-    /// The [rows](Design::rows) of the design, and one for all faults together.
-    ///
-    /// More faults only add executions. So a harm without any fault is in every row, and one that all faults together
-    /// cannot do is in none.
-    pub(crate) fn table(&mut self, design: &Design, harms: &[Harm]) -> Vec<JobRow> {
-        let with = |faults: &[_]| Design {
-            faults: faults.to_vec(),
-            ..design.clone()
-        };
-        let mut row = |faults: &[_]| {
-            let mut row = JobRow {
-                faults: faults.to_vec(),
-                violations: Vec::new(),
-                is_undecided: false,
-            };
-            for &harm in harms {
-                if matches!(self.assess(design, harm), Finding::Absent) {
-                    continue;
-                }
-                let finding = match self.assess(&with(&[]), harm) {
-                    present @ Finding::Present(_) => present,
-                    _ => self.assess(&with(faults), harm),
-                };
-                match finding {
-                    Finding::Absent => {}
-                    Finding::Present(violation) => row.violations.push(*violation),
-                    Finding::Undecided => row.is_undecided = true,
-                }
-            }
-            row
-        };
-        let mut rows = Vec::from_iter(design.rows().iter().map(|faults| row(faults)));
-        if design.faults.len() > 1 {
-            let mut together = row(&design.faults);
-            // A limit can hide a harm here that a single fault has shown.
-            for violation in rows.iter().flat_map(|row| &row.violations) {
-                if !together.has(violation.name()) {
-                    together.violations.push(violation.clone());
-                }
-            }
-            rows.push(together);
-        }
-        rows
+    /// `None` if a limit has stopped the search.
+    pub(crate) fn has(&mut self, design: &Design, harm: Harm) -> Option<bool> {
+        Some(self.decide(design, harm)? != Decision::Absent)
     }
 }

@@ -4,14 +4,13 @@
 
 pub(crate) mod answer;
 pub(crate) mod assessor;
+pub(crate) mod column;
 pub(crate) mod named_lock;
-
-use fencepost_job::{Design, Harm};
 
 use crate::plan::check_plan::Extent;
 use crate::run::session::Session;
-use crate::verdict::result::{CheckResult, PropertyResult};
-use answer::{Finding, JobAnswer};
+use crate::verdict::result::CheckResult;
+use answer::JobAnswer;
 use assessor::Assessor;
 
 /// Gives one configuration with jobs its table. It also moves the harm of the earliest row to the front.
@@ -25,22 +24,11 @@ pub(crate) fn decide_jobs(check: &mut CheckResult, session: &mut Session) {
     else {
         return;
     };
-    let finding =
-        |row: &PropertyResult| Some(((design.clone(), Harm::named(row.name())?), Finding::of(row)));
-    let mut assessor = Assessor::new(plan, check.rows().filter_map(finding).collect(), session);
-    let rows = assessor.table(design, &checked_harms(check, design));
-    let findings = assessor.findings;
+    let rows = column::rows(&mut Assessor::new(check, design, session), design);
     let first_row = |name| rows.iter().position(|row| row.has(name));
     (check.properties).sort_by_cached_key(|id, _| first_row(id.name()).unwrap_or(usize::MAX));
     check.job_answer = Some(JobAnswer {
         rows,
-        findings,
         ..JobAnswer::default()
     });
-}
-
-/// The harms of the design on which the check has a verdict.
-pub(crate) fn checked_harms(check: &CheckResult, design: &Design) -> Vec<Harm> {
-    let is_checked = |harm: &Harm| check.rows().any(|row| row.name() == harm.name());
-    design.harms().filter(is_checked).collect()
 }

@@ -6,7 +6,7 @@ use fencepost_job::Fault;
 use fencepost_loader::SingleFault;
 use fencepost_semantics::property::Property;
 
-use super::assessor::only_fault;
+use super::column;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::{SearchError, Session};
 use crate::table::storage::answer::{Cell, StorageRow};
@@ -41,7 +41,7 @@ pub(crate) fn require_lost_lock(
     {
         return Ok(());
     }
-    let setting = only_fault(&[&[Fault::LostLock], &faults[..]].concat());
+    let setting = column::setting(&[&[Fault::LostLock], &faults[..]].concat());
     let CheckPlan {
         mut model,
         overrides,

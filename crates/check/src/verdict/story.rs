@@ -1,0 +1,50 @@
+//! Reads a trace of the translation of jobs in the user's steps.
+
+use fencepost_job::{Harm, Story, Transition, Translation};
+use fencepost_semantics::interpreter::Event;
+use fencepost_trace::Trace;
+
+use crate::verdict::property_result::PropertyResult;
+
+impl PropertyResult {
+    /// `None` unless it has jobs and a counterexample. Only the first call replays that.
+    pub fn story(&self) -> Option<&Story> {
+        let replay = || {
+            story(
+                self.model().jobs.as_deref()?,
+                &self.trace()?,
+                Harm::named(self.name())?,
+            )
+        };
+        self.search.story.get_or_init(replay).as_ref()
+    }
+}
+
+/// The steps up to the harm, which the trace must monitor.
+pub fn story(translation: &Translation, trace: &Trace, harm: Harm) -> Option<Story> {
+    let end = (trace.steps.iter()).position(|step| !step.violated.is_empty())?;
+    translation.story(
+        (0..=end).filter_map(|position| transition(trace, position)),
+        harm,
+    )
+}
+
+/// `None` for a tick.
+pub fn transition(trace: &Trace, position: usize) -> Option<Transition<'_>> {
+    let service = trace.program().services.first()?;
+    let (name, instance) = match &trace.steps.get(position)?.event {
+        Event::Serve { instance, .. } => (
+            service.acts[usize::from(instance.number)].given_name()?,
+            instance,
+        ),
+        Event::Fault { instance, .. } => (
+            &*service.faults[usize::from(instance.number)].name,
+            instance,
+        ),
+        _ => return None,
+    };
+    Some(Transition {
+        name,
+        binders: &instance.bound,
+    })
+}
