@@ -36,6 +36,11 @@ impl Expr {
             && self.operands().into_iter().any(exposes_timer)
     }
 
+    /// Whether it takes more from a timer than whether that runs. Its subexpressions do not count.
+    pub(crate) fn takes_timer(&self) -> bool {
+        !matches!(self, Expr::IsRunning(_)) && self.operands().into_iter().any(is_timer_read)
+    }
+
     /// Whether it is `left of` a timer, and not of a lease.
     pub(crate) fn is_rest_of_timer(&self) -> bool {
         matches!(self, Expr::LeftOf(place) if has_timer(&place.ty))

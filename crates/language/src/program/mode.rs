@@ -9,7 +9,7 @@ use super::ClassId;
 pub struct SearchMode {
     /// Whether a thread can take several steps in one tick. See [`without_lockstep`](super::Program::without_lockstep).
     pub has_fast_steps: bool,
-    /// Whether a tick may pass while a handler is ready. See [`at_any_pace`](super::Program::at_any_pace).
+    /// Whether time may pass while a handler is ready. See [`at_any_pace`](super::Program::at_any_pace).
     pub has_slow_handlers: bool,
     /// See [`with_kept_grants`](super::Program::with_kept_grants).
     pub keeps_grants: bool,

@@ -7,6 +7,7 @@ pub mod instants;
 mod links;
 pub mod notifications;
 mod pace;
+pub mod real_time;
 pub(crate) mod rewrite;
 pub mod untimed;
 mod versions;

@@ -13,7 +13,7 @@ use crate::program::{
 /// The result of [`Program::without_timing`].
 #[derive(Debug)]
 pub struct Untimed {
-    /// In a timed program, the caller must ignore the deadlines of handlers.
+    /// Its threads and handlers run at any pace.
     pub program: Program,
     /// The threads that never run in it, and the operations that they call.
     pub omitted: BTreeSet<CodeId>,

@@ -1,10 +1,12 @@
 //! The searches that may decide a property more cheaply than a large search, which is suspended for them.
 //!
 //! - A proof of safety is tried on the [slice without timing](crate::slice), as long as that may make the whole search needless.
+//! - With a long lease or timer, it is also tried [in real time](fencepost_language::program::Program::in_real_time), where the length costs nothing.
 //! - A proof of progress waits for a short search for a loop.
 //!
 //! The large search then continues where it was. A small one is never suspended.
 
+use fencepost_language::transform::real_time::TICK;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::Width;
@@ -18,13 +20,12 @@ pub(super) fn turn(board: &Board, attempt: Attempt) -> Option<Turn> {
         other.width == attempt.width && attempt.asked.iter().any(|id| other.asked.contains(id))
     });
     let sizes = earlier.filter_map(|(_, found)| Some(found.suspended?.states));
-    let states = board
-        .sizes
-        .first_suspension()
-        .max(4 * sizes.max().unwrap_or(0));
-    let open = open(board, attempt);
-    if may_slice_all(board, open) {
-        Some(Turn::of(states))
+    let (last, open) = (sizes.max().unwrap_or(0), open(board, attempt));
+    // The first search decides most models, which then need no conversion.
+    if !board.searches.is_empty() && long_duration(board, open).is_some() {
+        Some(Turn::of(board.sizes.before_zones().max(2 * last)))
+    } else if may_slice_all(board, open) {
+        Some(Turn::of(board.sizes.first_suspension().max(4 * last)))
     } else {
         let has_loop_left = open.iter().any(|id| lacks_loop_search(board, attempt, id));
         has_loop_left.then_some(Turn::of(board.sizes.before_loops()))
@@ -36,11 +37,15 @@ pub(super) fn next(board: &Board) -> Option<Attempt> {
     let last = last_main_search(board)?;
     let (suspended, found) = &board.searches[last];
     let size = found.suspended?;
-    let mut since = board.searches[last + 1..].iter();
-    let has_had_turn = since.any(|(_, found)| found.suspended.is_some());
-    let slice = (!has_had_turn).then(|| on_slice(board, *suspended, size));
+    let has_turn = |width| {
+        let mut since = board.searches[last + 1..].iter();
+        !since.any(|(attempt, found)| attempt.width == width && found.suspended.is_some())
+    };
     let has_waited = size.states > board.sizes.before_loops();
-    (slice.flatten()).or_else(|| has_waited.then(|| for_loop(board, *suspended))?)
+    let on_slice = has_turn(Width::WithoutTiming).then(|| on_slice(board, *suspended, size));
+    (on_slice.flatten())
+        .or_else(|| has_turn(Width::RealTime).then(|| in_real_time(board, *suspended, size))?)
+        .or_else(|| has_waited.then(|| for_loop(board, *suspended))?)
 }
 
 /// The properties with which an attempt continues the suspended search. They include those that an alternative has
@@ -63,13 +68,37 @@ pub(super) fn is_loop_search(board: &Board, attempt: Attempt) -> bool {
 /// The position of the last search that was no alternative.
 fn last_main_search(board: &Board) -> Option<usize> {
     board.searches.iter().rposition(|(attempt, _)| {
-        attempt.width != Width::WithoutTiming && attempt.aim != Aim::Counterexample
+        !attempt.width.is_alternative() && attempt.aim != Aim::Counterexample
     })
 }
 
 fn may_slice_all(board: &Board, open: CheckSet) -> bool {
     let may_slice = |id| !board.rows[&id].needs_timing && board.programs.may_slice(id);
     !open.is_empty() && open.iter().all(may_slice)
+}
+
+/// The ticks of the longest duration, if that is long and the program in real time may prove all these properties.
+fn long_duration(board: &Board, open: CheckSet) -> Option<usize> {
+    let may_prove =
+        |id: CheckId| !board.rows[&id].needs_ticks && !id.is_liveness() && !id.is_user();
+    (!open.is_empty() && open.iter().all(may_prove)).then_some(())?;
+    let timing = board.programs.real_time()?.timing.as_ref()?;
+    let ticks = usize::try_from(timing.longest_stated / TICK).ok()?;
+    (ticks >= board.sizes.long_duration()).then_some(ticks)
+}
+
+/// Each state of the frontier has about as many ticks to go as the longest duration. The zones get the time of that many states.
+fn in_real_time(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
+    let asked = open(board, suspended);
+    let states = size.frontier.saturating_mul(long_duration(board, asked)?);
+    Some(Attempt {
+        aim: Aim::Shortcut,
+        width: Width::RealTime,
+        asked,
+        states: None,
+        turn: Some(Turn::of(board.sizes.zones_against(states)?)),
+        builds_lassos: false,
+    })
 }
 
 fn open(board: &Board, attempt: Attempt) -> CheckSet {
@@ -79,12 +108,14 @@ fn open(board: &Board, attempt: Attempt) -> CheckSet {
 /// Each monitor has its own search, because the slice is small enough that their product would dominate.
 fn on_slice(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
     let (slice, asked) = (board.programs.slice()?, open(board, suspended));
+    // The slice has long leases too, so it gets no more than its share while zones may do without them.
+    let most = long_duration(board, asked).map_or(usize::MAX, |_| size.states / 4);
     may_slice_all(board, asked).then(|| Attempt {
         aim: Aim::Shortcut,
         width: Width::WithoutTiming,
         asked: groups::with_one_monitor(&slice.program, asked),
         states: None,
-        turn: Some(Turn::against(size)),
+        turn: Some(Turn::against(size).at_most(most)),
         builds_lassos: false,
     })
 }

@@ -30,6 +30,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
+use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::pauses;
@@ -69,14 +70,21 @@ pub(super) enum Width {
     WithoutTimeouts,
     /// Reduced for safety.
     WithoutPauses,
-    /// The [slice](crate::slice), which only an alternative search has.
+    /// The [slice](crate::slice).
     WithoutTiming,
+    /// [In real time](Program::in_real_time). It and the slice do not include each other.
+    RealTime,
 }
 
 impl Width {
     /// Whether all of its executions are the model's.
     pub(super) fn can_refute(self) -> bool {
         self <= Width::Model
+    }
+
+    /// Whether only an [alternative](super::alternatives) to a large search has it.
+    pub(super) fn is_alternative(self) -> bool {
+        self >= Width::WithoutTiming
     }
 }
 
@@ -89,6 +97,8 @@ pub(super) struct Approximations {
     reduced: CheckSet,
     /// It is made on demand, because most checks are too small for it.
     slice: OnceCell<Option<Slice>>,
+    /// Likewise.
+    real_time: OnceCell<Option<Arc<Program>>>,
 }
 
 impl Approximations {
@@ -128,14 +138,27 @@ impl Approximations {
             narrowest,
             reduced,
             slice: OnceCell::new(),
+            real_time: OnceCell::new(),
         }
     }
 
     pub(super) fn program(&self, width: Width) -> &Arc<Program> {
-        match (width == Width::WithoutTiming).then(|| self.slice()) {
-            Some(Some(slice)) => &slice.program,
-            _ => &self.programs[&width],
-        }
+        let alternative = match width {
+            Width::WithoutTiming => self.slice().map(|slice| &slice.program),
+            Width::RealTime => self.real_time(),
+            _ => None,
+        };
+        alternative.unwrap_or_else(|| &self.programs[&width])
+    }
+
+    pub(super) fn real_time(&self) -> Option<&Arc<Program>> {
+        let covering = &self.programs[&self.covering];
+        let make = || {
+            only_rules_can_stop_time(covering)
+                .then(|| covering.in_real_time())?
+                .map(Arc::new)
+        };
+        self.real_time.get_or_init(make).as_ref()
     }
 
     pub(super) fn slice(&self) -> Option<&Slice> {

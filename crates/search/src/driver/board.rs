@@ -69,6 +69,8 @@ pub(super) struct Row {
     pub(super) holds_at: Option<Width>,
     /// Whether the slice without timing has failed to prove it.
     pub(super) needs_timing: bool,
+    /// Whether the program in real time has.
+    pub(super) needs_ticks: bool,
 }
 
 pub(super) struct Board<'a> {
@@ -89,6 +91,7 @@ impl<'a> Board<'a> {
             since: 0,
             holds_at: None,
             needs_timing: false,
+            needs_ticks: false,
         };
         Board {
             programs,
@@ -139,8 +142,8 @@ impl<'a> Board<'a> {
         let (attempt, found) = &self.searches[last];
         let (width, is_violated) = (attempt.width, found.violations.contains_key(&id));
         let doubt = found.undecided.get(&id).copied();
-        if width == Width::WithoutTiming {
-            // A cutoff that only the slice meets would weaken the verdict.
+        if width.is_alternative() {
+            // A cutoff that only the alternative meets would weaken the verdict.
             let is_valid = found.cutoffs.is_subset(&self.common.cutoffs);
             if is_valid && holds(found, id) {
                 row.status = Status::Unconfirmed(last);
@@ -148,7 +151,12 @@ impl<'a> Board<'a> {
             // A search that has ended at the violation of another property says nothing about this one.
             let is_open =
                 found.suspended.is_some() || doubt.is_none() && !found.undecided.is_empty();
-            row.needs_timing = !is_valid || !is_open;
+            let has_failed = if width == Width::RealTime {
+                &mut row.needs_ticks
+            } else {
+                &mut row.needs_timing
+            };
+            *has_failed = !is_valid || !is_open;
             return Ok(());
         }
         row.status = if holds(found, id) {
@@ -193,11 +201,12 @@ impl<'a> Board<'a> {
             return Ok(Status::Unconfirmed(proof));
         }
         let (attempt, wider) = &self.searches[proof];
-        let of_slice = wider
+        let of_alternative = wider
             .coverage
             .clone()
-            .filter(|_| attempt.width == Width::WithoutTiming);
-        let of_slice = of_slice.map(|coverage| self.programs.translate(attempt.width, coverage));
+            .filter(|_| attempt.width.is_alternative());
+        let of_alternative =
+            of_alternative.map(|coverage| self.programs.translate(attempt.width, coverage));
         let (model, proved) = (
             self.programs.program(Width::Model),
             CheckSet::from_iter([id]),
@@ -207,7 +216,7 @@ impl<'a> Board<'a> {
                 && real.asked.contains(id)
                 && found.coverage.is_some()
                 && found.vacuity(id).is_none()
-                && (of_slice.iter()).all(|coverage| exercises(model, found, proved, coverage))
+                && (of_alternative.iter()).all(|coverage| exercises(model, found, proved, coverage))
         };
         let is_exercised = wider.vacuity(id).is_some() || self.searches.iter().any(is_witness);
         // Repeated handlers can reach bounds that the model does not.
@@ -260,9 +269,9 @@ impl<'a> Board<'a> {
         };
         // The last, because a timed search for safety may have covered a relaxation.
         let of_model = complete().rfind(|(attempt, _)| attempt.width == Width::Model);
-        // The slice executes more code than the model can.
+        // An alternative executes more code than the model can.
         let of_proof = (proofs.iter().map(|at| &self.searches[*at]))
-            .min_by_key(|(attempt, _)| attempt.width == Width::WithoutTiming);
+            .min_by_key(|(attempt, _)| attempt.width.is_alternative());
         if let Some((attempt, found)) = of_model.or(of_proof) {
             let translate = |coverage| self.programs.translate(attempt.width, coverage);
             all.coverage = found.coverage.clone().map(translate);

@@ -48,7 +48,7 @@ use crate::meter::Purpose;
 use crate::parallel::cluster::on_process_0;
 use crate::plain::Plain;
 use crate::turn::Continuation;
-use crate::zones::Zones;
+use crate::zones::{RealTimeProof, Zones};
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -151,6 +151,7 @@ struct Driver<'a> {
     /// For programs in ticks.
     engine: &'a dyn Engine,
     zones: Zones,
+    real_time: RealTimeProof,
     limits: Limits,
     begin: Instant,
     /// The current program and options, with all asked properties.
@@ -182,6 +183,7 @@ impl<'a> Driver<'a> {
         Driver {
             engine,
             zones,
+            real_time: RealTimeProof::default(),
             limits: limits.begun(),
             begin: Instant::now(),
             task,
@@ -206,7 +208,12 @@ impl<'a> Driver<'a> {
 
     /// Process 0 alone runs an engine that a cluster cannot share.
     fn run_engine(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let engine = self.engine();
+        let is_converted = pass.program.timing.is_some() && self.task.program.timing.is_none();
+        let engine = if is_converted {
+            &self.real_time
+        } else {
+            self.engine()
+        };
         let search = || pass.metered(|pass| engine.search(pass, limits));
         if engine.cluster().is_some() {
             return search();
@@ -358,8 +365,8 @@ impl<'a> Driver<'a> {
         if !alternatives::is_loop_search(board, attempt) {
             pass.continuation = self.continuations.entry(attempt.width).or_default().clone();
         }
-        if attempt.width == Width::WithoutTiming {
-            return self.search_slice(&pass, &limits).map(Some);
+        if attempt.width.is_alternative() {
+            return self.search_alternative(&pass, &limits).map(Some);
         }
         let found = match self.search(&pass, &limits) {
             Ok(found) => found,
@@ -392,8 +399,8 @@ impl<'a> Driver<'a> {
         Ok(Some(found))
     }
 
-    /// An error, a restart or a lack of room in the slice says nothing about the model.
-    fn search_slice(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+    /// An error, a restart or a lack of room in an alternative says nothing about the model.
+    fn search_alternative(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let derives_promises = self.task.derives_promises;
         let found = self.search(pass, limits);
         self.task.derives_promises = derives_promises;
@@ -424,9 +431,10 @@ impl<'a> Driver<'a> {
             Aim::Shortcut | Aim::Proof if strategy.takes_shortcuts => asked,
             _ => CheckSet::EMPTY,
         };
-        pass.urgent = match width {
-            Width::WithoutTiming => (asked, 0),
-            _ => (urgent, board.sizes.cheap_proof()),
+        pass.urgent = if width.is_alternative() {
+            (asked, 0)
+        } else {
+            (urgent, board.sizes.cheap_proof())
         };
         let is_suspected =
             |id: CheckId| id.is_liveness() && board.rows[&id].status == Status::Suspected;
@@ -447,6 +455,7 @@ impl<'a> Driver<'a> {
             _ if board.searches.is_empty() => pass.reason,
             _ if is_continued => "the rest of a suspended search",
             (_, Width::WithoutTiming) => "a proof without timing",
+            (_, Width::RealTime) => "a proof in real time",
             (Aim::Size, _) if !hints.demand.to_exercise.is_empty() => "a search for the work",
             (_, Width::ClockRanges) => "a proof for all clock offsets and partial jumps",
             (_, Width::RepeatedHandlers) => "a proof with repeated handlers",

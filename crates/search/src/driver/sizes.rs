@@ -49,6 +49,22 @@ impl Sizes {
         self.large / 8
     }
 
+    /// With a duration of this many ticks, a large proof is tried in real time.
+    pub(super) fn long_duration(self) -> usize {
+        self.large >> 14
+    }
+
+    /// The search of such a model is first suspended here.
+    pub(super) fn before_zones(self) -> usize {
+        self.first_suspension() / 8
+    }
+
+    /// The zones that are worth trying to save about this many states. `None` if those are too few.
+    pub(super) fn zones_against(self, states: usize) -> Option<usize> {
+        (states >= self.first_suspension())
+            .then(|| states.saturating_mul(1024) / self.first_suspension())
+    }
+
     /// A larger proof of progress waits for a probe that looks for a loop.
     pub(super) fn before_loops(self) -> usize {
         self.large / 2

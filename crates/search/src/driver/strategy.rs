@@ -167,9 +167,9 @@ impl Strategy {
             Status::Unconfirmed(_) if board.awaits_lockstep() => {
                 need(Aim::Proof, Width::Lockstep, None)
             }
-            // The slice can reach code that the model never does, so its proof is given up after a while.
+            // An alternative can reach code that the model never does, so its proof is given up after a while.
             Status::Unconfirmed(proof)
-                if board.searches[proof].0.width != Width::WithoutTiming
+                if !board.searches[proof].0.width.is_alternative()
                     || tried(low) < board.sizes.first_suspension() =>
             {
                 need(

@@ -12,6 +12,7 @@ mod mutated;
 mod omissions;
 mod parallel;
 mod pauses;
+mod real_time;
 mod regressions;
 mod shared_automata;
 mod simulation;

@@ -9,11 +9,13 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{all, whole};
 use fencepost_compiler::{Compiled, Options};
-use fencepost_language::program::{Base, Program};
+use fencepost_language::program::{Base, Program, Ticks};
+use fencepost_language::transform::real_time::TICK;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::{
-    Product, ProductState, State, Value, awaits_lost_call, only_rules_can_stop_time,
+    Event, Product, ProductState, State, TimeEvent, Value, awaits_lost_call,
+    only_rules_can_stop_time,
 };
 use fencepost_semantics::next_state::{NextState, SlotType};
 use fencepost_semantics::property::{CheckId, CheckSet};
@@ -60,6 +62,33 @@ fn interpret(product: Product, most: usize) -> Option<Reachable<ProductState>> {
     let space = InterpretedSpace::new(product);
     let mut all = enumerate(&space, most)?;
     all.cutoffs.extend(space.checked.cutoffs.met());
+    Some(all)
+}
+
+/// The states of a timed program whose events happen only at whole ticks.
+fn interpret_at_ticks(product: &Product, most: usize) -> Option<Reachable<ProductState>> {
+    let mut all = Reachable {
+        states: IndexSet::from([product.initial()]),
+        has_error: false,
+        stops_time: false,
+        cutoffs: BTreeSet::new(),
+    };
+    let mut expanded = 0;
+    while let Some(node) = all.states.get_index(expanded).cloned() {
+        let (mut events, tick) = (product.events(&node), Event::Time(TimeEvent::Delay(TICK)));
+        let may_wait = node.state.allows(&product.world.program, &events, &tick);
+        events.retain(|event| event.duration() == 0);
+        for event in events.iter().chain(may_wait.then_some(&tick)) {
+            match product.told(&node, event) {
+                Ok(step) if step.lagged.is_some() => return None,
+                Ok(step) => _ = all.states.insert(step.node),
+                Err(_) => all.has_error = true,
+            }
+        }
+        (all.states.len() <= most).then_some(())?;
+        expanded += 1;
+    }
+    all.cutoffs.extend(product.cutoffs.met());
     Some(all)
 }
 
@@ -140,7 +169,11 @@ impl Simulation<'_> {
             return Ok(false);
         };
         // The driver discards an abstraction with an error or a cutoff of its own.
-        let wider = interpret(product(self.wider), 4 * most_states()).filter(|wider| {
+        let wider = match self.wider.timing {
+            Some(_) => interpret_at_ticks(&product(self.wider), 4 * most_states()),
+            None => interpret(product(self.wider), 4 * most_states()),
+        };
+        let wider = wider.filter(|wider| {
             !wider.has_error && !wider.stops_time && wider.cutoffs.is_subset(&real.cutoffs)
         });
         let Some(wider) = wider else {
@@ -160,7 +193,7 @@ impl Simulation<'_> {
 
     fn observe(&self, product: &Product, node: &ProductState) -> Vec<Observed> {
         let (program, state) = (&product.world.program, &node.state);
-        let mut variables = shared_variables(state);
+        let mut variables = shared_variables(program, state);
         let violated = node.violated.iter().map(Some).chain([None]);
         let mut observed =
             Vec::from_iter(violated.map(|id| Observed::Shared(variables.clone(), id)));
@@ -171,11 +204,21 @@ impl Simulation<'_> {
         if product.world.keeps_everything && !is_behind {
             for (client, own) in self.model.clients.iter().zip(&state.clients) {
                 let declared = self.model.kinds[usize::from(client.kind)].state.len();
-                variables.extend(own.state[..declared].iter().map(without_timers));
+                variables.extend(
+                    own.state[..declared]
+                        .iter()
+                        .map(|value| without_timers(value, &|left| left)),
+                );
             }
             let slots = product.monitors().slots().iter().zip(&node.memory);
-            let kept = slots
-                .filter(|(slot, _)| self.has_equal_monitors && slot.meaning == SlotType::Plain);
+            // In real time, a timer keeps what is left of a promise.
+            let is_comparable =
+                |name: &str| self.wider.timing.is_none() || !name.ends_with(": left");
+            let kept = slots.filter(|(slot, _)| {
+                self.has_equal_monitors
+                    && slot.meaning == SlotType::Plain
+                    && is_comparable(&slot.name)
+            });
             observed.push(Observed::Whole(
                 variables,
                 kept.map(|(_, value)| *value).collect(),
@@ -185,17 +228,32 @@ impl Simulation<'_> {
     }
 }
 
-fn shared_variables(state: &State) -> Vec<Value> {
+fn shared_variables(program: &Program, state: &State) -> Vec<Value> {
+    let in_ticks = |left| match program.timing {
+        Some(_) => Ticks::try_from(state.time_left(program, left) / TICK).unwrap(),
+        None => left,
+    };
     let of_services =
         (state.services.iter()).flat_map(|service| service.servers.iter().chain([&service.shared]));
     let variables = of_services.chain(&state.nodes).flatten();
-    variables.map(without_timers).collect()
+    variables
+        .map(|value| without_timers(value, &in_ticks))
+        .collect()
 }
 
 /// Leases keep their time. Counters, ids and instants are renamed together with locals, so only their presence counts.
-fn without_timers(value: &Value) -> Value {
-    let parts = |parts: &[Value]| parts.iter().map(without_timers).collect();
+fn without_timers(value: &Value, in_ticks: &dyn Fn(Ticks) -> Ticks) -> Value {
+    let parts = |parts: &[Value]| {
+        parts
+            .iter()
+            .map(|part| without_timers(part, in_ticks))
+            .collect()
+    };
     match value {
+        &Value::Grant { to, left } => Value::Grant {
+            to,
+            left: left.map(in_ticks),
+        },
         Value::Timer(_) | Value::Counter(_) | Value::Id { .. } | Value::Instant(_) => Value::Data,
         Value::List(members) => Value::List(parts(members)),
         Value::Record(fields) => Value::Record(parts(fields)),
@@ -225,6 +283,37 @@ pub(super) fn compare_slice(text: &str) -> Result<bool, String> {
 #[ignore = "slow"]
 fn the_slice_reaches_every_state() {
     on_random_models([50, 5, 20, 0], compare_slice);
+}
+
+/// Whether the model can be proved in real time, or how that fails to follow it.
+pub(super) fn compare_real_time(text: &str) -> Result<bool, String> {
+    let model = &Steps::Faster.of(&load(text)?);
+    let Some(timed) = model
+        .in_real_time()
+        .filter(|_| only_rules_can_stop_time(model))
+    else {
+        return Ok(false);
+    };
+    let simulation = Simulation {
+        model,
+        wider: &Arc::new(timed),
+        asked: safety(),
+        has_equal_monitors: true,
+    };
+    simulation.check()
+}
+
+#[test]
+#[ignore = "slow"]
+fn real_time_reaches_every_state_in_ticks() {
+    on_random_models([50, 0, 0, 0], |text| {
+        // A model that reads `now` is refused, so a timer takes its place.
+        let text = text
+            .replace("closes: instant", "closes: timer")
+            .replace("closes = now + 3", "start closes for 3")
+            .replace("now >= closes", "closes is over");
+        compare_real_time(&text)
+    });
 }
 
 #[test]

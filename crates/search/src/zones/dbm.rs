@@ -23,8 +23,6 @@ pub(super) struct Window {
 pub(super) enum Kind {
     /// It includes the deadline of a thread's step, which a busy loop lifts.
     Step(ThreadId),
-    /// The deadline of a handler.
-    Handler,
     /// It ends only after its time has been exceeded.
     Response,
     /// It ends before all other events of the same instant.

@@ -34,7 +34,6 @@ impl Automaton {
             Kind::Step(thread) if loops != Loops::None => {
                 self.is_busy(at, thread, self.level(thread, loops))
             }
-            Kind::Handler => self.options.is_relaxed,
             _ => false,
         }
     }

@@ -31,6 +31,7 @@ mod paths;
 mod presentation;
 mod rates;
 mod reach;
+mod real_time;
 mod relaxed;
 mod repetition;
 mod round;
@@ -60,6 +61,7 @@ use fencepost_semantics::property::CheckSet;
 use web_time::Instant;
 
 pub use self::longer_pauses::pause_length;
+pub(crate) use self::real_time::RealTimeProof;
 use self::relaxed::Relaxation;
 use self::round::Round;
 use self::strategy::Strategy;

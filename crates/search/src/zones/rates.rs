@@ -89,7 +89,6 @@ impl Kind {
             // No round of a loop lets time pass at a label that takes none.
             Site::Step(thread) if timer.most > 0 => Kind::Step(thread),
             Site::Wait(thread) | Site::Message(thread) if timer.slack > 0 => Kind::Step(thread),
-            Site::Handler(..) => Kind::Handler,
             Site::Response(_) => Kind::Response,
             site if site.is_half_open() => Kind::HalfOpen,
             _ => Kind::Other,

@@ -55,10 +55,8 @@ impl Relaxed {
     pub(super) fn advance(&mut self, turn: Turn, expected: &[Cutoff]) -> Result<bool, CheckSet> {
         let Relaxed { automaton, reach } = self;
         while !turn.is_over(reach.size()) && !crate::cancel::is_pending() {
-            let Some(at) = reach.next(automaton, &|_, _| true) else {
-                return Ok(true);
-            };
-            let violated = automaton.violated(at);
+            let next = reach.next(automaton, &|_, _| true);
+            let violated = next.map_or(CheckSet::EMPTY, |at| automaton.violated(at));
             if !violated.is_empty() {
                 return Err(violated);
             }
@@ -67,8 +65,14 @@ impl Relaxed {
                 .cutoffs
                 .met()
                 .any(|it| !expected.contains(&it));
-            if is_cut || automaton.inexact_ranks.is_some() || is_error(automaton, at) {
+            if is_cut
+                || automaton.inexact_ranks.is_some()
+                || next.is_some_and(|at| is_error(automaton, at))
+            {
                 return Err(automaton.product.asked);
+            }
+            if next.is_none() {
+                return Ok(true);
             }
         }
         Ok(false)

@@ -53,11 +53,11 @@ pub(super) struct Round<'a> {
 }
 
 /// The code that the searches of an automaton have executed, and the subjects that they have not seen.
-fn observations(automaton: &Automaton, strategy: &Strategy) -> Findings {
+pub(super) fn observations(automaton: &Automaton, symmetric: &Interchangeable) -> Findings {
     let subjects = automaton.product.monitors().subjects();
     Findings {
         coverage: Some(Coverage::of(automaton.program(), &automaton.coverage)),
-        without_subject: subjects.absent(&strategy.symmetric.clients),
+        without_subject: subjects.absent(&symmetric.clients),
         ..Findings::default()
     }
 }
@@ -102,7 +102,7 @@ impl<'a> Round<'a> {
         if self.approximate()?.is_break() {
             // A search without properties is only for its coverage.
             if self.findings.asked.is_empty() {
-                self.record_coverage(observations(&self.automaton, self.strategy));
+                self.record_coverage(observations(&self.automaton, &self.strategy.symmetric));
             }
             return Ok(());
         }
@@ -111,7 +111,7 @@ impl<'a> Round<'a> {
             self.reduce_less();
             return Ok(());
         }
-        self.record_coverage(observations(&self.automaton, self.strategy));
+        self.record_coverage(observations(&self.automaton, &self.strategy.symmetric));
         self.findings.complete(CheckSet::EMPTY);
         Ok(())
     }

@@ -78,8 +78,7 @@ pub(super) struct Options {
     /// Whether a thread takes a step or is paused on the same edge that wakes it up, and a reply that decides nothing
     /// arrives on the edge that sends it.
     pub(super) merges_wakeups: bool,
-    /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, skips empty waits, and
-    /// delivers plain replies before anything else.
+    /// Whether this is the automaton of a relaxation. It skips empty waits, and delivers plain replies before anything else.
     pub(super) is_relaxed: bool,
     /// Whether its executions get short busy waits, more repetitions and round times. That costs too much for paths
     /// that may be spurious.

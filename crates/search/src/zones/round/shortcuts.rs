@@ -105,13 +105,13 @@ impl Round<'_> {
     /// Records the coverage of a complete relaxation. Returns false instead if it is the slice, and the round's own search
     /// has yet to exercise its proofs.
     fn adopt_coverage(&mut self, relaxation: Relaxation, search: &Relaxed) -> bool {
-        let mut wider = observations(&search.automaton, self.strategy);
+        let mut wider = observations(&search.automaton, &self.strategy.symmetric);
         let proved = (search.automaton.product.asked).filter(|id| wider.vacuity(id).is_none());
         if relaxation == Relaxation::Untimed
             && let (Some(slice), Some(coverage)) = (self.slice(), &mut wider.coverage)
         {
             slice.translate(coverage);
-            let real = observations(&self.automaton, self.strategy);
+            let real = observations(&self.automaton, &self.strategy.symmetric);
             if !exercises(self.automaton.program(), &real, proved, coverage) {
                 return false;
             }

@@ -137,7 +137,9 @@ impl Run<'_> {
         }
         for (id, client) in (0..).zip(&program.clients) {
             for handler in &program.kinds[usize::from(client.kind)].handlers {
-                if self.state.can_handle(program, id, handler.notice) {
+                if !program.mode.has_slow_handlers
+                    && self.state.can_handle(program, id, handler.notice)
+                {
                     let has_stepped = self
                         .output
                         .observations

@@ -1,0 +1,58 @@
+//! [`RealTimeProof`]: the engine for a model in ticks that has been [turned into a timed one](fencepost_language::program::Program::in_real_time).
+
+use std::cell::Cell;
+use std::sync::Arc;
+
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::CheckSet;
+use web_time::Instant;
+
+use super::relaxed::Relaxed;
+use super::round::observations;
+use super::symmetry;
+use crate::cancel::Deadline;
+use crate::engine::{Abort, Engine, Pass};
+use crate::findings::{Findings, Stop, Undecided};
+use crate::limits::Limits;
+use crate::turn::Turn;
+
+/// It only proves safety, and leaves each property undecided that it fails on.
+#[derive(Default)]
+pub(crate) struct RealTimeProof {
+    suspended: Cell<Option<Relaxed>>,
+}
+
+impl Engine for RealTimeProof {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let symmetric = symmetry::interchangeable(&pass.program);
+        let is_same = |Relaxed { automaton, .. }: &Relaxed| {
+            automaton.product.asked == pass.asked
+                && Arc::ptr_eq(&automaton.product.world.program, &pass.program)
+        };
+        let mut search = (self.suspended.take().filter(is_same))
+            .unwrap_or_else(|| Relaxed::new(&pass.program, pass.asked, &symmetric));
+        let turn = pass.turn.unwrap_or(Turn::of(usize::MAX));
+        // The driver compares the cutoffs with those of the model.
+        let advance = || search.advance(turn, &[Cutoff::InFlightBound]);
+        let result = Deadline::new(limits, Instant::now()).run(advance);
+        let mut findings = Findings {
+            asked: pass.asked,
+            cutoffs: search.automaton.product.cutoffs.met().collect(),
+            ..observations(&search.automaton, &symmetric)
+        };
+        findings.statistics.states = search.reach.zones;
+        findings.statistics.transitions = search.reach.taken().count();
+        match result {
+            Ok(Ok(true)) => findings.complete(CheckSet::EMPTY),
+            Ok(Ok(false)) => {
+                findings.suspended = Some(search.reach.size());
+                self.suspended.set(Some(search));
+            }
+            Ok(Err(failed)) => {
+                (findings.undecided).extend(failed.iter().map(|id| (id, Undecided::NotSearched)))
+            }
+            Err(limit) => findings.stop = Stop::Limit(limit),
+        }
+        Ok(findings)
+    }
+}
