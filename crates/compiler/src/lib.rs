@@ -24,6 +24,7 @@ pub use compiled::{Compiled, without_dead_slots};
 pub use describe::{Described, DescribedGroup, DescribedSlot};
 pub use fencepost_ir::{self as ir, Coverage};
 pub use lower::lower;
+pub use merge::with_servers_in_step;
 pub use split::Part;
 pub use symmetry::interchangeable;
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::program::{
-    Base, CallTarget, CodeId, Domain, Expr, Instruction, Machine, Program, ReplyMode, Service,
-    ServiceId, Type, Variable,
+    Base, CallTarget, CodeId, Domain, Expr, Instruction, LossRule, Machine, Program, ReplyMode,
+    Service, ServiceId, Type, Variable,
 };
 use fencepost_semantics::property::can_execute_twice;
 
@@ -27,8 +27,43 @@ pub(crate) fn merge_servers(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
     if weights.iter().all(|it| *it == 1) {
         return (program.clone(), weights);
     }
-    let mut merged = Program::clone(program);
-    for (service, weight) in merged.services.iter_mut().zip(&weights) {
+    (Arc::new(merged(program, &weights)), weights)
+}
+
+/// An under-approximation, in which the servers of a service get each message at the same time, and so agree. It finds
+/// most violations in far fewer states. `None` if no service can keep its servers in step.
+#[must_use]
+pub fn with_servers_in_step(program: &Program) -> Option<Program> {
+    let weight = |(id, service): (ServiceId, &Service)| {
+        // A message can be lost for all servers alike only if nothing limits the losses, and none is spared.
+        let mut losses = program
+            .adversary
+            .losses
+            .iter()
+            .filter(|rule| rule.service == id);
+        let can_lose_all =
+            |rule: &LossRule| rule.budget.is_none() && program.network.delay(id).is_some();
+        let counts_answers = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == id && call.answer == ReplyMode::Count);
+        let is_possible = can_agree(program, id, service)
+            && losses.all(|rule| rule.budget == Some(0) || can_lose_all(rule))
+            && !program
+                .codes
+                .iter()
+                .flat_map(|code| &code.lines)
+                .any(counts_answers);
+        if is_possible { service.servers } else { 1 }
+    };
+    let weights = Vec::from_iter((0..).zip(&program.services).map(weight));
+    let mut in_step = weights
+        .iter()
+        .any(|weight| *weight > 1)
+        .then(|| merged(program, &weights))?;
+    in_step.make_links().ok().map(|()| in_step)
+}
+
+fn merged(program: &Program, weights: &[u8]) -> Program {
+    let mut merged = program.clone();
+    for (service, weight) in merged.services.iter_mut().zip(weights) {
         service.servers /= weight;
     }
     for lock in &mut merged.locks {
@@ -39,10 +74,19 @@ pub(crate) fn merge_servers(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
             call.enough = call.enough.div_ceil(weights[usize::from(call.service)]);
         }
     }
-    (Arc::new(merged), weights)
+    merged
 }
 
 fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
+    let mut losses = program.adversary.losses.iter();
+    can_agree(program, id, service)
+        && !losses.any(|rule| rule.service == id && rule.budget != Some(0))
+        && lossy_calls(program).all(|call| call.service != id)
+        && !service.operations.iter().any(|operation| operation.waits)
+}
+
+/// Whether the servers stay equal as long as each message reaches all of them, or none.
+fn can_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
     let adversary = &program.adversary;
     let can_diverge = service.acts.iter().any(|it| it.of_each_server)
         || service
@@ -52,11 +96,7 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         || service.state.iter().any(Variable::is_open)
         || adversary.can_restart(Machine::Server(id, 0))
         || program.can_be_split(id)
-        || adversary.clocks.all.iter().any(|it| it.of.is_of(id))
-        || adversary
-            .losses
-            .iter()
-            .any(|it| it.service == id && it.budget != Some(0));
+        || adversary.clocks.all.iter().any(|it| it.of.is_of(id));
     let is_distinguished = program.data.iter().any(|it| it.service == id)
         || has_domain(program, &Domain::Server(id))
         || has_type(program, |ty| *ty == Type::Server(id));
@@ -73,7 +113,6 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         .chain(service.faults.iter().map(|it| it.code));
     !can_diverge
         && !is_distinguished
-        && lossy_calls(program).all(|call| call.service != id)
         && program
             .codes
             .iter()
@@ -82,7 +121,7 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         && service
             .operations
             .iter()
-            .all(|it| !it.waits && is_replicable(program, it.code))
+            .all(|it| is_replicable(program, it.code))
         && service_code.all(|code| {
             !lines(program, code)
                 .flat_map(Instruction::written_places)

@@ -14,6 +14,7 @@ mod parallel;
 mod pauses;
 mod real_time;
 mod regressions;
+mod servers_in_step;
 mod shared_automata;
 mod simulation;
 mod slice;

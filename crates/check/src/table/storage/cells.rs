@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_compiler::with_servers_in_step;
 use fencepost_document::duration;
 use fencepost_loader::{FENCING, HARMS, Override, SingleFault, TokenProof};
 use fencepost_search::meter::Purpose;
@@ -151,9 +152,16 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// Like [`check`]. It first looks for a harm with the fewest clients, while the others stay idle.
+    /// Like [`check`]. It first looks for a harm with all servers in step, and then with the fewest clients, while the others stay idle.
     fn check(&mut self, plan: &CheckPlan, harms: &[PropertyId], attempts: usize) -> Cell {
         let purpose = Purpose::Fault(self.only());
+        if let Some(program) = with_servers_in_step(&plan.model.program) {
+            let mut in_step = plan.clone();
+            in_step.model.program = Arc::new(program);
+            if let harm @ Cell::Violates(_) = self.check(&in_step, harms, attempts) {
+                return harm;
+            }
+        }
         let services = plan.model.program.services.iter();
         let servers = services.map(|service| usize::from(service.servers)).max();
         let servers = servers.filter(|_| self.column.is_advice).unwrap_or(1);
