@@ -79,7 +79,7 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
     let (program, states) = (&base.plan.model.program, limits::of_fault(base));
     let faults = kinds::all(program, file.is_short());
     let mut round = Round { base, file, states };
-    let mut rows = round.run(&Vec::from_iter(&faults), session);
+    let mut rows = round.run(faults.iter().map(|fault| (fault, None)).collect(), session);
     let (open, faults): (Vec<_>, Vec<_>) = rows
         .iter_mut()
         .zip(&faults)
@@ -87,7 +87,9 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
         .unzip();
     round.states = limits::of_undecided_fault(base, faults.len());
     if states < round.states && !session.budget.limits_states() {
-        for (row, again) in open.into_iter().zip(round.run(&faults, session)) {
+        let progress = open.iter().map(|row| row.progress.as_ref());
+        let results = round.run(faults.into_iter().zip(progress).collect(), session);
+        for (row, again) in open.into_iter().zip(results) {
             *row = again;
         }
     }
@@ -105,33 +107,43 @@ struct Tried {
     row: FaultRow,
     /// Whether the limit on states has left its safety undecided.
     needs_more_states: bool,
+    /// The check of progress, which gets no more states in the second round.
+    progress: Option<CheckResult>,
 }
 
 impl Round<'_> {
-    fn run(&self, faults: &[&Fault], session: &mut Session) -> Vec<Tried> {
+    /// Each fault comes with its check of progress, if an earlier round has made one.
+    fn run(
+        &self,
+        faults: Vec<(&Fault, Option<&CheckResult>)>,
+        session: &mut Session,
+    ) -> Vec<Tried> {
         let count = faults.len();
-        let tasks = (1..).zip(faults).map(|(number, fault)| -> Task<'_, Tried> {
-            Box::new(move |session, plan| {
-                if let Some(notify) = session.notify {
-                    let name = &fault.name;
-                    notify(Notice::Fault {
-                        name,
-                        number,
-                        count,
-                    });
-                }
-                let tried = self.try_fault(fault, count + 1 - number, plan, session);
-                tried.unwrap_or_else(|(outcome, reason)| Tried {
-                    row: FaultRow {
-                        fault: fault.name.clone(),
-                        outcome,
-                        notes: vec![reason],
-                        trial: None,
-                    },
-                    needs_more_states: false,
+        let tasks = (1..)
+            .zip(faults)
+            .map(|(number, (fault, progress))| -> Task<'_, Tried> {
+                Box::new(move |session, plan| {
+                    if let Some(notify) = session.notify {
+                        let name = &fault.name;
+                        notify(Notice::Fault {
+                            name,
+                            number,
+                            count,
+                        });
+                    }
+                    let tried = self.try_fault(fault, progress, count + 1 - number, plan, session);
+                    tried.unwrap_or_else(|(outcome, reason)| Tried {
+                        row: FaultRow {
+                            fault: fault.name.clone(),
+                            outcome,
+                            notes: vec![reason],
+                            trial: None,
+                        },
+                        needs_more_states: false,
+                        progress: None,
+                    })
                 })
-            })
-        });
+            });
         session.side_by_side(&self.base.plan, tasks.collect())
     }
 
@@ -139,6 +151,7 @@ impl Round<'_> {
     fn try_fault(
         &self,
         fault: &Fault,
+        known_progress: Option<&CheckResult>,
         faults_left: usize,
         own: &CheckPlan,
         session: &mut Session,
@@ -155,35 +168,45 @@ impl Round<'_> {
         } else {
             servers
         };
-        // Progress has no second round, and faster steps multiply its states.
-        let for_progress = first_round / servers;
-        for (properties, states, per_check) in [
-            (safety, self.states / weight, None),
-            (progress, for_progress, Some(5 * for_progress)),
-        ] {
-            if properties.is_empty() || check.error.is_some() {
-                continue;
-            }
-            let part = session.check_derived(DerivedCheck {
-                plan: CheckPlan {
-                    properties,
-                    ..CheckPlan::clone(&plan)
-                },
-                decisive: Vec::new(),
-                purpose: Purpose::Fault(fault.name.clone()),
-                limit: &mut StateLimit {
-                    states,
-                    is_total: false,
-                    per_check,
-                    shares: Some(faults_left),
-                },
+        let mut search = |properties: Vec<PropertyId>, states, per_check| {
+            let part = (!properties.is_empty()).then(|| {
+                session.check_derived(DerivedCheck {
+                    plan: CheckPlan {
+                        properties,
+                        ..CheckPlan::clone(&plan)
+                    },
+                    decisive: Vec::new(),
+                    purpose: Purpose::Fault(fault.name.clone()),
+                    limit: &mut StateLimit {
+                        states,
+                        is_total: false,
+                        per_check,
+                        shares: Some(faults_left),
+                    },
+                })
             });
-            match part.map_err(undecided)? {
-                part if part.error.is_some() => check = part,
-                part => {
-                    check.without_lock = check.without_lock.or(part.without_lock);
-                    check.extend(part);
-                }
+            part.transpose().map_err(undecided)
+        };
+        let safety = search(safety, self.states / weight, None)?;
+        let progress = match known_progress {
+            _ if safety.iter().any(|part| part.error.is_some()) => None,
+            Some(known) => Some(known.only(&progress)),
+            // Faster steps multiply the states of progress.
+            None => search(
+                progress,
+                first_round / servers,
+                Some(5 * (first_round / servers)),
+            )?,
+        };
+        let kept = progress
+            .as_ref()
+            .map(|part| part.only(&part.plan.properties));
+        for part in safety.into_iter().chain(progress) {
+            if part.error.is_some() {
+                check = part;
+            } else {
+                check.without_lock = check.without_lock.or(part.without_lock);
+                check.extend(part);
             }
         }
 
@@ -210,6 +233,7 @@ impl Round<'_> {
         Ok(Tried {
             needs_more_states: row.outcome == FaultOutcome::Undecided
                 && check.rows().any(is_cut_off),
+            progress: kept,
             row,
         })
     }
