@@ -34,7 +34,7 @@ use command::{Fallible, Fencepost};
 struct Options {
     /// The tables to print. The default ones are in BENCHMARKS.md
     #[arg(default_values = [
-        "promela", "systems", "storage", "jobs", "clients", "threads", "bytes", "cluster"
+        "promela", "systems", "storage", "jobs", "leases", "clients", "threads", "bytes", "cluster"
     ])]
     tables: Vec<Name>,
     /// Measure only the rows whose model contains one of these texts (repeatable)
@@ -75,10 +75,12 @@ enum Name {
     Systems,
     /// Each lock with an SQL database and with an API, without and with a rule, on two threads
     Storage,
-    /// The whole report on each design of a job, on two threads
+    /// The whole report on each design of a job, on one thread
     Jobs,
     /// The catalogue's fixes with two, three and any number of clients, on two threads
     Clients,
+    /// Proofs in ticks with long leases, on one thread
+    Leases,
     /// The slowest ordinary commands, with delays or three clients, on one thread
     Waits,
     /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
@@ -120,6 +122,7 @@ fn main() -> Fallible<()> {
             Name::Storage => catalogue::storage(&options),
             Name::Jobs => jobs::designs(&options),
             Name::Clients => clients::fixes(&options),
+            Name::Leases => waits::long_leases(&options),
             Name::Waits => waits::print(&options),
             Name::Three => catalogue::three_clients(&options),
         };

@@ -10,40 +10,49 @@ struct Comparison {
     name: &'static str,
     /// The arguments of `check`. The first also names the Promela file.
     arguments: &'static str,
+    /// `SIZE` in the Promela.
+    size: u16,
     /// The setting that matches `DEFECT` in the Promela.
     defect: &'static str,
 }
 
+/// SPIN searches each of the first three for over a second. With a fifth process, the next two take it a minute or more.
 const COMPARISONS: [Comparison; 6] = [
     Comparison {
-        name: "Lock on one Redis, 2 clients, lease of 120 ticks",
-        arguments: "redis-single --variant as-documented --set ttl=120 --property belief-overlap",
+        name: "Lock on one Redis, 2 clients, lease of 240 ticks",
+        arguments: "redis-single --variant as-documented --set ttl=240 --property belief-overlap",
+        size: 240,
         defect: "validity-check=false",
     },
     Comparison {
-        name: "Chubby, 3 clients, lease of 16 ticks",
-        arguments: "chubby --variant pauses --set lease=16 --clients 3 --property belief-overlap",
+        name: "Chubby, 3 clients, lease of 600 ticks",
+        arguments: "chubby --variant pauses --set lease=600 --clients 3 --property belief-overlap",
+        size: 600,
         defect: "quiesce=false",
     },
     Comparison {
-        name: "Chubby, 3 clients, lease of 64 ticks",
-        arguments: "chubby --variant pauses --set lease=64 --clients 3 --property belief-overlap",
-        defect: "quiesce=false",
-    },
-    Comparison {
-        name: "Lamport's distributed mutex, 3 processes",
-        arguments: "lamport-mutex --variant as-published --set processes=3",
+        name: "Lamport's distributed mutex, 3 processes, clocks up to 7",
+        arguments: "lamport-mutex --variant as-published --set processes=3 --set max-clock=7",
+        size: 7,
         defect: "break-ties=false",
     },
     Comparison {
         name: "Filter lock, 4 processes",
         arguments: "filter-lock --variant as-published --set processes=4",
+        size: 4,
         defect: "wait-for-equals=false",
     },
     Comparison {
         name: "MCS queue lock, 4 processes",
         arguments: "mcs-lock --variant as-published --set processes=4",
+        size: 4,
         defect: "atomic-swap=false",
+    },
+    Comparison {
+        name: "Start-up: Chubby, 3 clients, lease of 16 ticks",
+        arguments: "chubby --variant pauses --set lease=16 --clients 3 --property belief-overlap",
+        size: 16,
+        defect: "quiesce=false",
     },
 ];
 
@@ -73,11 +82,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
             let defect = known.defect;
             let name = model.split(' ').next().unwrap_or_default();
             let text = std::fs::read_to_string(format!("benches/search/promela/{name}.pml"))?;
-            let lease = model
-                .split(' ')
-                .find_map(|word| word.strip_prefix("lease="));
-            let text =
-                lease.map_or_else(String::new, |ticks| format!("#define LEASE {ticks}\n")) + &text;
+            let text = format!("#define SIZE {}\n{text}", known.size);
             let check = |more: &str| {
                 options
                     .fencepost

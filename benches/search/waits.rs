@@ -1,4 +1,4 @@
-//! Ordinary questions with real delays or three clients, as the commands that users type.
+//! Ordinary questions with real delays, three clients or long leases, as the commands that users type.
 
 use crate::command::Fallible;
 use crate::figures::rounded;
@@ -25,8 +25,21 @@ pub(crate) fn print(options: &Options) -> Fallible<()> {
         "redlock --storage sql --set redis.servers=5",
         "redis-single --storage sql --clients 3",
     ];
-    let models = options.select(with_delays.into_iter().chain(others.map(str::to_owned)));
-    table::print(&["Time (s)", "Peak MB"], &models, |model| {
+    time(options, with_delays.into_iter().chain(others.map(str::to_owned)))
+}
+
+pub(crate) fn long_leases(options: &Options) -> Fallible<()> {
+    let models = [
+        "redis-single --variant as-documented --set ttl=120",
+        "redis-single --variant as-documented --set ttl=12000",
+        "redis-single --variant as-documented --set ttl=60 --clients 3",
+        "redlock --variant as-specified --set ttl=60",
+    ];
+    time(options, models.map(|model| format!("{model} --property belief-overlap")))
+}
+
+fn time(options: &Options, models: impl IntoIterator<Item = String>) -> Fallible<()> {
+    table::print(&["Time (s)", "Peak MB"], &options.select(models), |model| {
         let line = format!("check {model} --threads 1 --timeout {}", options.timeout);
         let run = options.fencepost.run(&line)?;
         let time = if run.seconds >= options.timeout.into() {

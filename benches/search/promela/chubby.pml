@@ -2,9 +2,7 @@
    Threads have any pace, which covers pauses, and any request can be lost. The property reads no
    sequencer, so there is none. With DEFECT, a client works on in jeopardy. */
 #define N 3
-#ifndef LEASE
-#define LEASE 16
-#endif
+#define LEASE SIZE
 #define RESERVE 1
 #ifdef DEFECT
 #define ACTS(c) (phase[c] != idle)
@@ -14,7 +12,8 @@
 
 mtype = { idle, loading, checking, saving, releasing };
 mtype phase[N] = idle;
-byte safe[N], session, holder;
+short safe[N], session;
+byte holder;
 /* Whether a tick has passed since the last KeepAlive. */
 bool is_due[N];
 

@@ -1,5 +1,5 @@
 /* models/algorithms/filter-lock.toml. With DEFECT, a rival on the same level is passed. */
-#define N 4
+#define N SIZE
 #ifdef DEFECT
 #define BELOW <=
 #else

@@ -1,6 +1,6 @@
 /* models/algorithms/lamport-mutex.toml. With DEFECT, equal stamps are not ordered. */
 #define N 3
-#define MAX_CLOCK 6
+#define MAX_CLOCK SIZE
 #ifdef DEFECT
 #define LOSES_TIE(q) false
 #else

@@ -1,5 +1,5 @@
 /* models/algorithms/mcs-lock.toml. With DEFECT, the swap takes two steps. 0 is no process. */
-#define N 4
+#define N SIZE
 #define ME (_pid + 1)
 
 byte tail, next[N + 1], inside;

@@ -1,7 +1,7 @@
 /* models/redis-single.toml, variant as-documented: no two clients act as holder.
    A message takes one tick. Clients have any pace, which covers pauses. A client's number stands
    for its random value, since its messages keep their order. With DEFECT, it ignores the time. */
-#define TTL 120
+#define TTL SIZE
 #ifdef DEFECT
 #define VALID(c) true
 #else
