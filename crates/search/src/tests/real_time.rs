@@ -66,6 +66,32 @@ fn each_kind_of_duration_keeps_its_length() {
 }
 
 #[test]
+fn a_thread_that_begins_with_a_wait_waits_once() {
+    for wait in ["wait 3", "wait 2..5", "wait 0..3", "wait 2..any"] {
+        for (start, state) in [("start other", "stopped, "), ("wait 1", "")] {
+            let thread = format!("thread other, {state}background\n  {wait}\n  lock.mark");
+            let text = model("", &format!("{start}\nwait 8"), &thread, "");
+            assert_eq!(compare_real_time(&text), Ok(true), "{text}");
+        }
+    }
+}
+
+/// Each of these models is at the edge of some other abstraction, so together they have the rare constructs.
+#[test]
+#[ignore = "slow"]
+fn real_time_reaches_every_state_of_the_hard_cases() {
+    let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/soundness");
+    let paths = std::fs::read_dir(directory)
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
+    let texts = paths.filter_map(|path| std::fs::read_to_string(path).ok());
+    let compared = texts.filter(|text| {
+        load(text).is_ok() && compare_real_time(text).unwrap_or_else(|why| panic!("{why}\n{text}"))
+    });
+    assert!(compared.count() >= 30);
+}
+
+#[test]
 fn what_real_time_may_not_follow_is_refused() {
     let cases = [
         with_code("if left of rest > 2\n  stop"),
