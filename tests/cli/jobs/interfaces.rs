@@ -1,9 +1,15 @@
 //! Jobs work wherever a model does.
 
 use fencepost::{Checker, Clients, Property};
+use fencepost_check::{CheckResult, Options, WantedFixes};
+use fencepost_loader::jobs;
+use fencepost_pipeline::Stage;
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::text;
 
 use super::{OUTBOX, check, json};
 use crate::process::{check_text, command, directory_with, fencepost, fencepost_in, shows, stdout};
+use crate::runs::{invocation, session};
 use crate::schema::assert_valid;
 use crate::server::{Server, request};
 
@@ -163,6 +169,41 @@ fn a_named_lock_says_which_faults_lose_it() {
         &fencepost(&["check", "--job", OUTBOX, "--set", "ttl=3"]),
         2,
         &["belongs to a lock"],
+    );
+}
+
+#[test]
+fn the_answer_is_printed_before_the_rows_of_a_named_lock_are_searched() {
+    let options = Options {
+        set: vec![jobs::option(&[OUTBOX.to_owned()])],
+        fixes: WantedFixes::All,
+        ..Options::default()
+    };
+    let (style, mut parts) = (ReportOptions::plain(invocation()), Vec::new());
+    let show = |stage, checks: &[CheckResult]| {
+        let rows = checks[0]
+            .job_answer
+            .as_ref()
+            .unwrap()
+            .lock
+            .as_ref()
+            .unwrap()
+            .rows
+            .len();
+        parts.push(match stage {
+            Stage::Verdicts => (rows, text::verdicts(checks, true, &style, false)),
+            Stage::Advice => (rows, text::advice(checks, &style, false)),
+        });
+        Ok::<_, ()>(())
+    };
+    let lock = fencepost_catalogue::get("lease").unwrap();
+    fencepost_pipeline::check(&[&lock], &options, |_| Ok(session()), show).unwrap();
+    let [(1, answer), (4, rest)] = &parts[..] else {
+        panic!("{parts:?}");
+    };
+    assert!(
+        answer.contains("call mail with key") && rest.starts_with("Lock "),
+        "{parts:?}"
     );
 }
 

@@ -3,6 +3,7 @@
 mod designs;
 mod fixes;
 mod interfaces;
+mod large;
 mod lines;
 mod random;
 mod reference;

@@ -87,6 +87,10 @@ pub(super) fn sentences(check: &CheckResult, lines: &mut Lines) -> Vec<String> {
         sentences.extend(lines.of(jobs));
         return sentences;
     }
+    if answer.is_fix_cut_off {
+        let advice = pattern(worst, design);
+        return vec![format!("The limits ended the search for an edit. {advice}")];
+    }
     if let Some(fix) = &answer.fix {
         sentences.extend(fix.remaining.map(|harm| {
             if fix.rows.iter().any(|row| row.has(harm.name())) {

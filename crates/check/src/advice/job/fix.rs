@@ -40,7 +40,16 @@ enum Judgement {
 
 pub(super) fn search(answer: &mut JobAnswer, own: &Design, assessor: &mut Assessor<'_>) {
     let (design, check) = (own.with_faults(&Fault::possible(&own.jobs)), assessor.check);
-    let is_present = |harm: &Harm| assessor.has(&design, *harm) == Some(true);
+    // A proof for many workers could use up the limit before any edit is tried.
+    let usual = Design {
+        workers: design.workers.min(Design::usual_workers(&design.jobs)),
+        ..design.clone()
+    };
+    let failures = Vec::from_iter(check.rows().filter(|row| row.status.is_failure()));
+    let is_present = |harm: &Harm| {
+        failures.iter().any(|row| row.name() == harm.name())
+            || assessor.has(&usual, *harm) == Some(true)
+    };
     let (mut present, absent): (Vec<_>, Vec<_>) = Harm::ALL.into_iter().partition(is_present);
     // A harm that the user tolerates, or whose faults are turned off, may stay. But no edit may add one.
     present.retain(|harm| {
@@ -62,6 +71,7 @@ pub(super) fn search(answer: &mut JobAnswer, own: &Design, assessor: &mut Assess
     answer.fix = search.first_fix(None);
     if answer.fix.is_none() {
         answer.unchecked = search.unchecked.take();
+        answer.is_fix_cut_off = search.is_stopped;
     }
     if answer.fix.is_none() && !search.is_stopped {
         let mut partial = present.iter().rev().filter_map(|harm| match harm {

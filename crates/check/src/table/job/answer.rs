@@ -19,6 +19,8 @@ pub struct JobAnswer {
     pub without_key: Vec<JobFix>,
     /// The first candidate for a whole fix that a limit has kept from being judged.
     pub unchecked: Option<Vec<Job>>,
+    /// Whether a limit has ended the search for a whole fix, perhaps before any edit.
+    pub is_fix_cut_off: bool,
     /// Those that end the most harms come first.
     pub questions: Vec<JobQuestion>,
     pub lock: Option<LostLock>,

@@ -1,0 +1,99 @@
+//! Long jobs and many workers.
+
+use super::{check, json, texts, violated};
+use crate::process::{directory_with, fencepost_in, shows};
+
+const SAGA: &str = "on message: lock order; skip if done; read order; call reserve; write order; lock stock; read stock; write stock; \
+                    unlock stock; call payment; lock ledger; read ledger; write ledger; unlock ledger; call shipping; write status; \
+                    publish done; mark done; unlock order";
+
+#[test]
+#[ignore = "slow"]
+fn a_long_job_gets_its_whole_table_and_a_fix_that_passes() {
+    let job = &json(SAGA, "")["job"];
+    assert!(
+        job["rows"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|row| row["undecided"] == false)
+    );
+    assert!(job["fix"]["remaining"].is_null());
+    let fixed = texts(&job["fix"]["jobs"]).join(" | ");
+    shows(&check(&fixed, ""), 0, &["safe under all these faults"]);
+}
+
+#[test]
+fn a_counterexample_of_few_workers_runs_with_many() {
+    // The late request has another number among eight workers than among two.
+    let (job, directory) = (
+        "on request: lock; read row; write row; unlock",
+        directory_with(&[]),
+    );
+    let options =
+        "--clients 8 --set only-fault=late-request --property lost-update --trace-out late.toml";
+    let arguments = Vec::from_iter(
+        ["check", "--job", job]
+            .into_iter()
+            .chain(options.split(' ')),
+    );
+    shows(&fencepost_in(directory.path(), &arguments), 1, &["late"]);
+    shows(
+        &fencepost_in(directory.path(), &["run", "late.toml"]),
+        1,
+        &["lost-update"],
+    );
+}
+
+#[test]
+fn a_counterexample_without_a_fault_is_worth_a_further_worker() {
+    // With two workers, the index falls behind only if a copy is repeated.
+    let jobs = "on message: read row; write index | on request: write row";
+    let run = json(jobs, "--property stale-decision");
+    assert_eq!(violated(&run), ["stale-decision"]);
+    shows(
+        &check(jobs, "--property stale-decision"),
+        1,
+        &["stale-decision: no fault"],
+    );
+}
+
+#[test]
+fn pieces_of_work_that_share_nothing_are_proved_for_many_workers() {
+    shows(
+        &check("on message: claim and insert ledger", "--clients 8"),
+        0,
+        &["8 workers"],
+    );
+}
+
+#[test]
+fn a_proof_beyond_the_limit_says_how_to_go_on() {
+    let output = check(
+        "on message: read pending row; write row if unchanged",
+        "--clients 8 --max-states 500",
+    );
+    shows(&output, 3, &["CUT OFF", "--max-states"]);
+}
+
+#[test]
+fn the_verbose_report_lists_the_searches() {
+    let output = check("on request: read row; write row", "--verbose");
+    shows(
+        &output,
+        1,
+        &[
+            "a search of the steps (lost-update)",
+            "first search (lost-update)",
+        ],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_edit_whose_proof_is_cut_off_is_not_called_useless() {
+    let job = "on schedule: lock; skip if done; call mail; mark done; unlock";
+    let output = check(job, "--clients 8 --max-states 20000");
+    shows(&output, 1, &["The limits ended the", "call mail with key"]);
+    assert!(!String::from_utf8_lossy(&output.stdout).contains("No edit"));
+}
