@@ -18,7 +18,10 @@ pub(crate) fn designs(options: &Options) -> Fallible<()> {
             return Err("no such design".into());
         };
         let jobs = lines.split(" | ").flat_map(|line| ["--job", line]);
-        let arguments = ["check", "--threads", "1"].into_iter().chain(further.split_whitespace()).chain(jobs);
+        let arguments = ["check", "--threads", "1"]
+            .into_iter()
+            .chain(further.split_whitespace())
+            .chain(jobs);
         let run = Run::of(&mut [options.fencepost.command(arguments)])?;
         if run.exit_code > 1 {
             return Err(format!("it exits with {}", run.exit_code).into());

@@ -25,7 +25,10 @@ pub(crate) fn print(options: &Options) -> Fallible<()> {
         "redlock --storage sql --set redis.servers=5",
         "redis-single --storage sql --clients 3",
     ];
-    time(options, with_delays.into_iter().chain(others.map(str::to_owned)))
+    time(
+        options,
+        with_delays.into_iter().chain(others.map(str::to_owned)),
+    )
 }
 
 pub(crate) fn long_leases(options: &Options) -> Fallible<()> {
@@ -35,7 +38,10 @@ pub(crate) fn long_leases(options: &Options) -> Fallible<()> {
         "redis-single --variant as-documented --set ttl=60 --clients 3",
         "redlock --variant as-specified --set ttl=60",
     ];
-    time(options, models.map(|model| format!("{model} --property belief-overlap")))
+    time(
+        options,
+        models.map(|model| format!("{model} --property belief-overlap")),
+    )
 }
 
 fn time(options: &Options, models: impl IntoIterator<Item = String>) -> Fallible<()> {

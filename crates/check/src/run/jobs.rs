@@ -143,7 +143,7 @@ impl JobQuery<'_> {
                 return self.counterexample(fewest_workers.max(2), refute);
             }
             Ok(Decision::Absent) => {
-                (findings.stop, findings.unviolated) = (Stop::Complete, findings.asked)
+                (findings.stop, findings.unviolated) = (Stop::Complete, findings.asked);
             }
             Err(limit) => findings.stop = Stop::Limit(limit),
         }

@@ -57,17 +57,11 @@ impl Monitor<'_> {
                 add_if(has(access.written, row), StoreStamp { is_per_piece });
             }
             Goal::OlderRead { row, source } => {
-                if has(access.overwritten, row) && has(access.acted_on, source) {
-                    add_if(true, RequireNoOlderStamp);
-                    add_if(
-                        true,
-                        StoreStamp {
-                            is_per_piece: false,
-                        },
-                    );
-                } else {
-                    add_if(has(access.written, row), ClearStoredStamp);
-                }
+                let follows_read = has(access.overwritten, row) && has(access.acted_on, source);
+                let is_per_piece = false;
+                add_if(follows_read, RequireNoOlderStamp);
+                add_if(follows_read, StoreStamp { is_per_piece });
+                add_if(!follows_read && has(access.written, row), ClearStoredStamp);
                 add_if(has(access.changed, source), RaiseVersion);
                 add_if(has(learnt, source), StampVersion(source));
             }
@@ -89,13 +83,13 @@ impl Monitor<'_> {
             }
             Goal::Repeat { job, step: first } if (job, first) == (index, step) => {
                 self.milestones[index] |= 1 << step;
-                add_if(true, RequireFirstTime);
+                all.push(RequireFirstTime);
             }
             Goal::Unfinished { job: own } if own == index => {
                 for read in job.empty_reads(access.position) {
                     self.milestones[index] |= 1 << read.delete;
                     let (from, until) = (number(read.delete), number(read.last_effect));
-                    add_if(true, Lose { from, until });
+                    all.push(Lose { from, until });
                 }
             }
             Goal::Undone {

@@ -66,10 +66,10 @@ impl Request<'_> {
             Instruction::Release(key) => workers[self.worker].held &= !key,
             Instruction::TakeToken => attempt.token = NEWEST,
             Instruction::Fence(rows) => {
-                members(rows).for_each(|row| shared.fences[row] = attempt.token)
+                members(rows).for_each(|row| shared.fences[row] = attempt.token);
             }
             Instruction::Read(rows) => {
-                attempt.current = (attempt.current | rows) & !(rows & self.old_rows)
+                attempt.current = (attempt.current | rows) & !(rows & self.old_rows);
             }
             Instruction::Change(rows) => {
                 shared.changed |= rows & self.system.program.replicated_rows;
@@ -95,10 +95,10 @@ impl Request<'_> {
                 shared.version = NEWEST;
             }
             Instruction::RequireNewest => {
-                self.require(self.attempt.stamp == self.state.shared.version)
+                self.require(self.attempt.stamp == self.state.shared.version);
             }
             Instruction::RequireNoOlderStamp => {
-                self.require(self.attempt.stamp >= piece.stored_stamp)
+                self.require(self.attempt.stamp >= piece.stored_stamp);
             }
             Instruction::StoreStamp { is_per_piece } => {
                 let stamp = attempt.stamp_to_store;
@@ -112,7 +112,7 @@ impl Request<'_> {
                 .iter_mut()
                 .for_each(|other| other.piece.stored_stamp = 0),
             Instruction::NoteLacks(rows) => {
-                self.attempt.lacks = self.attempt.lacks & !rows | self.lacks(rows)
+                self.attempt.lacks = self.attempt.lacks & !rows | self.lacks(rows);
             }
             Instruction::Miss { rows, has_key } => {
                 if attempt.lacks & rows != 0 && !(has_key && piece.reached >= number) {
@@ -128,7 +128,7 @@ impl Request<'_> {
                 );
             }
             Instruction::Reach => {
-                self.update_piece(|piece| piece.reached = piece.reached.max(number))
+                self.update_piece(|piece| piece.reached = piece.reached.max(number));
             }
             Instruction::RequireFirstTime => self.require(piece.reached < number),
             Instruction::Lose { from, until } => {
@@ -136,11 +136,11 @@ impl Request<'_> {
             }
             Instruction::Restore => self.update_piece(|piece| piece.is_lost = false),
             Instruction::FillEntry(row) if attempt.current & row == 0 => {
-                shared.entry = Entry::Stale
+                shared.entry = Entry::Stale;
             }
             Instruction::FillEntry(_) => shared.entry = Entry::Current,
             Instruction::OutdateEntry if shared.entry == Entry::Current => {
-                shared.entry = Entry::Stale
+                shared.entry = Entry::Stale;
             }
             Instruction::OutdateEntry => {}
             Instruction::DeleteEntry => shared.entry = Entry::Absent,

@@ -58,11 +58,11 @@ impl Program {
                 } => operands.extend(length.iter_mut().chain(promised)),
                 Instruction::StartTimer(_, length) => operands.push(length),
                 Instruction::Wait { least, most } => {
-                    operands.extend([least].into_iter().chain(most))
+                    operands.extend([least].into_iter().chain(most));
                 }
                 Instruction::Await { within, .. } => operands.extend(within),
                 Instruction::Call(call) | Instruction::Send(call) => {
-                    operands.extend(&mut call.within)
+                    operands.extend(&mut call.within);
                 }
                 Instruction::Notify { within, .. } => fixed.push(within),
                 _ => {}

@@ -49,7 +49,7 @@ impl Engine for RealTimeProof {
                 self.suspended.set(Some(search));
             }
             Ok(Err(failed)) => {
-                (findings.undecided).extend(failed.iter().map(|id| (id, Undecided::NotSearched)))
+                (findings.undecided).extend(failed.iter().map(|id| (id, Undecided::NotSearched)));
             }
             Err(limit) => findings.stop = Stop::Limit(limit),
         }
