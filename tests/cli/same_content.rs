@@ -7,7 +7,7 @@ use crate::process::{command, fencepost, field, stdout, words};
 use crate::server::{Server, request};
 
 const LABELS: [&str; 9] = [
-    "FAILED", "PASSED", "Cause", "Lock", "Fix", "Needs", "Or", "Replay", "Scope",
+    "FAILED", "PASSED", "Cause", "Fix", "Needs", "Or", "Replay", "Lock", "Scope",
 ];
 
 /// What a format tells, without its markup.

@@ -28,7 +28,7 @@ const LOCK_LINES: usize = 3;
 pub(crate) struct Parts {
     /// It does not depend on the rows of a named lock.
     pub answer: String,
-    /// From the field `Lock` on.
+    /// From the field `Lock` on, or with `--verbose`, the work and the whole closing block.
     pub rest: String,
 }
 
@@ -49,18 +49,6 @@ pub(crate) fn report(
             .map(|table| table.text())
             .unwrap_or_default()
     };
-    let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
-    let mut block = block.clone();
-    let lock = std::mem::take(&mut block.lock);
-    let for_lock = lock.len() * LOCK_LINES;
-    let above = height(&|| opening() + &table()) + MIN_TIMELINE + for_lock;
-    let [usual_room, room] = [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above));
-    // The commands go before any word of the cause or the fix does.
-    while !verbose && height(&|| block.text(false, true)) > usual_room && block.next.pop().is_some()
-    {
-    }
-    let is_cut = !verbose && height(&|| block.text(false, true)) > room;
-    let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
     let timeline = |timeline: Timeline, [height, limit]: [usize; 2]| {
         format!(
             "{}\n{}\n",
@@ -68,33 +56,45 @@ pub(crate) fn report(
             timeline.text(width(), height, limit)
         )
     };
-    let middle = if verbose {
-        let all = check.rows().filter_map(Timeline::of).map(|own| {
+    if verbose {
+        let timelines = check.rows().filter_map(Timeline::of).map(|own| {
             let cause = wrapped(&own.story.cause(), "", "");
             timeline(own, [usize::MAX; 2]) + &cause + "\n\n"
         });
-        property_table::render(check, options.paint(), false) + "\n" + &String::from_iter(all)
-    } else {
-        let taken = height(&|| opening() + &closing()) + for_lock;
-        // A narrow terminal gets the same steps in more rows.
-        let rows = [USUAL_LINES, MAX_LINES]
-            .map(|lines| lines.saturating_sub(taken + 2) * WIDTH.div_ceil(width()));
-        let first = check.job_failures().first().copied().and_then(Timeline::of);
-        first.map(|own| timeline(own, rows)).unwrap_or_default()
-    };
+        let properties = property_table::render(check, options.paint(), false);
+        return Parts {
+            answer: opening() + &properties + "\n" + &String::from_iter(timelines) + &table(),
+            rest: searches::in_full(check) + "\n" + &block.text(options.color, true),
+        };
+    }
+    let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
+    let mut block = block.clone();
+    let lock = std::mem::take(&mut block.lock);
+    let for_lock = lock.len() * LOCK_LINES;
+    let above = height(&|| opening() + &table()) + MIN_TIMELINE + for_lock;
+    let [usual_room, room] = [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above));
+    // The commands go before any word of the cause or the fix does.
+    while height(&|| block.text(false, true)) > usual_room && block.next.pop().is_some() {}
+    let is_cut = height(&|| block.text(false, true)) > room;
+    let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
+    let taken = height(&|| opening() + &closing()) + for_lock;
+    // A narrow terminal gets the same steps in more rows.
+    let rows = [USUAL_LINES, MAX_LINES]
+        .map(|lines| lines.saturating_sub(taken + 2) * WIDTH.div_ceil(width()));
+    let first = check.job_failures().first().copied().and_then(Timeline::of);
+    let middle = first.map(|own| timeline(own, rows)).unwrap_or_default();
     let ending = Block {
         warnings: std::mem::take(&mut block.warnings),
         scope: std::mem::take(&mut block.scope),
         next: std::mem::take(&mut block.next),
         ..Block::new(block.conclusion, "")
     };
-    let work = verbose.then(|| searches::in_full(check));
     let room = room.saturating_sub(height(&|| ending.text(false, true)));
     Parts {
         answer: opening()
             + &middle
             + &table()
             + &block.text_within(options.color, is_cut.then_some(room)),
-        rest: Block { lock, ..ending }.text(options.color, true) + &String::from_iter(work),
+        rest: Block { lock, ..ending }.text(options.color, true),
     }
 }

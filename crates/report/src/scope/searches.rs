@@ -19,7 +19,7 @@ pub(crate) fn summary(checks: &[CheckResult]) -> String {
 
 /// The work of a check, with all its searches.
 pub(crate) fn in_full(check: &CheckResult) -> String {
-    "\n".to_owned() + &summary_where(std::slice::from_ref(check), |_| true)
+    summary_where(std::slice::from_ref(check), |_| true)
 }
 
 fn summary_where(checks: &[CheckResult], is_listed: fn(&Entry) -> bool) -> String {
