@@ -82,7 +82,7 @@ impl Search {
     ) -> Result<Decision, Limit> {
         let mut limit = None;
         let decision = self.decide_while(harm, visited, &mut |visited| {
-            limit = check_limits(visited).err();
+            limit = limit.take().or_else(|| check_limits(visited).err());
             limit.is_none()
         });
         limit.map_or(Ok(decision), Err)
