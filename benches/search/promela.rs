@@ -16,7 +16,7 @@ struct Comparison {
     defect: &'static str,
 }
 
-/// SPIN searches each of the first three for over a second. With a fifth process, the next two take it a minute or more.
+/// SPIN searches each of the first three for over a second. The next two keep four processes, because MCS with five takes it gigabytes.
 const COMPARISONS: [Comparison; 6] = [
     Comparison {
         name: "Lock on one Redis, 2 clients, lease of 240 ticks",
