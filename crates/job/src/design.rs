@@ -96,6 +96,13 @@ impl Design {
         }
     }
 
+    pub fn with_workers(&self, workers: usize) -> Design {
+        Design {
+            workers,
+            ..self.clone()
+        }
+    }
+
     pub fn with_faults(&self, faults: &[Fault]) -> Design {
         Design {
             faults: faults.to_vec(),

@@ -191,10 +191,7 @@ impl JobQuery<'_> {
     }
 
     fn with_workers(&self, workers: usize) -> Model {
-        let options = jobs::options(&Design {
-            workers,
-            ..self.design.clone()
-        });
+        let options = jobs::options(&self.design.with_workers(workers));
         let file = parse_validated(jobs::IDEAL_LOCK, jobs::IDEAL_LOCK_TEXT);
         let model = file.and_then(|file| file.model(None, &options)).ok();
         let selected = model.and_then(|model| model.select(PropertyId::Named(self.harm.name())));

@@ -110,7 +110,7 @@ impl Query {
         let search = |model: &Model| {
             let task = Task {
                 program: Arc::clone(&model.program),
-                asked: self.checks(),
+                ..self.keyed_task()
             };
             driver::check_with(engine, &task, self.steps, until, &hints, limits)
         };

@@ -12,6 +12,10 @@ pub(super) type Rows = u16;
 /// A set of keys.
 pub(super) type Keys = u8;
 
+pub(super) fn union(sets: impl Iterator<Item = Rows>) -> Rows {
+    sets.fold(0, |all, rows| all | rows)
+}
+
 /// The index of each member.
 pub(super) fn members(set: impl Into<u16>) -> impl Iterator<Item = usize> {
     let lowest = |rest: &u16| Some(*rest).filter(|rest| *rest != 0);
@@ -47,7 +51,11 @@ pub(super) struct Access {
     pub written: Rows,
     /// The rows that the attempt has read before.
     pub known: Rows,
+    /// Those that it reads or writes. After its own write, an attempt knows a row as if it had read it.
+    pub learnt: Rows,
     pub basis: Rows,
+    /// The `basis` of a write without `if unchanged`.
+    pub unchecked: Rows,
     pub deleted_after_read: Rows,
     pub acted_on: Rows,
     /// Those of `acted_on` that other work changes.
@@ -95,14 +103,20 @@ impl Names<'_> {
                     && job.last_read(row, position) < Some(Position::start_of(position.step))
             };
             let acted_on = self.rows(job.acted_on(position));
+            let read = self.rows(operation.read_rows());
+            let written = self.rows(operation.written_rows());
+            let basis = self.rows(job.basis(position));
+            let is_unchecked = operation.is_write() && !operation.compares();
             Access {
                 position,
-                read: self.rows(operation.read_rows()),
+                read,
                 pending: self.rows(operation.pending_rows()),
                 changed: self.rows(operation.changed_rows()),
-                written: self.rows(operation.written_rows()),
+                written,
                 known: self.rows(job.known_rows(position)),
-                basis: self.rows(job.basis(position)),
+                learnt: read | written,
+                basis,
+                unchecked: if is_unchecked { basis } else { 0 },
                 deleted_after_read: self.rows(job.deleted_after_read(position)),
                 acted_on,
                 contested: acted_on & contested,

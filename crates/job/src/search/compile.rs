@@ -1,6 +1,6 @@
 //! Compiles the jobs for one goal, and leaves out what makes no difference to it.
 
-use super::access::{Access, Accesses, Rows, members};
+use super::access::{Access, Accesses, Rows, members, union};
 use super::goal::Goal;
 use super::instruction::{Instruction, Live};
 use super::monitors::{Monitor, number};
@@ -72,10 +72,6 @@ pub(super) fn program(
     }
 }
 
-fn union(sets: impl Iterator<Item = Rows>) -> Rows {
-    sets.fold(0, |all, rows| all | rows)
-}
-
 impl Compiler<'_> {
     fn job(&mut self, index: usize) -> CompiledJob {
         let Monitor {
@@ -125,14 +121,13 @@ impl Compiler<'_> {
             access.unlocked & self.conditions.keys,
         );
         let fenced = if operation.has_token() {
-            (access.read | access.written) & self.conditions.rows
+            access.learnt & self.conditions.rows
         } else {
             0
         };
         let finished = access.changed & access.known & self.pending_rows;
         let has_record =
             self.conditions.has_record && job.operations().any(Operation::tests_record);
-        let learnt = access.read | access.written;
         transaction.guarding_keys = access.guarding & self.conditions.keys;
         transaction.pending_rows |= access.pending;
         transaction.tests_record |= has_record && operation.tests_record();
@@ -150,7 +145,7 @@ impl Compiler<'_> {
             (unlocked != 0, Release(unlocked)),
             (fenced != 0, Fence(fenced)),
             (access.changed != 0, Change(access.changed)),
-            (learnt != 0, Read(learnt)),
+            (access.learnt != 0, Read(access.learnt)),
             (finished != 0, Finish(finished)),
             (has_record && operation.sets_record(), Record),
         ];

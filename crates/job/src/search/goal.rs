@@ -2,7 +2,7 @@
 
 use indexmap::IndexSet;
 
-use super::access::{Access, Accesses, Keys, Rows, members};
+use super::access::{Access, Accesses, Keys, Rows, members, union};
 use crate::design::Design;
 use crate::harm::Harm;
 use crate::job::Job;
@@ -72,9 +72,7 @@ impl Goal {
         let (operation, mut goals) = (job.at(access.position), Vec::new());
         match harm {
             Harm::LostUpdate => {
-                let unchecked = operation.is_write() && !operation.compares();
-                let updated = each(access.basis).filter(|_| unchecked);
-                goals.extend(updated.map(|row| Goal::LostUpdate { row }));
+                goals.extend(each(access.unchecked).map(|row| Goal::LostUpdate { row }));
                 let deleted = each(access.deleted_after_read & all.modified_rows);
                 goals.extend(deleted.map(|row| Goal::LostToDelete { row }));
             }
@@ -139,7 +137,7 @@ impl Goal {
             Goal::OlderRead { row, source } => row | source,
             Goal::Circle => {
                 let all = accesses.jobs.iter().flatten();
-                all.fold(0, |rows, access| rows | access.contested)
+                union(all.map(|access| access.contested))
             }
             Goal::Repeat { .. }
             | Goal::Unfinished { .. }

@@ -31,13 +31,9 @@ impl Monitor<'_> {
         let mut all = Vec::new();
         let mut add_if = |is_meant: bool, instruction| all.extend(is_meant.then_some(instruction));
         let has = |rows: Rows, row: Rows| rows & row != 0;
-        // After its own write, an attempt knows a row as if it had read it.
-        let learnt = access.read | access.written;
+        let learnt = access.learnt;
         match self.goal {
-            Goal::LostUpdate { row } => {
-                let is_unchecked = operation.is_write() && !operation.compares();
-                add_if(is_unchecked && has(access.basis, row), RequireCurrent(row));
-            }
+            Goal::LostUpdate { row } => add_if(has(access.unchecked, row), RequireCurrent(row)),
             Goal::LostToDelete { row } => {
                 add_if(has(access.deleted_after_read, row), RequireNewest);
                 add_if(

@@ -41,10 +41,7 @@ enum Judgement {
 pub(super) fn search(answer: &mut JobAnswer, own: &Design, assessor: &mut Assessor<'_>) {
     let (design, check) = (own.with_faults(&Fault::possible(&own.jobs)), assessor.check);
     // A proof for many workers could use up the limit before any edit is tried.
-    let usual = Design {
-        workers: design.workers.min(Design::usual_workers(&design.jobs)),
-        ..design.clone()
-    };
+    let usual = design.with_workers(design.workers.min(Design::usual_workers(&design.jobs)));
     let failures = Vec::from_iter(check.rows().filter(|row| row.status.is_failure()));
     let is_present = |harm: &Harm| {
         failures.iter().any(|row| row.name() == harm.name())
@@ -187,10 +184,7 @@ impl Search<'_, '_> {
     fn judge(&mut self, design: &Design, remaining: Option<Harm>) -> Judgement {
         // Most candidates have a harm with two workers, which takes a fraction of the states that a proof for more does.
         for workers in [2, design.workers] {
-            let design = Design {
-                workers,
-                ..design.clone()
-            };
+            let design = design.with_workers(workers);
             let faultless = design.with_faults(&[]);
             for &harm in &self.forbidden {
                 let design = if remaining == Some(harm) {
