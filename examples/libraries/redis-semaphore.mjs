@@ -12,6 +12,9 @@ const mutex = new Mutex(new Redis(job.ports[0], HOST), "job", {
 });
 await job.serve(async (cancelled) => {
   await mutex.acquire(cancelled);
-  await job.run({ isHeld: () => mutex.isAcquired });
-  await mutex.release();
+  try {
+    await job.run({ isHeld: () => mutex.isAcquired });
+  } finally {
+    await mutex.release();
+  }
 });

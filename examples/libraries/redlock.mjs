@@ -10,6 +10,9 @@ const clients = job.ports.map((port) => new Redis(port, HOST));
 const redlock = new Redlock(clients, { retryCount: -1 });
 await job.serve(async () => {
   const lock = await redlock.lock("job", job.leaseMs);
-  await job.run({ until: performance.now() + lock.expiration - Date.now() });
-  await lock.unlock();
+  try {
+    await job.run({ until: performance.now() + lock.expiration - Date.now() });
+  } finally {
+    await lock.unlock();
+  }
 });

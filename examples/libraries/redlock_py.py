@@ -13,8 +13,10 @@ manager = redlock.Redlock(clients)
 
 def use_lock() -> None:
     if lock := manager.lock("job", job.lease_ms):
-        job.run(until=time.monotonic() + lock.validity / 1000)
-        manager.unlock(lock)
+        try:
+            job.run(until=time.monotonic() + lock.validity / 1000)
+        finally:
+            manager.unlock(lock)
 
 
 job.serve(use_lock)

@@ -10,7 +10,10 @@ const store = new RedisStore({ connection: new Redis(job.ports[0], HOST) });
 const lock = new LockFactory(store).createLock("job", job.leaseMs);
 await job.serve(async () => {
   if (await lock.acquire()) {
-    await job.run({ until: performance.now() + (lock.getRemainingTime() ?? 0) });
-    await lock.release();
+    try {
+      await job.run({ until: performance.now() + (lock.getRemainingTime() ?? 0) });
+    } finally {
+      await lock.release();
+    }
   }
 });

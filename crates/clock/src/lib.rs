@@ -253,6 +253,11 @@ impl Clock {
         self.write(RANDOM_STATE, seed.into())
     }
 
+    /// Undoes the effect of [`Clock::seed`] on the time.
+    pub fn remove_lead(&self) -> Result<()> {
+        self.write(LEAD, 0)
+    }
+
     /// Frees all timers, after their process has ended.
     pub fn clear_timers(&self) -> Result<()> {
         self.write(REAL_TIMER, 0)?;

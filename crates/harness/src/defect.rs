@@ -13,6 +13,7 @@ use crate::time::Millis;
 /// What a worker or a server did wrong. Reports list them in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Defect {
+    SharedOwner,
     AssumedGrant,
     ErrorAsGrant,
     EarlyTakeover,
@@ -29,12 +30,14 @@ pub(crate) enum Defect {
     WallClock,
     UncheckedRelease,
     EarlyRelease,
+    SkippedCleanup,
     FailedRelease,
     LeakedGrant,
     UnclaimedGrant,
     NoExpiry,
     StalledWaiter,
     AbandonedWork,
+    HungWork,
     LostGrant,
     UnreplicatedGrant,
     NoReconnect,
@@ -48,6 +51,7 @@ pub(crate) enum Defect {
     FailedReuse,
     UnretriedError,
     UnretriedRelease,
+    SkippedRelease,
     NoRelease,
     CrashLoop,
     StalledCopy,
@@ -58,6 +62,11 @@ impl Defect {
     /// What a worker does, without the subject, and the usual repair.
     fn sentences(self) -> (&'static str, &'static str) {
         match self {
+            Defect::SharedOwner => (
+                "sends the same owner value as another worker",
+                "Give each acquisition a random owner value, such as a UUID. A time, a host name, a process id or a setting \
+                 can be the same in two workers.",
+            ),
             Defect::AssumedGrant => (
                 "acts as holder without a grant from the server",
                 "Acquire with one atomic request, and hold only if its answer is a grant.",
@@ -122,6 +131,11 @@ impl Defect {
                 "releases the lock before its work has ended",
                 "Stop the work, wait for its writes, and only then release.",
             ),
+            Defect::SkippedCleanup => (
+                "does not clean up the lock after an error in its work",
+                "Stop the renewal and release the lock in `finally`, or its equivalent. Roll back a failed transaction first, \
+                 and unlock any local mutex too.",
+            ),
             Defect::FailedRelease => (
                 "has a release that does not free the lock",
                 "Release with the grant's current owner, version and connection, and check the answer.",
@@ -131,8 +145,8 @@ impl Defect {
                 "Stop renewing before the release. If the lock belongs to a session, retry the release or close the session.",
             ),
             Defect::UnclaimedGrant => (
-                "keeps alive a grant that its caller never got",
-                "When an acquisition fails or is cancelled, release what it may have taken, and do not renew it.",
+                "takes or keeps alive a grant that its caller never gets",
+                "When an acquisition fails, times out or is cancelled, stop its attempts, release what it may have taken, and do not renew it.",
             ),
             Defect::NoExpiry => (
                 "leaves behind a grant that does not end with its lease",
@@ -147,6 +161,10 @@ impl Defect {
             Defect::AbandonedWork => (
                 "abandons its work without a fault",
                 "Start the deadline and the renewals anew for each grant, and move the deadline with each renewal.",
+            ),
+            Defect::HungWork => (
+                "never ends its work, and goes on holding",
+                "Let each request of the work fail when its connection closes, or give it a timeout. Then release the lock.",
             ),
             Defect::LostGrant => (
                 "relies on state that the server has lost",
@@ -204,6 +222,10 @@ impl Defect {
                 "does not retry a release after a transient error",
                 "Retry the release, so that the next holder need not wait for the lease to end.",
             ),
+            Defect::SkippedRelease => (
+                "sends no release after an error in its work",
+                "Release the lock in `finally`, or its equivalent, so that the next holder need not wait for the lease to end.",
+            ),
             Defect::NoRelease => (
                 "sends no release",
                 "Release the lock, unless the next holder is meant to wait for the lease to end.",
@@ -247,7 +269,10 @@ impl Defect {
     pub(crate) fn is_note(self) -> bool {
         matches!(
             self,
-            Defect::UnretriedError | Defect::UnretriedRelease | Defect::NoRelease
+            Defect::UnretriedError
+                | Defect::UnretriedRelease
+                | Defect::SkippedRelease
+                | Defect::NoRelease
         )
     }
 

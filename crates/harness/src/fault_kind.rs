@@ -53,6 +53,8 @@ pub(crate) enum Kind {
     ServerClockJumpBack,
     /// A lock server answers with its usual transient error, and does not execute the request
     ErrorReply,
+    /// A request of the guarded work fails with an error that no client retries
+    WorkError,
     /// The worker is told to cancel its acquisition, if it has printed `accept cancel`
     Cancel,
     /// The holder is told to shut down, if it has printed `accept shutdown`
@@ -77,6 +79,15 @@ pub(crate) enum Kind {
     /// No fault: they do so between a statement and its implicit commit
     #[value(hide = true)]
     Overlap,
+}
+
+/// The error that a request gets instead of being executed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rejection {
+    /// The server's usual one, which many clients retry.
+    Transient,
+    /// A denied permission, which every client passes to its caller.
+    Permanent,
 }
 
 impl Kind {
@@ -119,15 +130,23 @@ impl Kind {
         matches!(self, Kind::Demote | Kind::LagDemote)
     }
 
-    /// Whether it is a command to the worker, which must opt in to it.
+    /// Whether it is a command to the worker.
     pub(crate) fn is_command(self) -> bool {
         matches!(self, Kind::Cancel | Kind::Shutdown)
+    }
+
+    /// Whether a worker gets it only after it has opted in.
+    pub(crate) fn needs_consent(self) -> bool {
+        self.is_command() || self == Kind::WorkError
     }
 
     /// What it needs, if it cannot happen at every request.
     pub(crate) fn requirement(self) -> Option<&'static str> {
         match self {
             Kind::ErrorReply => Some("a request for which the lock server has a transient error"),
+            Kind::WorkError => Some(
+                "a request for the data, from a worker only if it holds and has a support file",
+            ),
             Kind::Cancel => Some("a request to a lock server between `accept cancel` and `hold`"),
             Kind::Shutdown => Some("a holder that has printed `accept shutdown`"),
             Kind::DeleteKey => Some("a worker that owns the lock's key"),
@@ -215,6 +234,15 @@ impl Kind {
             self,
             Slow | Delay | DelayReply | LoseRequest | LoseReply | ErrorReply | Yield
         )
+    }
+
+    /// The error with which it answers its request.
+    pub(crate) fn rejection(self) -> Option<Rejection> {
+        match self {
+            Kind::ErrorReply => Some(Rejection::Transient),
+            Kind::WorkError => Some(Rejection::Permanent),
+            _ => None,
+        }
     }
 
     pub(crate) fn is_pause(self) -> bool {

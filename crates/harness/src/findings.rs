@@ -146,6 +146,8 @@ pub(crate) enum Premise {
     Collision,
     /// Requests keep finding a key that was claimed without an expiry.
     NoExpiry,
+    /// After an error in its work, a copy keeps the lock from all others.
+    SkippedCleanup,
     /// A copy sends no more of its usual requests after it has lost a connection or got an error.
     Silence,
 }
@@ -281,8 +283,12 @@ pub(crate) struct Traits {
     /// Whether a worker releases the lock before it prints `drop`.
     pub(crate) drops_late: bool,
     pub(crate) has_tokens: bool,
-    /// The [commands](Kind::is_command) that a worker accepts.
-    pub(crate) commands: BTreeSet<Kind>,
+    /// Whether the lock tells its holders apart by a value that they send.
+    pub(crate) compares_owner: bool,
+    /// That value, if the first two workers send the same one when each is alone.
+    pub(crate) constant_owner: Option<String>,
+    /// The faults that [need consent](Kind::needs_consent), and have that of a worker.
+    pub(crate) consents: BTreeSet<Kind>,
     /// The workers that write.
     pub(crate) writers: BTreeSet<usize>,
 }
@@ -291,6 +297,11 @@ impl Traits {
     /// Whether only its connection is known to keep the lock, so that no defect can be one of a renewal.
     pub(crate) fn is_session_only(&self) -> bool {
         self.ends_with_connection && !self.renews
+    }
+
+    /// Whether the test sees what two holders do to the data.
+    pub(crate) fn judges_data(&self) -> bool {
+        self.obstacle(Audited::LostUpdate.into()).is_none()
     }
 
     /// Why a property cannot be judged, if it cannot.

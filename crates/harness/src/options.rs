@@ -559,7 +559,10 @@ impl Options {
             Some(it) => {
                 kind.applies_to_application() && it.servers.iter().any(|it| it.kind.supports(kind))
             }
-            None => kind.applies_to_workers() && self.server.supports(kind),
+            // Every store can fail the work.
+            None => {
+                kind == Kind::WorkError || kind.applies_to_workers() && self.server.supports(kind)
+            }
         }
     }
 

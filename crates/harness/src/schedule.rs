@@ -15,6 +15,7 @@ pub(crate) struct Rest(u8);
 
 const REST: &str = "rest-";
 const THREADS: &str = "threads";
+const SAME_CLOCK: &str = "same-clock";
 const TWICE: &str = "twice";
 const AGAIN: &str = "again";
 const LATE: &str = "late";
@@ -58,7 +59,7 @@ pub(crate) enum AddedRound {
 }
 
 /// Everything that varies between two runs:
-/// `WORKLOAD[/threads][/twice][/START][/REST][/FAULT]...[/again]`.
+/// `WORKLOAD[/threads][/same-clock][/twice][/START][/REST][/FAULT]...[/again]`.
 ///
 /// For an application it is `[copies-N/][late/]FAULT[/FAULT]...`, or `none`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -66,6 +67,8 @@ pub(crate) struct Schedule {
     pub(crate) workload: Workload,
     /// Whether A runs two threads that contend.
     pub(crate) has_threads: bool,
+    /// Whether the workers read the same time, to the nanosecond.
+    pub(crate) has_same_clock: bool,
     pub(crate) added_round: Option<AddedRound>,
     /// Whether the other copies of an application start only at the first fault or yield of A.
     pub(crate) is_late: bool,
@@ -92,6 +95,7 @@ impl Schedule {
         Schedule {
             workload,
             has_threads: false,
+            has_same_clock: false,
             added_round: None,
             is_late: false,
             start: 0,
@@ -195,7 +199,7 @@ impl Schedule {
         (
             self.fault_count(),
             faults.len(),
-            (self.added_round, self.has_threads),
+            (self.added_round, self.has_threads, self.has_same_clock),
             self.workload.0.len(),
             self.workload.clone(),
             (self.is_late, self.start, self.rest),
@@ -228,6 +232,7 @@ impl FromStr for Schedule {
             None => Schedule::of_copies(copies.unwrap_or(2)).workload,
         };
         let has_threads = parts.next_if_eq(&THREADS).is_some();
+        let has_same_clock = parts.next_if_eq(&SAME_CLOCK).is_some();
         let is_twice = parts.next_if_eq(&TWICE).is_some();
         let added_round = if parts.clone().next_back() == Some(AGAIN) {
             if is_twice || has_threads || workload.0.iter().any(|work| *work > Work::Long) {
@@ -271,6 +276,7 @@ impl FromStr for Schedule {
         Ok(Schedule {
             workload,
             has_threads,
+            has_same_clock,
             added_round,
             is_late,
             start,
@@ -293,6 +299,9 @@ impl fmt::Display for Schedule {
         write!(out, "{}", self.workload)?;
         if self.has_threads {
             write!(out, "/{THREADS}")?;
+        }
+        if self.has_same_clock {
+            write!(out, "/{SAME_CLOCK}")?;
         }
         if self.added_round == Some(AddedRound::AfterUsualRest) {
             write!(out, "/{TWICE}")?;
@@ -324,6 +333,7 @@ mod tests {
             "short,short/B:0:clock-ahead/A:2:yield",
             "short/threads/A:7:delay-reply-until-hold",
             "short,short/twice",
+            "short,short/same-clock/A:3:pause",
             "long,short/A:2:restart/again",
             "endless,short/B:12:isolate",
             "long,short/start-300ms/rest-0.4/A:1:cancel",

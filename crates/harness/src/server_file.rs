@@ -224,7 +224,9 @@ impl ServerFile {
     pub(crate) fn supports(&self, kind: Kind) -> bool {
         match kind {
             Kind::Restart => self.saves_data != SavesData::Never,
-            Kind::ErrorReply => !matches!(self.protocol, Protocol::Opaque | Protocol::Zookeeper),
+            Kind::ErrorReply | Kind::WorkError => {
+                !matches!(self.protocol, Protocol::Opaque | Protocol::Zookeeper)
+            }
             _ => true,
         }
     }

@@ -66,8 +66,8 @@ impl ServerKind {
         match self {
             _ if kind.delays_commit() => self == ServerKind::Postgres,
             ServerKind::File(file) => file.supports(kind),
-            ServerKind::Zookeeper => kind != Kind::ErrorReply,
-            ServerKind::Recorder => !matches!(kind, Kind::ErrorReply | Kind::Restart),
+            ServerKind::Zookeeper => kind.rejection().is_none(),
+            ServerKind::Recorder => kind.rejection().is_none() && kind != Kind::Restart,
             _ => true,
         }
     }

@@ -198,10 +198,11 @@ export class Job {
     const words = token === undefined ? command : ["EVAL", FENCE, "0", String(token), ...command];
     const connection = connect(this.dataPort, HOST);
     connection.write(`*${words.length}\r\n${words.map((it) => `$${Buffer.byteLength(it)}\r\n${it}\r\n`).join("")}`);
-    const [line, value] = String(await once(connection, "data")).split("\r\n");
+    const [reply = ""] = await connection.take(1).toArray();
     connection.destroy();
-    if (line.startsWith("-")) {
-      throw new Error(line);
+    const [line, value] = String(reply).split("\r\n");
+    if (!line || line.startsWith("-")) {
+      throw new Error(line || "connection closed");
     }
     return value;
   }

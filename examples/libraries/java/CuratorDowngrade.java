@@ -9,8 +9,11 @@ final class CuratorDowngrade {
             job.serve(() -> {
                 Thread.sleep(job.leaseMs / 20);
                 lock.writeLock().acquire();
-                job.run();
-                lock.writeLock().release();
+                try {
+                    job.run();
+                } finally {
+                    lock.writeLock().release();
+                }
             });
             return;
         }

@@ -46,6 +46,7 @@ impl Premise {
             Premise::NoExpiry => {
                 "The key is taken without an expiry, so it outlives its holder. Let it expire, in the request that takes it."
             }
+            Premise::SkippedCleanup => Defect::SkippedCleanup.repair(),
             Premise::Collision => Defect::UnexpectedExit.repair(),
             Premise::Silence => Defect::StalledCopy.repair(),
         }

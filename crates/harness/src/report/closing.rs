@@ -1,7 +1,7 @@
 //! What a test contributes to the closing block of the command's report.
 
 use super::rules::Standing;
-use super::wording::{FENCE, count, joined};
+use super::wording::{count, joined};
 use super::{Case, Report, Status, text};
 use crate::defect::Defect;
 use crate::findings::Example;
@@ -132,9 +132,13 @@ impl Report {
                     Cause::Lease
                         if defects.is_empty() && self.rules().decides(&violation.class()) =>
                     {
-                        FENCE.to_owned()
+                        self.lease_advice().to_owned()
                     }
-                    _ if violation.property == Property::UseAfterFault => RESET.to_owned(),
+                    _ if violation.property == Property::UseAfterFault
+                        && !defects.contains(&Defect::SkippedCleanup) =>
+                    {
+                        RESET.to_owned()
+                    }
                     _ => joined(
                         defects
                             .into_iter()

@@ -3,7 +3,7 @@
 use fencepost_document::collections::IntoTree;
 
 use super::rules::Standing;
-use super::wording::{FENCE, count, joined, paragraph, wrapped};
+use super::wording::{count, joined, paragraph, wrapped};
 use super::{Report, Status, Verdict};
 use crate::defect::Defect;
 use crate::findings::Class;
@@ -78,8 +78,10 @@ impl Report {
 
     fn outcome(&self) -> String {
         let (rules, findings) = (self.rules(), &self.findings);
-        let mut classes = findings.examples.keys();
-        let loses_data = classes.any(|it| it.property.is_effect() && it.cause == Cause::Lease);
+        let needs_acceptance = findings
+            .examples
+            .keys()
+            .any(|class| rules.is_harm_of_lease(class));
         match (self.status(), &self.options.expect) {
             (Status::Failed, _) if self.status_of_findings() != Status::Failed => {
                 let warnings = count(self.warnings().len(), "warning");
@@ -92,12 +94,15 @@ impl Report {
             (Status::Passed, None) if findings.examples.is_empty() => {
                 "Passed: nothing was found.".to_owned()
             }
-            (Status::Passed, None) if loses_data => {
-                let reason = match findings.traits.has_tokens {
-                    true => "despite the tokens; test a fence without that option",
-                    false => "without a fence",
+            (Status::Passed, None) if needs_acceptance => {
+                let data = if !findings.traits.judges_data() {
+                    "No data was judged"
+                } else if findings.traits.has_tokens {
+                    "The data is not safe despite the tokens; test a fence without that option"
+                } else {
+                    "The data is not safe without a fence"
                 };
-                format!("Passed, with --accept lease. The data is not safe {reason}.")
+                format!("Passed, with --accept lease. {data}.")
             }
             (Status::Passed, None) if rules.defects_with(Standing::Accepted).is_empty() => {
                 "Passed: nothing was found but notes.".to_owned()
@@ -182,6 +187,18 @@ impl Report {
         joined(sentences.into_set(), "")
     }
 
+    pub(super) fn lease_advice(&self) -> &'static str {
+        let traits = &self.findings.traits;
+        if traits.judges_data() {
+            "Any lock that expires can fail in this way. Add a fence at the data, or use --accept lease to judge only the library."
+        } else if traits.is_semaphore {
+            "Any semaphore whose permits expire can have too many holders. If that is harmless, use --accept lease."
+        } else {
+            "Any lock that expires can have two holders, and no worker writes `data`, so nothing shows that this is harmless. \
+             Let the work append its name to `data`, with your fence, or use --accept lease to judge only the library."
+        }
+    }
+
     fn advice(&self, is_brief: bool) -> String {
         let rules = self.rules();
         let mut failures = rules.examples(|it| rules.decides(it));
@@ -195,7 +212,7 @@ impl Report {
         match failures.len() {
             0 => String::new(),
             all if all == total && is_brief => String::new(),
-            all if all == total => paragraph(FENCE),
+            all if all == total => paragraph(self.lease_advice()),
             _ => paragraph(&format!(
                 "Any lock that expires can violate {}. Use --accept lease to judge only the library.",
                 names.join(" and ")

@@ -67,7 +67,7 @@ impl<'a> Rules<'a> {
     pub(super) fn decides(self, class: &Class) -> bool {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);
         match (property, class.cause) {
-            (_, Cause::Lease) => property.is_effect() && !options.accepts_lease(),
+            (_, Cause::Lease) => self.is_harm_of_lease(class) && !options.accepts_lease(),
             _ if self.is_accepted(class) => false,
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
@@ -75,6 +75,13 @@ impl<'a> Rules<'a> {
             }
             _ => true,
         }
+    }
+
+    /// Whether any lock that expires allows it, and it damages the data, or may do so unseen.
+    pub(super) fn is_harm_of_lease(self, class: &Class) -> bool {
+        let is_unjudged =
+            class.property == Audited::BeliefOverlap.into() && !self.findings.traits.judges_data();
+        class.cause == Cause::Lease && (class.property.is_effect() || is_unjudged)
     }
 
     fn is_accepted(self, class: &Class) -> bool {

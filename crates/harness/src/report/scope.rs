@@ -114,7 +114,10 @@ impl Report {
                 && !findings.kinds_of_other_parts.contains(it)
         });
         let with_reason = |kind: Kind| {
-            let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
+            let reason = if options.application.is_none()
+                && kind.needs_consent()
+                && !findings.traits.consents.contains(&kind)
+            {
                 "the workers do not opt in (`fencepost new --worker` writes one that does)"
             } else if findings.was_stopped && options.supports(kind) {
                 "the search was stopped"

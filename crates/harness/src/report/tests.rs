@@ -45,6 +45,7 @@ fn report(options: &str, examples: &[&str]) -> Report {
         schedules: [1, 9, 0],
         ..Findings::default()
     };
+    findings.traits.writers.insert(0);
     for example in examples.iter().copied().map(example) {
         let known = findings
             .examples

@@ -7,8 +7,6 @@ pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: 
     items.join(separator)
 }
 
-pub(super) const FENCE: &str = "Any lock that expires can fail in this way. Add a fence at the data, or use --accept lease to judge only the library.";
-
 const WIDTH: usize = 100;
 
 pub(super) fn field(label: &str, text: &str) -> String {

@@ -1,10 +1,9 @@
 //! Words the start of a fault or of a change of order, for a timeline and for a sentence.
 
-use fencepost_document::wording::truncated;
-
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
 use crate::names::worker_name;
+use crate::server::codec::text::shortened_request;
 
 /// The text of a fault ends with its request, which can be long.
 const LONGEST_SENTENCE: usize = 110;
@@ -83,6 +82,7 @@ impl Beginning {
             Kind::ErrorReply => {
                 Clause(format!("{server} rejects #{number} with a transient error"))
             }
+            Kind::WorkError => Possession(format!("work fails with an error at #{number}")),
             Kind::Cancel => Predicate(format!(
                 "is told to cancel its acquisition after sending #{number}"
             )),
@@ -141,7 +141,9 @@ impl Beginning {
     pub(crate) fn sentence(&self) -> Option<String> {
         let name = worker_name(self.fault.worker);
         let with_request = |text: &String| match &self.request {
-            Some(request) => truncated(&format!("{text} ({request}"), LONGEST_SENTENCE) + ")",
+            Some(request) => {
+                shortened_request(&format!("{text} ({request}"), LONGEST_SENTENCE) + ")"
+            }
             None => text.clone(),
         };
         self.is_fault.then(|| match &self.phrase {

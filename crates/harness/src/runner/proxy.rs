@@ -6,12 +6,12 @@ use std::net::TcpStream;
 use super::blocking::Blocking;
 use super::record::{Access, Moment};
 use crate::error::Result;
+use crate::fault_kind::Rejection;
 use crate::findings::Pattern;
 use crate::ignored_requests::IgnoredRequests;
 use crate::server::codec::generic::HTTP;
 use crate::server::codec::http::{Api, Http};
 use crate::server::codec::opaque::Opaque;
-use crate::server::codec::text::list;
 use crate::server::codec::{Codec, Effect, Message, Reply};
 use crate::server::node::Node;
 use crate::server::service::SessionWait;
@@ -29,8 +29,7 @@ pub(crate) struct Request {
     /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
     pub(crate) number: Option<u32>,
     pub(crate) bytes: Vec<u8>,
-    /// Whether it gets a transient error instead of being executed.
-    pub(crate) is_rejected: bool,
+    pub(crate) rejection: Option<Rejection>,
     /// Whether the server file may match only its data, or only a part of its pipeline.
     pub(crate) is_loose_match: bool,
     messages: Vec<Message>,
@@ -126,8 +125,8 @@ impl Request {
             .unwrap_or_default()
     }
 
-    /// Unlike [`Request::text`], it has every statement of a long pipeline.
-    pub(crate) fn whole_text(&self) -> String {
+    /// Every command or whole statement. One that is executed at once is not shown as prepared too.
+    pub(crate) fn text(&self) -> String {
         let is_executed = self.effect() != Effect::Preparation;
         let shown = self
             .messages
@@ -138,10 +137,6 @@ impl Request {
 
     pub(crate) fn commands(&self) -> Vec<String> {
         Vec::from_iter(self.messages.iter().map(|message| message.text.clone()))
-    }
-
-    pub(crate) fn text(&self) -> String {
-        list(self.messages.iter().map(|it| it.text.clone()), "; ")
     }
 }
 
@@ -246,7 +241,7 @@ impl Connection {
                 sent,
                 hold,
                 number: None,
-                is_rejected: false,
+                rejection: None,
                 is_loose_match,
                 bytes,
                 messages,

@@ -78,6 +78,8 @@ impl FaultPoint {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Conditions {
     pub(crate) can_be_rejected: bool,
+    /// Whether it can be rejected, and may belong to the work that the lock guards.
+    pub(crate) can_fail_work: bool,
     /// Whether it may write and commit, on a server that can delay the commit.
     pub(crate) can_delay_commit: bool,
     /// The command that its worker would obey.
@@ -89,6 +91,7 @@ impl Conditions {
     pub(crate) fn allow(self, kind: Kind) -> bool {
         match kind {
             Kind::ErrorReply => self.can_be_rejected,
+            Kind::WorkError => self.can_fail_work,
             Kind::DeleteKey => self.has_grant,
             Kind::DelayCommit | Kind::Overlap => self.can_delay_commit,
             _ => !kind.is_command() || self.command == Some(kind),
@@ -296,9 +299,11 @@ impl End {
 }
 
 /// A time in which a worker owns the lock's key on a majority of the servers.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Grant {
     pub(crate) worker: usize,
+    /// The word of its acquisition that the key stores, as a timeline shows it.
+    pub(crate) owner_value: Option<String>,
     pub(crate) from: Moment,
     pub(crate) end: Option<(Moment, End)>,
 }
@@ -395,8 +400,8 @@ pub(crate) struct Conduct {
     pub(crate) connections: Vec<(Moment, usize)>,
     /// Whether the connection to the lock server that it has used last leads to a former primary.
     pub(crate) is_on_old_primary: bool,
-    /// The commands that it has opted in to.
-    pub(crate) commands: BTreeSet<Kind>,
+    /// The faults that it has opted in to.
+    pub(crate) consents: BTreeSet<Kind>,
     /// Whether it is in an acquisition that can be cancelled.
     pub(crate) is_cancellable: bool,
     /// Whether it has sent its name to the data, even if the store refused that.

@@ -70,6 +70,8 @@ pub(crate) struct Worker {
     directory: PathBuf,
     pub(crate) clock: Clock,
     pub(crate) commands: Commands,
+    /// Whether its next start reads the same nanoseconds as that of other workers.
+    pub(crate) has_common_clock: bool,
     process: Option<Running>,
     thread_files: ThreadFiles,
     variables: Vec<(&'static str, String)>,
@@ -109,6 +111,7 @@ impl Worker {
             restarts: 0,
             directory: directory.to_owned(),
             clock,
+            has_common_clock: false,
             commands: Commands::create(directory.join(format!("{}.commands", program.id)))?,
             program,
             process: None,
@@ -125,6 +128,14 @@ impl Worker {
             is_busy: false,
             breach: None,
         })
+    }
+
+    fn seed_clock(&self, seed: u32) -> Result<()> {
+        self.clock.seed(seed)?;
+        if self.has_common_clock {
+            self.clock.remove_lead()?;
+        }
+        Ok(())
     }
 
     fn spawn(&self, seed: u32) -> io::Result<Running> {
@@ -168,7 +179,7 @@ impl Worker {
         self.commands.clear();
         self.clock.clear_timers()?;
         let seed = self.program.seed(self.restarts);
-        self.clock.seed(seed)?;
+        self.seed_clock(seed)?;
         if self.process.is_none() {
             self.process = Some(self.spawn(seed).map_err(|error| {
                 let program = self.program.words[0].display();
@@ -177,7 +188,7 @@ impl Worker {
             if self.program.is_forked {
                 // Each run gets the same random numbers, whatever the imports have used.
                 self.settle()?;
-                self.clock.seed(seed)?;
+                self.seed_clock(seed)?;
             }
         }
         if let Some(control) = self.process.as_mut().and_then(|it| it.control.as_mut()) {

@@ -11,6 +11,7 @@ mod with_servers {
     mod added_worker;
     mod after_fault;
     mod applications;
+    mod cleanup;
     mod compiled;
     mod confirmed;
     mod contract;
@@ -25,6 +26,7 @@ mod with_servers {
     mod lifecycle;
     mod observed;
     mod ordinary_programs;
+    mod owner_values;
     mod ownership;
     mod partial_searches;
     mod queries;

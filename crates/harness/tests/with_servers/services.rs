@@ -41,7 +41,7 @@ test_each! {
         ("plain-delete", "--kinds delay", "foreign-release", "unchecked-release"),
         ("get-then-delete", "--kinds pause", "foreign-release", "unchecked-release"),
         ("renewal-error-ignored", "--workload long --kinds refuse", "belief-overlap", "failed-renewal"),
-        ("same-owner", "--kinds pause", "foreign-release", "unchecked-renewal, unchecked-release"),
+        ("same-owner", "--kinds pause", "foreign-release", "shared-owner"),
         ("leaked-watchdog", "--kinds lose-request", "stuck-lock", "leaked-grant"),
         ("no-deadline", "--workload endless --kinds isolate", "belief-overlap", "hung-renewal"),
     ]),

@@ -1,4 +1,4 @@
-//! Each support file reports errors and runs two threads. Its template is edited to fail when the lock is taken.
+//! Each support file reports errors, runs two threads and passes on an error of the store. Its template is edited to fail when the lock is taken.
 
 use std::process::Command;
 
@@ -48,6 +48,17 @@ fn check([worker, support]: [&str; 2], edits: &[(&str, &str)], build: Option<&st
         text.contains("drop (second thread)") && text.contains("data is AAB"),
         "{text}"
     );
+    for fault in ["work-error", "lose-request", "lose-reply"] {
+        let options = format!("--schedule short,short/A:2:{fault}");
+        let report = run(&options, &Vec::from_iter(command.split(' '))).unwrap();
+        let text = report.text();
+        let is_released = text.contains("0.000 s     A has released the lock");
+        assert!(
+            is_released && text.contains("0.000 s  A  error: "),
+            "{text}"
+        );
+        assert_eq!(json(&report)["defects"], serde_json::json!([]), "{text}");
+    }
 }
 
 #[test]

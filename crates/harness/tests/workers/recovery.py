@@ -32,10 +32,12 @@ def use_lock():
         print("x" * 9999)
     asked = time.monotonic()
     if uses and "remembers-grant" in on or acquire():
-        job.run(until=asked + 0.9 * job.lease_seconds)
-        uses += 1
-        if ask("EVAL", RELEASE, 0, job.name) == "0" and "exits-at-loss" in on:
-            os._exit(1)
+        try:
+            job.run(until=asked + 0.9 * job.lease_seconds)
+        finally:
+            uses += 1
+            if ask("EVAL", RELEASE, 0, job.name) == "0" and "exits-at-loss" in on:
+                os._exit(1)
     elif int(ask("PTTL", "job")) < 0 and "oversleeps" in on:
         time.sleep(job.lease_seconds)
 

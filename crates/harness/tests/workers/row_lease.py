@@ -45,9 +45,11 @@ def use_lock():
     done = threading.Event()
     for task in (renew, save_progress, renew_another):
         threading.Thread(target=task, args=[done], daemon=True).start()
-    job.run()
-    done.set()
-    changes(f"DELETE FROM lease WHERE owner = '{job.name}'")
+    try:
+        job.run()
+    finally:
+        done.set()
+        changes(f"DELETE FROM lease WHERE owner = '{job.name}'")
 
 
 changes("CREATE TABLE IF NOT EXISTS lease (id int PRIMARY KEY, owner text, ends timestamptz, progress text)")

@@ -26,15 +26,19 @@ def use_lock():
     done, until = threading.Event(), time.monotonic() + 0.9 * job.lease_seconds
     if design == "minimum-time":
         if ask("EVAL", TAKE_UNTIL, 0, job.lease_ms):
-            job.run(until=until)
-            ask("GET", "until")  # It is too early for a release.
+            try:
+                job.run(until=until)
+            finally:
+                ask("GET", "until")  # It is too early for a release.
     elif ask("SET", "job", job.name, "NX", "PX", job.lease_ms):
         if design != "large-pool":
             threading.Thread(target=renew, args=[done]).start()
-        job.run(until=None if design == "leaks" else until)
-        if design != "leaks":
-            done.set()
-            ask("EVAL", IF_MINE, 0, job.name, "DEL")
+        try:
+            job.run(until=None if design == "leaks" else until)
+        finally:
+            if design != "leaks":
+                done.set()
+                ask("EVAL", IF_MINE, 0, job.name, "DEL")
     elif design == "large-pool" and len(pool) < 50:
         pool.append(socket.create_connection((HOST, job.ports[0])))
 

@@ -138,9 +138,9 @@ impl<D: Driver> Run<'_, D> {
         let connection = &mut self.connections[index];
         let server = &mut self.lane.nodes[connection.node];
         let backlog = server.backlog().len();
-        let delivery = match request.is_rejected {
-            true => connection.codec.reject(&request.bytes),
-            false => match server.service.correction(&request.bytes)? {
+        let delivery = match request.rejection {
+            Some(rejection) => connection.codec.reject(&request.bytes, rejection),
+            None => match server.service.correction(&request.bytes)? {
                 Some(reply) => Delivery::of_reply(reply),
                 None => Delivery::of_request(request.bytes.clone()),
             },
@@ -199,7 +199,7 @@ impl<D: Driver> Run<'_, D> {
             };
             self.traffic[worker].burst += 1;
             record.digest_fact((worker, node, request.shape()));
-            let exchange = with_answer(&D::describe(request), &reply.text);
+            let exchange = with_answer(&request.text(), &reply.text);
             let text = format!("#{number} {name}: {exchange}");
             let pattern = request.pattern_with(node, reply);
             record.message(worker, node != STORE, step(action, text, pattern));

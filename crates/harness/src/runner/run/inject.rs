@@ -29,11 +29,12 @@ impl<D: Driver> Run<'_, D> {
         let Connection { worker, node, .. } = self.connections[index];
         let (record, conduct) = (&self.record, &self.record.workers[worker]);
         let command = match record.is_holding(worker) {
-            true => conduct.commands.get(&Kind::Shutdown).copied(),
+            true => conduct.consents.get(&Kind::Shutdown).copied(),
             false => (conduct.is_cancellable && node != STORE).then_some(Kind::Cancel),
         };
         Conditions {
             can_be_rejected: node != STORE && request.can_be_rejected(),
+            can_fail_work: request.can_be_rejected() && D::may_be_work(self, index, request),
             can_delay_commit: node != STORE
                 && request.effect() >= Effect::Write
                 && self.lane.nodes[node].can_delay_commit(),
@@ -66,8 +67,10 @@ impl<D: Driver> Run<'_, D> {
                     beginning = Beginning::without_commit(fault);
                 }
             }
-            Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
-            _ => beginning.request = Some(D::describe(&self.connections[index].requests[0])),
+            Kind::ErrorReply | Kind::WorkError => {
+                self.connections[index].requests[0].rejection = kind.rejection()
+            }
+            _ => beginning.request = Some(self.connections[index].requests[0].text()),
         }
         self.record.begin(beginning);
         self.faults.begin(fault, id, impact, &self.record);

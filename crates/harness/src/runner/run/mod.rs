@@ -64,8 +64,8 @@ pub(crate) trait Driver: Sized {
     /// The requests to the server of a file that get neither a number nor a fault.
     fn ignored(&self, file: &ServerFile) -> IgnoredRequests;
 
-    /// What a timeline shows of a request.
-    fn describe(request: &Request) -> String;
+    /// Whether a request of a connection may belong to the work that the lock guards.
+    fn may_be_work(run: &Run<'_, Self>, index: usize, request: &Request) -> bool;
 
     /// Whether a lagging replica is promoted before this request to `node` is delivered.
     fn ends_lag(node: usize, request: &Request) -> bool;

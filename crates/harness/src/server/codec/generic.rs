@@ -3,7 +3,7 @@
 use fencepost_document::wording::truncated;
 
 use super::http::{Api, Request};
-use super::text::without_identifiers;
+use super::text::{LONGEST_SQL, without_identifiers};
 use super::{Codec, Message, Reply};
 
 const LONGEST_TEXT: usize = 100;
@@ -13,6 +13,10 @@ const SEARCHED_BYTES: usize = 64 << 10;
 const SHORTEST_RUN: usize = 3;
 /// Times and checksums hardly ever have so many in a row.
 const LONG_RUN: usize = 8;
+
+const SQL_VERBS: [&str; 7] = [
+    "select", "insert", "update", "delete", "replace", "with", "create",
+];
 
 /// The text within the bytes that is not there by chance.
 pub(crate) fn long_runs(bytes: &[u8]) -> String {
@@ -25,6 +29,10 @@ pub(crate) fn long_runs(bytes: &[u8]) -> String {
 
 /// The text within the bytes, as `strings` finds it in UTF-8.
 fn printable(bytes: &[u8]) -> String {
+    printable_within(bytes, LONGEST_TEXT)
+}
+
+fn printable_within(bytes: &[u8], longest: usize) -> String {
     let is_number = |run: &str| !run.is_empty() && run.bytes().all(|it| it.is_ascii_digit());
     let chunks = bytes[..bytes.len().min(SEARCHED_BYTES)].utf8_chunks();
     let runs = chunks.flat_map(|it| it.valid().split(char::is_control));
@@ -37,10 +45,10 @@ fn printable(bytes: &[u8]) -> String {
         false => it.escape_debug().to_string(),
     };
     let text = Vec::from_iter(runs).join(" ");
-    let text: String = text.chars().take(LONGEST_TEXT + 1).map(shown).collect();
+    let text: String = text.chars().take(longest + 1).map(shown).collect();
     match text.is_empty() && !bytes.is_empty() {
         true => format!("{} bytes", bytes.len()),
-        false => truncated(&text, LONGEST_TEXT),
+        false => truncated(&text, longest),
     }
 }
 
@@ -49,9 +57,16 @@ pub(crate) struct Bytes;
 
 impl Codec for Bytes {
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        let text = printable(bytes);
+        let is_sql = SQL_VERBS.iter().any(|verb| {
+            text.split_whitespace()
+                .next()
+                .is_some_and(|word| word.eq_ignore_ascii_case(verb))
+        });
         let message = Message {
             pattern: bytes.len().to_string(),
-            text: printable(bytes),
+            whole_text: is_sql.then(|| printable_within(bytes, LONGEST_SQL)),
+            text,
             ..Message::default()
         };
         Some((vec![message], bytes.len()))

@@ -26,7 +26,8 @@ const PADDED: u8 = 8;
 const PRIORITY: u8 = 32;
 
 const CANCEL: [u8; 4] = [0, 0, 0, 8];
-const UNAVAILABLE: &str = "14";
+pub(super) const UNAVAILABLE: &str = "14";
+pub(super) const PERMISSION_DENIED: &str = "7";
 const INITIAL_WINDOW_SIZE: [u8; 2] = [0, 4];
 /// More than the harness ever reads, so it need not renew its windows.
 const WINDOW: [u8; 4] = [0x7f, 0, 0, 0];
@@ -113,10 +114,10 @@ fn take_frame<'a>(rest: &mut &'a [u8]) -> Option<(u8, u8, Stream, &'a [u8])> {
     Some((kind, flags, Stream::from_be_bytes(*stream), payload))
 }
 
-/// Ends the chosen calls with `Unavailable`. The server gets their headers, which its decoder needs, and then a reset.
+/// Ends the chosen calls with an error. The server gets their headers, which its decoder needs, and then a reset.
 pub(super) fn reject(
     request: &[u8],
-    message: &str,
+    (status, message): (&str, &str),
     is_chosen: impl Fn(Stream) -> bool,
     replies: &Reader,
 ) -> Delivery {
@@ -127,7 +128,7 @@ pub(super) fn reject(
         if kind != DATA || !is_chosen(stream) {
             delivery.request.extend(frame(kind, flags, stream, payload));
         } else if rejected.insert(stream) {
-            let mut headers = vec![("grpc-status", UNAVAILABLE), ("grpc-message", message)];
+            let mut headers = vec![("grpc-status", status), ("grpc-message", message)];
             if !replies.started.contains(&stream) {
                 headers.splice(
                     ..0,
@@ -273,7 +274,12 @@ mod tests {
     #[test]
     fn the_server_gets_no_message_of_a_rejected_call() {
         let request = call_frames(1, "/service/Put", b"a");
-        let delivery = reject(&request, "busy", |_| true, &Reader::default());
+        let delivery = reject(
+            &request,
+            (UNAVAILABLE, "busy"),
+            |_| true,
+            &Reader::default(),
+        );
         let events = |bytes| Reader::default().read(bytes).unwrap().0;
         assert_eq!(events(&delivery.request), [(1, Event::Call("Put".into()))]);
         assert_eq!(

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::text::{excerpt, list, without_identifiers, word};
 use super::{Codec, Delivery, Effect, Message, Reply};
+use crate::fault_kind::Rejection;
 
 const MOST_HEADERS: usize = 100;
 const LONGEST_PATH: usize = 80;
@@ -295,12 +296,12 @@ impl Codec for Http {
         Some((messages, bytes.len() - rest.len()))
     }
 
-    fn reject(&self, mut request: &[u8]) -> Delivery {
-        let (head, body) = self
-            .api
-            .error
-            .split_once("\n\n")
-            .unwrap_or((self.api.error.trim_end(), ""));
+    fn reject(&self, mut request: &[u8], rejection: Rejection) -> Delivery {
+        let error = match rejection {
+            Rejection::Transient => self.api.error,
+            Rejection::Permanent => "403 Forbidden",
+        };
+        let (head, body) = error.split_once("\n\n").unwrap_or((error.trim_end(), ""));
         let (head, mut reply) = (head.replace('\n', "\r\n"), String::new());
         while let Ok(Some(Request {
             method,
@@ -366,7 +367,7 @@ mod tests {
     fn each_rejected_request_gets_a_response() {
         let (mut codec, bytes) = (codec(), b"HEAD / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\n");
         codec.requests(bytes);
-        let delivery = codec.reject(bytes);
+        let delivery = codec.reject(bytes, Rejection::Transient);
         assert!(delivery.request.is_empty());
         assert_eq!(codec.replies(&delivery.reply).text, "503; 503 later");
     }

@@ -14,6 +14,7 @@ mod resp_timeout;
 pub(crate) mod sql;
 pub(crate) mod text;
 
+use crate::fault_kind::Rejection;
 use crate::time::Millis;
 
 /// The key of the store that workers read and write.
@@ -58,7 +59,7 @@ pub(crate) struct Message {
     /// What it shares with its repetitions, such as further polls.
     pub(crate) pattern: String,
     pub(crate) text: String,
-    /// A longer text, for the timeline of an application.
+    /// That of an SQL statement, for timelines. The other text is then only its start.
     pub(crate) whole_text: Option<String>,
     pub(crate) effect: Effect,
     /// The keys or tables that it names, as far as they are known. No verdict depends on them.
@@ -183,6 +184,9 @@ impl Delivery {
 /// A name that no server knows. A request with it fails on the server, which aborts a transaction as any error does.
 const UNKNOWN_NAME: &str = "fencepost_rejected";
 
+/// That name, for a [permanent](Rejection::Permanent) error.
+const DENIED_NAME: &str = "fencepost_rejected_denied";
+
 fn mentions_unknown_name(bytes: &[u8]) -> bool {
     bytes
         .windows(UNKNOWN_NAME.len())
@@ -196,12 +200,12 @@ pub(crate) trait Codec {
 
     fn replies(&mut self, bytes: &[u8]) -> Reply;
 
-    /// Makes a request that it has decoded fail with the server's usual transient error.
-    fn reject(&self, request: &[u8]) -> Delivery {
+    /// Makes a request that it has decoded fail.
+    fn reject(&self, request: &[u8], _: Rejection) -> Delivery {
         Delivery::of_request(request.into())
     }
 
-    /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error, and hides other traces of the test.
+    /// Replaces the server's errors about [`UNKNOWN_NAME`] with those of [`Codec::reject`], and hides other traces of the test.
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
         reply
     }

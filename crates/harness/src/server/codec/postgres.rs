@@ -8,20 +8,21 @@ use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
 
 use super::sql::{Risk, Sql, names_snapshot_isolation};
-use super::text::{excerpt, list, without_identifiers, word};
+use super::text::{LONGEST_SQL, excerpt, list, without_identifiers, word};
 use super::{
-    Codec, DATA_KEY, Delivery, Effect, Fields, Message, Reply, Session, UNKNOWN_NAME,
+    Codec, DATA_KEY, DENIED_NAME, Delivery, Effect, Fields, Message, Reply, Session, UNKNOWN_NAME,
     mentions_unknown_name, opaque,
 };
+use crate::fault_kind::Rejection;
 
 const LONGEST_STATEMENT: usize = 120;
-const LONGEST_WRITE: usize = 2000;
 const CANCEL_REQUEST: i32 = 80_877_102;
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
 /// Follows [`UNKNOWN_NAME`] if the error is to be a serialization failure.
 const CONFLICT: &str = "_conflict";
 const SERIALIZATION_FAILURE: &str =
     "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
+const NO_PRIVILEGE: &str = "SERROR\0VERROR\0C42501\0Mpermission denied\0\0";
 const QUERY_CANCELED: &str =
     "SERROR\0VERROR\0C57014\0Mcanceling statement due to statement timeout\0\0";
 /// The field that names the source of the warning which a commit gets when the test ends its wait for a standby.
@@ -81,7 +82,7 @@ fn statement(verb: &str, sql: &Sql<'_>, parameters: &[&[u8]]) -> Message {
     };
     Message {
         text: text(LONGEST_STATEMENT),
-        whole_text: (effect >= Effect::Write).then(|| text(LONGEST_WRITE)),
+        whole_text: Some(text(LONGEST_SQL)),
         effect,
         targets: sql.tables(),
         can_be_rejected: risk != Risk::None,
@@ -295,7 +296,7 @@ impl Codec for Postgres {
     }
 
     /// Of several statements, those fail that can conflict, if there are any.
-    fn reject(&self, request: &[u8]) -> Delivery {
+    fn reject(&self, request: &[u8], rejection: Rejection) -> Delivery {
         let decoder = || Postgres {
             has_started: true,
             statements: self.statements.clone(),
@@ -305,9 +306,12 @@ impl Codec for Postgres {
         let can_conflict = messages
             .iter()
             .any(|it| it.can_be_rejected && !it.can_only_time_out);
-        let name = match can_conflict && self.uses_snapshots {
-            true => format!("{UNKNOWN_NAME}{CONFLICT}"),
-            false => UNKNOWN_NAME.to_owned(),
+        let name = match rejection {
+            Rejection::Permanent => DENIED_NAME.to_owned(),
+            Rejection::Transient if can_conflict && self.uses_snapshots => {
+                format!("{UNKNOWN_NAME}{CONFLICT}")
+            }
+            Rejection::Transient => UNKNOWN_NAME.to_owned(),
         };
         let (mut decoder, mut is_rejected) = (decoder(), false);
         Delivery::of_request(self.replace(request, |tag, mut fields| {
@@ -335,10 +339,12 @@ impl Codec for Postgres {
                 return Some(Vec::new());
             }
             (tag == Some(b'E') && mentions_unknown_name(fields.0)).then(|| {
-                match String::from_utf8_lossy(fields.0).contains(CONFLICT) {
-                    true => encode(b'E', SERIALIZATION_FAILURE),
-                    false => encode(b'E', QUERY_CANCELED),
-                }
+                let error = match String::from_utf8_lossy(fields.0) {
+                    text if text.contains(DENIED_NAME) => NO_PRIVILEGE,
+                    text if text.contains(CONFLICT) => SERIALIZATION_FAILURE,
+                    _ => QUERY_CANCELED,
+                };
+                encode(b'E', error)
             })
         })
     }
@@ -386,10 +392,16 @@ mod tests {
             has_started: true,
             ..Postgres::default()
         };
-        assert_eq!(codec.reject(&request("")).request, request(UNKNOWN_NAME));
+        assert_eq!(
+            codec.reject(&request(""), Rejection::Transient).request,
+            request(UNKNOWN_NAME)
+        );
         assert_eq!(
             codec
-                .reject(&encode(b'Q', "BEGIN; CALL debit(); COMMIT\0"))
+                .reject(
+                    &encode(b'Q', "BEGIN; CALL debit(); COMMIT\0"),
+                    Rejection::Transient
+                )
                 .request,
             encode(b'Q', &format!("BEGIN;EXECUTE {UNKNOWN_NAME}\0"))
         );
@@ -412,7 +424,9 @@ mod tests {
                 ..Postgres::default()
             };
             codec.requests(&encode(b'Q', begin));
-            let sent = codec.reject(&encode(b'Q', statement)).request;
+            let sent = codec
+                .reject(&encode(b'Q', statement), Rejection::Transient)
+                .request;
             let complaint = encode(b'E', &sent[5..]);
             assert_eq!(codec.translate(complaint), encode(b'E', error));
         }

@@ -7,6 +7,7 @@ use redis_protocol::resp2::types::{OwnedFrame as Frame, Resp2Frame};
 use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
+use super::DENIED_NAME;
 use super::resp_keys::{keys, queues};
 use super::resp_timeout::timeout;
 use super::text::{key, list, word};
@@ -14,6 +15,7 @@ use super::{
     Codec, DATA_KEY, Delivery, Effect, Message, Reply, UNKNOWN_NAME, mentions_unknown_name,
 };
 use crate::error::{Error, Result};
+use crate::fault_kind::Rejection;
 
 /// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
 pub(in crate::server) const SETUP: [&str; 9] = [
@@ -56,6 +58,7 @@ const RANDOM: [&str; 5] = [
     "SRANDMEMBER",
     "ZRANDMEMBER",
 ];
+const NO_PERMISSION: &[u8] = b"-NOPERM No permissions to access a key\r\n";
 const LOADING: &[u8] = b"-LOADING Redis is loading the dataset in memory\r\n";
 
 pub(crate) struct Resp;
@@ -66,8 +69,11 @@ impl Codec for Resp {
         Some((messages, parts.iter().map(|it| it.len()).sum()))
     }
 
-    fn reject(&self, request: &[u8]) -> Delivery {
-        let unknown = format!("{UNKNOWN_NAME}\r\n");
+    fn reject(&self, request: &[u8], rejection: Rejection) -> Delivery {
+        let unknown = match rejection {
+            Rejection::Transient => format!("{UNKNOWN_NAME}\r\n"),
+            Rejection::Permanent => format!("{DENIED_NAME}\r\n"),
+        };
         let commands = commands(request).into_iter().flatten();
         let parts = commands.flat_map(|(it, bytes)| {
             if it.can_be_rejected {
@@ -82,8 +88,21 @@ impl Codec for Resp {
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
         let lines = reply.split_inclusive(|it| *it == b'\n');
         let is_rejection = |line: &[u8]| line.starts_with(b"-ERR") && mentions_unknown_name(line);
+        let error = |line: &[u8]| {
+            if String::from_utf8_lossy(line).contains(DENIED_NAME) {
+                NO_PERMISSION
+            } else {
+                LOADING
+            }
+        };
         lines
-            .map(|it| if is_rejection(it) { LOADING } else { it })
+            .map(|line| {
+                if is_rejection(line) {
+                    error(line)
+                } else {
+                    line
+                }
+            })
             .collect::<Vec<_>>()
             .concat()
     }
@@ -328,7 +347,7 @@ mod tests {
 
     #[test]
     fn a_rejected_transaction_keeps_its_frame() {
-        let delivery = Resp.reject(b"MULTI\r\nDEL job\r\nEXEC\r\n");
+        let delivery = Resp.reject(b"MULTI\r\nDEL job\r\nEXEC\r\n", Rejection::Transient);
         assert_eq!(delivery.request, b"MULTI\r\nfencepost_rejected\r\nEXEC\r\n");
         let reply = Resp
             .translate("+OK\r\n-ERR unknown command 'fencepost_rejected'\r\n-EXECABORT\r\n".into());

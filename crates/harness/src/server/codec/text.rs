@@ -7,6 +7,8 @@ use fencepost_document::wording::truncated;
 const LONGEST_WORD: usize = 36;
 const LONGEST_KEY: usize = 60;
 const MOST_WORDS: usize = 10;
+/// A longer statement is mostly data, which every run would have to keep.
+pub(super) const LONGEST_SQL: usize = 64 << 10;
 
 /// Printable ASCII on one line. A long word is cut, and ends with an ellipsis.
 pub(crate) fn word(bytes: &[u8]) -> String {
@@ -48,6 +50,12 @@ pub(crate) fn excerpt(bytes: &[u8], longest: usize) -> String {
     } else {
         format!("\"{text}\"")
     }
+}
+
+/// Cuts a request for a short report. The bugs of an SQL statement are in its condition, so `longest` counts from its last `WHERE`.
+pub(crate) fn shortened_request(text: &str, longest: usize) -> String {
+    let condition = text.to_ascii_lowercase().rfind(" where ");
+    truncated(text, condition.unwrap_or(0) + longest)
 }
 
 pub(crate) fn list(mut items: impl Iterator<Item = String>, separator: &str) -> String {

@@ -163,6 +163,9 @@ impl PassingRuns {
             premise = premise::of_write(record, finding, is_lease == Some(true));
             facts.extend(self.origin(record, &all, finding, harm.seen));
             facts.extend(expiry);
+        } else if let Some(fact) = leases::kept_after_error(record, &self.patterns) {
+            premise = Some(Premise::SkippedCleanup);
+            facts.push(fact);
         } else if let Some((write, fact)) = leases::left_behind(record, &all, &self.patterns) {
             premise = leases::claims_without_expiry(write).then_some(Premise::NoExpiry);
             facts.push(fact);

@@ -149,8 +149,9 @@ impl Driver for Copies {
         ignored
     }
 
-    fn describe(request: &Request) -> String {
-        request.whole_text()
+    /// Only the plan knows what the checks read.
+    fn may_be_work(_: &Run<'_, Self>, _: usize, _: &Request) -> bool {
+        true
     }
 
     /// An application prints no `hold`. It acts on a lock that the replica lacks when it writes to another server.
@@ -430,14 +431,14 @@ impl Run<'_, Copies> {
         }
         self.note_open_request(index, request.subscribes());
         let connections = self.connections.iter();
-        let is_injected = request.is_rejected;
+        let is_injected = request.rejection.is_some();
         let operations = request.operations().filter(|_| !reply.is_error);
         let exchange = Exchange {
             point,
             connection,
             is_write,
             pattern: format!("{} {pattern} {}", point.node, reply.is_in_transaction),
-            request: request.whole_text(),
+            request: request.text(),
             reply: reply.text.clone(),
             has_other_connection: connections.filter(|it| it.worker == point.worker).count() > 1,
             operations: operations.map(|it| (point.node, it)).collect(),
@@ -476,7 +477,7 @@ impl Run<'_, Copies> {
         Box::new(move || {
             let text = match is_opaque {
                 true => long_runs(&request.bytes),
-                false => request.whole_text(),
+                false => request.text(),
             };
             let varies =
                 |it: &str| random.contains(it) || digits_vary && it.contains(char::is_numeric);

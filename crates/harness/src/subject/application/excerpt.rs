@@ -9,6 +9,7 @@ use fencepost_document::wording::truncated;
 use super::writes::Targets;
 use crate::findings::{Action, Excerpt, Pattern, Step, with_answer};
 use crate::runner::record::{Exchange, Record};
+use crate::server::codec::text::shortened_request;
 
 /// With the remarks.
 const MOST_ROWS: usize = 40;
@@ -43,9 +44,9 @@ fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> St
                 let named = accesses.filter(|access| targets.has(exchange.point.node, access));
                 let named = Vec::from_iter(named.map(|access| &access.text[..])).join("; ");
                 let request = format!("{heading} …; {named}; …");
-                truncated(&request, LONGEST_REQUEST + LONGEST_REPLY)
+                shortened_request(&request, LONGEST_REQUEST + LONGEST_REPLY)
             } else if exchange.reply.is_empty() {
-                truncated(&request, LONGEST_REQUEST + LONGEST_REPLY)
+                shortened_request(&request, LONGEST_REQUEST + LONGEST_REPLY)
             } else {
                 let is_error = exchange.operations.is_empty();
                 let longest = if is_error {
@@ -54,10 +55,10 @@ fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> St
                     LONGEST_REPLY
                 };
                 let reply = truncated(&exchange.reply, longest);
-                with_answer(&truncated(&request, LONGEST_REQUEST), &reply)
+                with_answer(&shortened_request(&request, LONGEST_REQUEST), &reply)
             }
         }
-        _ => truncated(&step.text, LONGEST_REQUEST + LONGEST_REPLY),
+        _ => shortened_request(&step.text, LONGEST_REQUEST + LONGEST_REPLY),
     };
     Step {
         text,

@@ -6,6 +6,8 @@ use fencepost_document::wording::counted;
 
 use super::fact::Fact;
 use super::writes::{Targets, Write, place, quoted};
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::names::worker_name;
 use crate::runner::record::{Expiry, Record};
 use crate::server::codec::text::without_identifiers;
@@ -89,6 +91,64 @@ pub(super) fn expired(
 fn is_claim(write: &Write) -> bool {
     let text = write.access.text.to_uppercase();
     text.split(' ').any(|it| CONDITIONS.contains(&it))
+}
+
+/// The lock that a copy has taken before an error in its work, if the copy lives on, and nobody gets that lock again.
+///
+/// The acquisition is its last request with a `usual` reply that a rival repeats in vain.
+pub(super) fn kept_after_error(record: &Record, usual: &BTreeSet<String>) -> Option<Fact> {
+    let error = record.faults().next_back()?;
+    let Fault {
+        worker,
+        request,
+        kind,
+        ..
+    } = error.fault;
+    let is_error = matches!(
+        kind,
+        Kind::WorkError | Kind::ErrorReply | Kind::LoseRequest | Kind::LoseReply
+    );
+    if !is_error
+        || record
+            .exits
+            .iter()
+            .any(|exit| exit.copy == worker && exit.at > error.from)
+    {
+        return None;
+    }
+    let own = record
+        .exchanges
+        .iter()
+        .filter(|exchange| exchange.point.worker == worker);
+    let earlier = own
+        .filter(|exchange| exchange.point.request < request && usual.contains(&exchange.pattern));
+    let (taken, refused) = earlier.rev().find_map(|taken| {
+        let later = record.exchanges.iter().filter(|other| {
+            other.point.at > taken.point.at && other.operations == taken.operations
+        });
+        let refused = later.clone().rfind(|other| other.point.worker != worker)?;
+        let is_in_vain = later
+            .filter(|other| other.point.worker != worker)
+            .all(|other| !usual.contains(&other.pattern));
+        let lasts = refused.point.at.time > error.until || refused.completion.is_none();
+        (is_in_vain && lasts).then_some((taken, refused))
+    })?;
+    // An error of the lock's own server may have struck the release.
+    (kind == Kind::WorkError || error.node != taken.point.node).then(|| Fact {
+        position: taken.point.at.step + 1,
+        targets: Targets::of([taken]),
+        remark: format!(
+            "kept: {} does not free this lock after the error",
+            worker_name(worker)
+        ),
+        sentence: format!(
+            "{} keeps the lock that it took with #{}, {}, and {} never gets it.",
+            worker_name(worker),
+            taken.point.request,
+            quoted(&taken.request),
+            worker_name(refused.point.worker)
+        ),
+    })
 }
 
 /// A write from before a fault that no copy ever changes, while requests for its data keep getting a reply that is not `usual`.

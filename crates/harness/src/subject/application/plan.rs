@@ -94,6 +94,8 @@ impl ApplicationTest {
         exchange.point.admits(kind)
             && match kind {
                 Kind::Reset => exchange.has_other_connection,
+                // The first server has the lock, so only what a check reads there is known to be work.
+                Kind::WorkError => node != PRIMARY || self.checked.has_any_of(exchange),
                 _ if kind.is_lag() => node == PRIMARY && exchange.is_write,
                 _ => self.application.servers[node - PRIMARY].kind.supports(kind),
             }

@@ -3,8 +3,6 @@
 //! A copy that deviates from a lone one may only be waiting for its turn, or backing off. An experiment decides: the schedule
 //! runs again, the rivals are stopped at its end, and the copy gets a long time to take up its usual conduct.
 
-use fencepost_document::wording::truncated;
-
 use super::ApplicationTest;
 use super::comparison::Harm;
 use super::driver::end_of_faults;
@@ -20,6 +18,7 @@ use crate::runner::lane::{Lane, SECOND};
 use crate::runner::record::Record;
 use crate::runner::trial::Trial;
 use crate::schedule::Schedule;
+use crate::server::codec::text::shortened_request;
 use crate::server::ending;
 use crate::time::{Millis, duration_literal, shown_duration};
 
@@ -303,7 +302,7 @@ impl ApplicationTest {
             let message = format!(
                 "in {} alone and without faults, {name} has no successful request like `{}`, although a healthy copy {habit}",
                 alone_until(record.now),
-                truncated(text, LONGEST_REQUEST)
+                shortened_request(text, LONGEST_REQUEST)
             );
             (Defect::StalledCopy, message)
         }))

@@ -4,12 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use fencepost_document::collections::IntoTree;
-use fencepost_document::wording::truncated;
 
 use crate::names::worker_name;
 use crate::runner::record::{Access, Exchange, FaultPoint, Record};
 use crate::server::codec::Completion;
-use crate::server::codec::text::without_identifiers;
+use crate::server::codec::text::{shortened_request, without_identifiers};
 
 const LONGEST_WRITE: usize = 100;
 
@@ -42,7 +41,7 @@ impl fmt::Display for Write {
 
 /// The start of a request or a reply, in backticks.
 pub(super) fn quoted(text: &str) -> String {
-    let text = truncated(text, LONGEST_WRITE);
+    let text = shortened_request(text, LONGEST_WRITE);
     let unquoted = text.strip_prefix('"').and_then(|it| {
         it.strip_suffix('"')
             .or((!it.contains("\" with ")).then_some(it))

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::Workers;
 use super::added_round::{is_failure, is_new_failure, unfinished};
-use super::judge::{Judge, Settings, breaks_connection, keep_first};
+use super::judge::{Judge, Settings, blame_cleanup, breaks_connection, keep_first};
 use super::setup::Setup;
 use crate::error::Result;
 use crate::fault_kind::Kind;
@@ -194,6 +194,9 @@ impl Workers {
             found.retain(|violation| !can_follow_from_error(violation));
         }
 
+        for violation in &mut found {
+            blame_cleanup(record, violation);
+        }
         let mut found = Vec::from_iter(found.into_iter().map(after_fault));
         keep_first(&mut found);
         Ok(found)

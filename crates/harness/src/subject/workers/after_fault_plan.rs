@@ -87,7 +87,10 @@ impl Workers {
     /// Lists a schedule whose faults end, until a later round of each worker has been judged.
     pub(super) fn note_missing_round(&self, outcome: &Outcome, findings: &mut Findings) {
         let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
-        if schedule.fault_count() == 0 || schedule.has(Kind::is_permanent) {
+        if schedule.fault_count() == 0
+            || schedule.has(Kind::is_permanent)
+            || schedule.has_same_clock
+        {
             return;
         }
         let once = Schedule {

@@ -8,6 +8,7 @@ use super::contract::{self, FLUSH};
 use super::file_checks::check_reset;
 use super::judge::is_lock_request;
 use super::ledger::shortest_lease;
+use super::owner_value::releases_with_owner_value;
 use super::renewals::renewals;
 use super::setup::Setup;
 use super::{Workers, probes};
@@ -19,6 +20,7 @@ use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::record::{End, Hold, Moment, Record};
 use crate::server::codec::text::word;
+use crate::server_kind::ServerKind;
 use crate::time::Millis;
 use crate::workload::Work;
 
@@ -29,7 +31,7 @@ struct SoloRun {
     key_creations: BTreeMap<Vec<u8>, Moment>,
     writes: bool,
     lingers: bool,
-    commands: BTreeSet<Kind>,
+    consents: BTreeSet<Kind>,
     has_fixed_lease: bool,
     /// How long after `hold` it first sends a request to a lock server.
     first_renewal: Option<Millis>,
@@ -56,6 +58,8 @@ struct Fit {
     created: Option<Moment>,
     has_overlap: bool,
     drops_late: bool,
+    compares_owner: bool,
+    constant_owner: Option<String>,
 }
 
 /// Returns the traits, and the version of the lock server.
@@ -133,6 +137,8 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         heartbeats: solos.iter().flat_map(|it| it.heartbeats.clone()).into_set(),
         setup_requests: solos[0].setup_requests,
         drops_late: best.is_some_and(|it| it.0.drops_late),
+        compares_owner: best.is_some_and(|(fit, _)| fit.compares_owner),
+        constant_owner: best.and_then(|(fit, _)| fit.constant_owner.clone()),
         other_keys: candidates
             .into_iter()
             .filter(|it| Some(it) != lock_key.as_ref())
@@ -142,7 +148,10 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
         lingers,
         has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
-        commands: solos.iter().flat_map(|it| it.commands.clone()).into_set(),
+        consents: solos
+            .iter()
+            .flat_map(|solo| solo.consents.clone())
+            .into_set(),
         writers: all.filter(|it| solos[*it].writes).into_set(),
     };
     Ok((traits, solos[0].server.clone()))
@@ -268,7 +277,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         candidates,
         key_creations: short.key_creations,
         writes: !short.writes.is_empty() || short.workers[worker].has_sent_write,
-        commands: short.workers[worker].commands.clone(),
+        consents: short.workers[worker].consents.clone(),
         lingers: short.workers[worker].exit.is_none(),
         has_fixed_lease: endless
             .holds
@@ -343,6 +352,22 @@ fn fit(
     let alone = Some(0);
     let endless = workers.run_without_faults(lane, Work::Endless, Setup { alone, ..setup })?;
     let record = workers.run_without_faults(lane, Work::Short, setup)?;
+    // A rival that reads its own name in a Lease sends nothing else first, so only a run of its own shows whose name that is.
+    let has_holder_field = workers.options.server == ServerKind::Kubernetes;
+    let owner_value = |record: &Record| record.grants.first()?.owner_value.clone();
+    let mut constant_owner = None;
+    if has_holder_field {
+        let rival = workers.run_without_faults(
+            lane,
+            Work::Short,
+            Setup {
+                alone: Some(1),
+                ..setup
+            },
+        )?;
+        constant_owner =
+            owner_value(&rival).filter(|value| owner_value(&endless).as_ref() == Some(value));
+    }
     let end_under = |record: &Record, hold: &Hold| {
         let end = record
             .end_of_grant(hold)
@@ -362,5 +387,7 @@ fn fit(
         created: *created,
         has_overlap: holds().any(|new| holds().filter(|it| it.includes(new.from)).count() > 1),
         drops_late: holds().any(|it| end_under(&record, it) == Some(End::Released)),
+        compares_owner: has_holder_field || releases_with_owner_value(&record),
+        constant_owner,
     })
 }

@@ -81,10 +81,19 @@ pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
     is_together && (follows_sleep || follows_write || follows_release)
 }
 
+fn has_word(request: &str, wanted: &[u8]) -> bool {
+    let mut words =
+        request.split(|sign: char| !sign.is_alphanumeric() && sign != '_' && sign != '-');
+    words.any(|word| word.as_bytes() == wanted)
+}
+
+pub(super) fn names_data(request: &str) -> bool {
+    has_word(request, DATA_KEY)
+}
+
 /// Whether a request to the store looks like that of a lone worker which appends its name to the data.
 pub(super) fn is_first_write(request: &str, worker: usize) -> bool {
-    let words = || request.split(|it: char| !it.is_alphanumeric() && it != '_' && it != '-');
-    words().any(|it| it.as_bytes() == DATA_KEY) && words().any(|it| it == worker_name(worker))
+    names_data(request) && has_word(request, worker_name(worker).as_bytes())
 }
 
 fn misplaced_data(

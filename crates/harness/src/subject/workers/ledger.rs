@@ -7,6 +7,7 @@ use std::collections::HashMap;
 
 use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
+use super::owner_value::stored_word;
 use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
 use crate::runner::record::{Change, End, Grant, Hold, KeyViolation, Origin, Record, Write, nanos};
@@ -400,10 +401,14 @@ impl Ledger {
         });
         match self.grants[worker].replace(new) {
             None => {
+                let owner_value = self.lock_key.as_deref().zip(self.claims_of(worker).next());
+                let owner_value = owner_value
+                    .and_then(|(name, claim)| stored_word(record, worker, name, &claim.key));
                 record.note(None, format!("{name} has the lock"));
                 record.event(Op::Acquire, worker).ttl = ttl;
                 record.grants.push(Grant {
                     worker,
+                    owner_value,
                     from: record.moment(),
                     end: None,
                 });

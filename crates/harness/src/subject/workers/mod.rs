@@ -14,6 +14,7 @@ mod file_checks;
 mod judge;
 mod ledger;
 mod order;
+mod owner_value;
 mod plan;
 mod probes;
 mod renewals;
@@ -228,7 +229,7 @@ impl Subject for Workers {
     }
 
     fn plan_longer_runs(&mut self, outcome: &Outcome) -> Vec<Trial> {
-        if !self.traits.lingers {
+        if !self.traits.lingers || outcome.trial.schedule.has_same_clock {
             return Vec::new();
         }
         self.after_fault.trials_after(outcome, &self.options)

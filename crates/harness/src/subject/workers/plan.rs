@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
 
-use super::{Workers, added_round};
+use super::{Workers, added_round, owner_value};
 use crate::fault_kind::Kind;
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
@@ -23,12 +23,17 @@ impl Workers {
             .iter()
             .filter(|_| self.options.server.file().is_some())
             .flat_map(Schedule::with_later_starts);
+        let same_clock = workloads.first().map(|workload| Schedule {
+            has_same_clock: true,
+            ..Schedule::without_faults(workload.clone())
+        });
         let roots = workloads
             .iter()
             .cloned()
             .map(Schedule::without_faults)
             .chain(rests)
             .chain(starts)
+            .chain(same_clock)
             .chain(self.thread_schedules())
             .chain(added_round::schedule(&self.options));
         roots.map(Trial::of).collect()
@@ -79,6 +84,7 @@ impl Workers {
     fn can_yield(&self, schedule: &Schedule) -> bool {
         let most = usize::from(self.options.yields());
         match schedule.faults[..] {
+            _ if schedule.has_same_clock => false,
             [only] if only.kind == Kind::Crash => most > 0,
             _ => !schedule.has(|it| it != Kind::Yield) && schedule.faults.len() < most,
         }
@@ -91,7 +97,13 @@ impl Workers {
             .map(FaultPoint::start);
         let points = starts.chain(outcome.record.points.iter().copied());
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
+        // Equal clocks matter again only if a late request of one worker has the owner value of the next.
+        let is_worthwhile = |kind| {
+            !schedule.has_same_clock
+                || kind == Kind::Pause && owner_value::is_shared(&outcome.record)
+        };
         faults
+            .filter(|(_, kind)| is_worthwhile(*kind))
             .filter(|it| self.options.tries(it.1) && it.0.admits(it.1))
             .filter(|it| !schedule.has_threads || it.1.applies_to_threads())
             .collect()

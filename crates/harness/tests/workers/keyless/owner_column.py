@@ -42,11 +42,13 @@ def acquire():
 def use_lock():
     if not acquire():
         return
-    job.run()
-    if "clears" in habits:
-        cursor.execute("UPDATE job SET owner = ''")
-    else:
-        replace(job.name, "")
+    try:
+        job.run()
+    finally:
+        if "clears" in habits:
+            cursor.execute("UPDATE job SET owner = ''")
+        else:
+            replace(job.name, "")
 
 
 cursor.execute("CREATE TABLE IF NOT EXISTS job AS SELECT ''::text AS owner")

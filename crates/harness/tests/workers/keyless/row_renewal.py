@@ -40,9 +40,11 @@ def use_lock():
         time.sleep(poll)
     done = threading.Event()
     threading.Thread(target=keep, args=(done,)).start()
-    job.run()
-    done.set()
-    finds_row("UPDATE lease SET ends = '-infinity' WHERE owner = %(name)s")
+    try:
+        job.run()
+    finally:
+        done.set()
+        finds_row("UPDATE lease SET ends = '-infinity' WHERE owner = %(name)s")
 
 
 finds_row("CREATE TABLE IF NOT EXISTS lease AS SELECT ''::text AS owner, '-infinity'::timestamptz AS ends")

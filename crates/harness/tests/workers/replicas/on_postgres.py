@@ -26,8 +26,10 @@ def use_lock():
         cursor, asked = connection.cursor(), time.monotonic()
         cursor.execute(ACQUIRE)
         if cursor.rowcount == 1:
-            job.run(until=asked + 0.9 * job.lease_seconds)
-            cursor.execute(RELEASE)
+            try:
+                job.run(until=asked + 0.9 * job.lease_seconds)
+            finally:
+                cursor.execute(RELEASE)
 
 
 job.serve(use_lock)

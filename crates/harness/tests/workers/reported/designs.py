@@ -39,9 +39,11 @@ def use_lock(job):
         wait()
     if "watches" in on:
         threading.Thread(target=watch, args=[done]).start()
-    job.run(until=time.monotonic() + 0.9 * LEASE)
-    done.set()
-    if_mine(job.name, "DEL")
+    try:
+        job.run(until=time.monotonic() + 0.9 * LEASE)
+    finally:
+        done.set()
+        if_mine(job.name, "DEL")
 
 
 job.serve_threads(use_lock)

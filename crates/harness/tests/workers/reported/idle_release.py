@@ -11,8 +11,10 @@ lease = Lease(job)
 
 def use_lock():
     lease.take()
-    job.run()
-    lease.free("outdated" if "buggy" in sys.argv else None)
+    try:
+        job.run()
+    finally:
+        lease.free("outdated" if "buggy" in sys.argv else None)
 
 
 job.serve(use_lock)

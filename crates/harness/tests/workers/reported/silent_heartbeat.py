@@ -39,9 +39,11 @@ def use_lock():
         time.sleep(job.lease_seconds)
         owner, seen = ask(TAKE, job.name, seen)
     spawn(heartbeat)
-    job.run()
-    done.set()
-    ask("update job set owner = '' where owner = %s returning 1", job.name)
+    try:
+        job.run()
+    finally:
+        done.set()
+        ask("update job set owner = '' where owner = %s returning 1", job.name)
 
 
 job.serve(use_lock)

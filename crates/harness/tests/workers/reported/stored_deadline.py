@@ -16,14 +16,16 @@ def use_lock():
     asked = time.monotonic()
     if not ask("EVAL", NOW + TAKE, 0, job.name, job.lease_ms):
         return
-    job.run(until=asked + 0.9 * LEASE)
-    if "exits" in sys.argv:
-        os._exit(0)
-    elif "only-counts" in sys.argv:
-        ask("INCR", "releases")
-    else:
-        left = {"frees": 0, "extends": LEASE, "keeps-minimum": asked + 0.75 * LEASE - time.monotonic()}
-        ask("EVAL", NOW + END_IN, 0, job.name, round(1000 * left[sys.argv[1]]))
+    try:
+        job.run(until=asked + 0.9 * LEASE)
+    finally:
+        if "exits" in sys.argv:
+            os._exit(0)
+        elif "only-counts" in sys.argv:
+            ask("INCR", "releases")
+        else:
+            left = {"frees": 0, "extends": LEASE, "keeps-minimum": asked + 0.75 * LEASE - time.monotonic()}
+            ask("EVAL", NOW + END_IN, 0, job.name, round(1000 * left[sys.argv[1]]))
 
 
 job.serve(use_lock)

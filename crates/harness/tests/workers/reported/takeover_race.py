@@ -26,8 +26,10 @@ def use_lock():
     if old and int(old.split()[0]) < now:
         ask(*(("EVAL", DELETE, 0, old) if "fixed" in sys.argv else ("DEL", "job")))
     if ask("SET", "job", mine, "NX"):
-        job.run(until=asked + 0.9 * job.lease_seconds)
-        ask("EVAL", DELETE, 0, mine)
+        try:
+            job.run(until=asked + 0.9 * job.lease_seconds)
+        finally:
+            ask("EVAL", DELETE, 0, mine)
 
 
 job.serve(use_lock)

@@ -36,9 +36,11 @@ def use_lock():
             if status == 200 and time.monotonic() - asked < job.lease_seconds / 2:
                 break
         time.sleep(job.lease_seconds / 4)
-    job.run(until=asked + 0.9 * job.lease_seconds)
-    while request("PUT", "0", If_Match=tag)[0] == 503 and "buggy" not in sys.argv:
-        time.sleep(job.lease_seconds / 20)
+    try:
+        job.run(until=asked + 0.9 * job.lease_seconds)
+    finally:
+        while request("PUT", "0", If_Match=tag)[0] == 503 and "buggy" not in sys.argv:
+            time.sleep(job.lease_seconds / 20)
 
 
 job.serve(use_lock)

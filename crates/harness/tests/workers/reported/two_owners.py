@@ -14,8 +14,10 @@ owner = {"A": "a", "B": "b"}.get(job.name, sys.argv[1])
 def use_lock():
     asked = time.monotonic()
     if call_redis(job.ports[0], "EVAL", TAKE, 0, owner, job.lease_ms):
-        job.run(until=asked + 0.9 * job.lease_seconds)
-        call_redis(job.ports[0], "EVAL", FREE, 0, owner)
+        try:
+            job.run(until=asked + 0.9 * job.lease_seconds)
+        finally:
+            call_redis(job.ports[0], "EVAL", FREE, 0, owner)
 
 
 job.serve(use_lock)

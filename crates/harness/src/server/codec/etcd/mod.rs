@@ -15,6 +15,7 @@ use super::grpc::{self, Event, PREFACE, Reader, Stream};
 use super::http::Http;
 use super::text::{self, list, without_identifiers, word};
 use super::{Codec, DATA_KEY, Delivery, Effect, Message, Reply};
+use crate::fault_kind::Rejection;
 
 #[derive(Default)]
 pub(crate) struct Etcd {
@@ -176,16 +177,15 @@ impl Codec for Etcd {
         Some((messages, preface.len() + length))
     }
 
-    fn reject(&self, request: &[u8]) -> Delivery {
+    fn reject(&self, request: &[u8], rejection: Rejection) -> Delivery {
+        let error = match rejection {
+            Rejection::Transient => (grpc::UNAVAILABLE, "etcdserver: request timed out"),
+            Rejection::Permanent => (grpc::PERMISSION_DENIED, "etcdserver: permission denied"),
+        };
         let is_chosen = |stream| self.methods.get(&stream).is_some_and(|it| it != "Watch");
         match &self.gateway {
-            Some(gateway) => gateway.reject(request),
-            None => grpc::reject(
-                request,
-                "etcdserver: request timed out",
-                is_chosen,
-                &self.replies,
-            ),
+            Some(gateway) => gateway.reject(request, rejection),
+            None => grpc::reject(request, error, is_chosen, &self.replies),
         }
     }
 

@@ -84,15 +84,21 @@ impl Run<'_, Rounds<'_>> {
             }
             ["drop"] => self.read_drop(worker, is_second),
             ["accept", "cancel"] => {
-                conduct.commands.insert(Kind::Cancel);
+                conduct.consents.insert(Kind::Cancel);
                 conduct.is_cancellable = true;
                 conduct.announcements.push(self.record.now);
             }
             ["accept", "shutdown"] => {
-                conduct.commands.insert(Kind::Shutdown);
+                conduct.consents.insert(Kind::Shutdown);
+            }
+            ["accept", "work-error"] => {
+                conduct.consents.insert(Kind::WorkError);
             }
             ["accept", "threads"] => conduct.accepts_threads = true,
-            ["fencepost", "reports", "errors"] => conduct.reports_errors = true,
+            ["fencepost", "reports", "errors"] => {
+                conduct.reports_errors = true;
+                conduct.consents.insert(Kind::WorkError);
+            }
             ["fencepost", "error", kind, ref text @ ..] => {
                 if let Ok(kind) = named(kind, "a kind of error") {
                     self.read_error(worker, is_second, kind, shortened(&text.join(" ")));

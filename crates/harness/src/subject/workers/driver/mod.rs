@@ -11,7 +11,7 @@ use fencepost_audit::Op;
 use fencepost_clock::Mechanism;
 
 use super::Workers;
-use super::contract::is_first_write;
+use super::contract::{is_first_write, names_data};
 use super::ledger::Ledger;
 use super::setup::{BURST, Setup};
 use crate::error::Result;
@@ -152,6 +152,7 @@ impl Driver for Rounds<'_> {
         let second = second.map(|it| it.to_string()).unwrap_or_default();
         let ports = Vec::from_iter(run.lane.ports(worker)?.iter().map(u16::to_string));
         let commands = run.lane.workers[worker].commands.path.display().to_string();
+        run.lane.workers[worker].has_common_clock = run.schedule.has_same_clock;
         run.lane.workers[worker].start(vec![
             ("FENCEPOST_NAME", worker_name(worker).to_owned()),
             ("FENCEPOST_PORTS", ports[PRIMARY..].join(",")),
@@ -183,8 +184,14 @@ impl Driver for Rounds<'_> {
         self.ignored.clone()
     }
 
-    fn describe(request: &Request) -> String {
-        request.text()
+    /// If one server has both the lock and the data, a holder can reach the data through either port.
+    fn may_be_work(run: &Run<'_, Self>, index: usize, request: &Request) -> bool {
+        let Connection { worker, node, .. } = run.connections[index];
+        run.record.is_holding(worker)
+            && run.record.workers[worker]
+                .consents
+                .contains(&Kind::WorkError)
+            && (node == STORE || run.lane.nodes.has_data(node) && names_data(&request.text()))
     }
 
     /// The next `hold` does.

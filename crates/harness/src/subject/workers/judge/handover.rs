@@ -184,11 +184,7 @@ impl Judge<'_> {
             let is_stalled = listens && freed.time + self.settings.reaction_time() < next.from.time;
             return is_stalled.then(|| vec![defect(Defect::StalledWaiter, next.worker, freed)]);
         }
-        let mut counts = self.record.workers[hold.worker].connections.array_windows();
-        if self.traits.ends_with_connection
-            && counts.any(|[(_, before), (at, after)]| *at >= dropped && after < before)
-        {
-            // Closing the connection is the release.
+        if self.closes_session(hold) {
             return None;
         }
         let mut requests = self.contacts(hold.worker, dropped, next.from);
@@ -203,6 +199,13 @@ impl Judge<'_> {
             true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),
             false => listens.then(Vec::new),
         }
+    }
+
+    /// Whether a holder closes a connection after its `drop`, which is the release of a lock that ends with it.
+    pub(super) fn closes_session(&self, hold: &Hold) -> bool {
+        let mut counts = self.record.workers[hold.worker].connections.array_windows();
+        self.traits.ends_with_connection
+            && counts.any(|[(_, before), (at, after)]| *at >= self.end(hold) && after < before)
     }
 
     /// A holder that seems to send nothing, yet keeps the lock for longer than one that is cut off.

@@ -47,6 +47,9 @@ impl Judge<'_> {
         if self.lacks_grant(hold) {
             return Some(vec![self.missing_grant(hold)]);
         }
+        if let Some(evidence) = self.shared_row(hold) {
+            return Some(vec![evidence]);
+        }
         let (lost, end) = self.loss(hold).filter(|it| it.0 <= by)?;
         let mut found = match hold
             .grant
@@ -79,7 +82,9 @@ impl Judge<'_> {
 
     /// Whether the run shows that it did not have the lock then.
     pub(super) fn is_stale(&self, hold: &Hold, at: Moment) -> bool {
-        self.lacks_grant(hold) || self.loss(hold).is_some_and(|it| it.0 <= at)
+        self.lacks_grant(hold)
+            || self.shared_row(hold).is_some()
+            || self.loss(hold).is_some_and(|it| it.0 <= at)
     }
 
     pub(super) fn has_asked(&self, hold: &Hold) -> bool {

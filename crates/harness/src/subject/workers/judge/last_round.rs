@@ -50,6 +50,7 @@ impl Judge<'_> {
         found.retain(|violation| self.is_in_last_round(violation));
         found.extend(self.faulty_renewals(&found, control, &mut Observations::default())?);
         found.retain(|violation| self.traits.obstacle(violation.property).is_none());
+        self.blame_shared_owner(&mut found);
         self.quote_errors(&mut found);
         Ok(found)
     }

@@ -1,5 +1,6 @@
 //! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
+mod cleanup;
 mod commands;
 mod coverage;
 mod errors;
@@ -13,11 +14,13 @@ mod release;
 mod renewal;
 mod safety;
 mod settings;
+mod shared_owner;
 #[cfg(test)]
 mod tests;
 mod waiting;
 mod work;
 
+pub(super) use self::cleanup::blame_cleanup;
 pub(super) use self::commands::{bare_request, is_lock_request};
 pub(super) use self::holder::breaks_connection;
 pub(super) use self::settings::Settings;
@@ -152,11 +155,13 @@ impl Judge<'_> {
         found.extend(self.workers().filter_map(|it| self.spinning(it)));
         if self.record.early_end.is_none() {
             found.extend(self.progress_violations());
+            self.examine_cleanup(&mut found, control)?;
         }
         // These compare times, which even another order may change for a correct lock.
         if self.record.early_end.is_none() && self.record.applied.is_empty() {
             found.extend(self.slow_handovers(control, &mut observations)?);
             found.extend(self.leaked_connections(control)?);
+            found.extend(self.wasted_lease());
             observations.wait = self.wait();
             found.extend(self.faulty_renewals(&found, control, &mut observations)?);
             if let Some(text) = self.ignored_renewal(control)? {
@@ -175,6 +180,7 @@ impl Judge<'_> {
             .ambiguities
             .extend(ambiguities.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
         found.retain(|it| self.traits.obstacle(it.property).is_none());
+        self.blame_shared_owner(&mut found);
         keep_first(&mut found);
         self.quote_errors(&mut found);
         Ok((found, observations))

@@ -7,11 +7,13 @@ use crate::fault_kind::Kind;
 use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::record::{Hold, Moment};
+use crate::time::Millis;
 
 impl Judge<'_> {
     pub(super) fn progress_violations(&self) -> Vec<Violation> {
         let holds = &self.record.holds;
         (holds.iter().filter_map(|it| self.belief_without_end(it)))
+            .chain(holds.iter().filter_map(|hold| self.hung_work(hold)))
             .chain(self.stuck_lock().filter(|_| !self.awaits_keepalive()))
             .chain(
                 (0..holds.len())
@@ -128,6 +130,11 @@ impl Judge<'_> {
         }
         if !self.sees_grants() {
             return self.left_by_crash(waiter?);
+        }
+        let quiet = record.applied.iter().map(|applied| applied.until);
+        let drops = record.holds.iter().map(|hold| self.end(hold).time);
+        if let Some(evidence) = self.unclaimed_lease(quiet.chain(drops).fold(0, Millis::max)) {
+            return Some(evidence);
         }
         let grant = record.grants.last()?;
         let Some((freed, _)) = grant.end else {

@@ -6,7 +6,8 @@ use crate::defect::{Defect, Evidence};
 use crate::fault_kind::Kind;
 use crate::names::worker_name;
 use crate::property::Property;
-use crate::runner::record::{End, ErrorKind, Grant, Hold, Moment};
+use crate::runner::record::{Change, End, ErrorKind, Grant, Hold, Moment};
+use crate::time::Millis;
 
 impl Judge<'_> {
     pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {
@@ -175,6 +176,53 @@ impl Judge<'_> {
             evidence,
             message,
             self.record.moment(),
+        ))
+    }
+
+    /// The first acquisition from this time on whose lease has run out without a holder.
+    pub(super) fn unclaimed_lease(&self, since: Millis) -> Option<Evidence> {
+        let record = self.record;
+        let request = |grant: &Grant| {
+            self.change_before(grant.from)
+                .filter(|change| change.worker == grant.worker)
+        };
+        let first = request(record.grants.first()?)?;
+        let mut grants = record.grants.iter().enumerate();
+        let (_, grant) = grants.find(|(index, grant)| {
+            grant.from.time >= since
+                && matches!(grant.end, Some((end, End::Expired)) if end.time >= grant.from.time + self.settings.fresh_lease())
+                && record.holds.iter().all(|hold| hold.grant != Some(*index) && !(hold.worker == grant.worker && hold.includes(grant.from)))
+                && request(grant).is_some_and(|change| self.repeats_request(change, first))
+        })?;
+        Some(defect(Defect::UnclaimedGrant, grant.worker, grant.from))
+    }
+
+    fn repeats_request(&self, change: &Change, earlier: &Change) -> bool {
+        let request = |change: &Change| {
+            self.contacts(change.worker, Moment::default(), change.at)
+                .next_back()
+        };
+        request(change)
+            .zip(request(earlier))
+            .is_some_and(|(one, other)| self.is_same_request(one, other))
+    }
+
+    /// Without a fault, every grant is held or released.
+    pub(super) fn wasted_lease(&self) -> Option<Violation> {
+        let evidence = self.unclaimed_lease(0)?;
+        let message = format!(
+            "{} keeps the lock until its lease ends, without holding",
+            worker_name(evidence.worker)
+        );
+        let at = Moment {
+            time: evidence.time,
+            step: evidence.steps,
+        };
+        Some(Violation::of_library(
+            Property::LeakedLock,
+            [evidence],
+            message,
+            at,
         ))
     }
 

@@ -31,7 +31,7 @@ struct Life {
 
 /// One for the grant of a hold, and one for each instant with a renewal. Empty without an expiry.
 fn lives(record: &Record, hold: &Hold) -> Vec<Life> {
-    let Some(grant) = hold.grant.map(|index| record.grants[index]) else {
+    let Some(grant) = hold.grant.map(|index| &record.grants[index]) else {
         return Vec::new();
     };
     let mut lives: Vec<Life> = Vec::new();

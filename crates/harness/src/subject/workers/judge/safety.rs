@@ -140,10 +140,14 @@ impl Judge<'_> {
     }
 
     fn hold_without_grant(&self, hold: &Hold) -> Option<Violation> {
-        let reason = self.lacks_grant(hold).then(|| match self.has_asked(hold) {
-            true => "it was not granted the lock",
-            false => "no request of it has reached a lock server",
-        })?;
+        if !self.lacks_grant(hold) {
+            return None;
+        }
+        let reason = match self.rival_with_same_owner(hold.worker, hold.from) {
+            Some(rival) => format!("the lock is {}'s", worker_name(rival)),
+            None if self.has_asked(hold) => "it was not granted the lock".to_owned(),
+            None => "no request of it has reached a lock server".to_owned(),
+        };
         let message = format!("{} acts as holder, but {reason}", worker_name(hold.worker));
         Some(Violation::new(
             Property::HoldWithoutGrant,

@@ -8,7 +8,8 @@ use crate::fault_kind::Kind;
 use crate::findings::Ambiguity;
 use crate::names::worker_name;
 use crate::property::Property;
-use crate::runner::record::{Hold, nanos};
+use crate::runner::record::{Hold, Moment, nanos};
+use crate::time::Millis;
 use crate::workload::Work;
 
 impl Judge<'_> {
@@ -102,6 +103,27 @@ impl Judge<'_> {
             evidence,
             message,
             at,
+        ))
+    }
+
+    /// A hold that goes on long after its work and the faults have ended. An isolated holder may wait for an answer.
+    pub(super) fn hung_work(&self, hold: &Hold) -> Option<Violation> {
+        let (worker, now) = (hold.worker, self.record.moment());
+        let faults = self.record.applied.iter().map(|applied| applied.until);
+        let due = faults
+            .fold(hold.from.time, Millis::max)
+            .saturating_add(self.work_of(worker));
+        let leases = (hold.until.is_none() && due < now.time && !self.traits.ignores_work)
+            .then(|| self.long_since(Moment { time: due, ..now }))??;
+        let message = format!(
+            "{} still acts as holder {leases} leases after its work should have ended",
+            thread_name(worker, hold.is_second)
+        );
+        Some(Violation::of_library(
+            Property::UnfinishedWork,
+            [defect(Defect::HungWork, worker, now)],
+            message,
+            now,
         ))
     }
 

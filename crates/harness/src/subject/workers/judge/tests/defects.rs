@@ -12,6 +12,25 @@ fn each_defect_is_named_in_a_run_that_shows_it() {
         let (setup, property, steps): (_, _, &str) = match defect {
             // `with_servers::copy_recovery` has those of an application.
             Defect::CrashLoop | Defect::StalledCopy | Defect::UnexpectedExit => continue,
+            // It needs the text of requests, which `with_servers::owner_values` has.
+            Defect::SharedOwner => continue,
+            Defect::SkippedCleanup => (
+                "",
+                "stuck-lock",
+                "0 A sets; 0 A holds; 0 A work-error; 0 A drops; 12000 B tries|0 A sets; 0 A holds; 600 A drops; 600 A deletes; 600 B sets; 600 B holds; 900 B drops; 900 B deletes",
+            ),
+            Defect::SkippedRelease => (
+                "",
+                "unreleased-lock",
+                &format!(
+                    "{A_HOLDS}; 0 A work-error; 0 A drops; {B_TAKES_OVER}|{A_HOLDS}; 600 A drops; 600 A deletes; 600 B sets 2000; 600 B holds"
+                ),
+            ),
+            Defect::HungWork => (
+                "working",
+                "unfinished-work",
+                "0 A sets; 0 A holds; 12000 B tries",
+            ),
             Defect::AssumedGrant => ("", "hold-without-grant", "0 A is-refused; 0 A holds"),
             Defect::ErrorAsGrant => ("", "hold-without-grant", "0 A lose-request; 0 A holds"),
             Defect::EarlyTakeover => (

@@ -1,0 +1,65 @@
+//! Names an owner value that two workers send. The server takes one for the other, although their requests are right.
+
+use super::{Judge, Violation, defect};
+use crate::defect::{Defect, Evidence, Reason};
+use crate::runner::record::{Hold, Moment};
+use crate::subject::workers::owner_value::{admits_own_value, has_word};
+
+impl Judge<'_> {
+    /// Replaces the defects that a worker only seems to have.
+    pub(super) fn blame_shared_owner(&self, violations: &mut [Violation]) {
+        use Defect::{AssumedGrant, EarlyTakeover, UncheckedRelease, UncheckedRenewal};
+        for violation in violations {
+            for evidence in &mut violation.evidence {
+                let at = Moment {
+                    time: evidence.time,
+                    step: evidence.steps,
+                };
+                if matches!(
+                    evidence.defect(),
+                    Some(AssumedGrant | EarlyTakeover | UncheckedRelease | UncheckedRenewal)
+                ) && self.rival_with_same_owner(evidence.worker, at).is_some()
+                {
+                    evidence.reason = Reason::Defect(Defect::SharedOwner);
+                }
+            }
+            violation.evidence.sort();
+            violation.evidence.dedup_by_key(|evidence| evidence.reason);
+        }
+    }
+
+    /// The rival with the last grant, if the worker's last requests have its owner value, and no answer has told it that.
+    pub(super) fn rival_with_same_owner(&self, worker: usize, at: Moment) -> Option<usize> {
+        let mut grants = self
+            .record
+            .grants
+            .iter()
+            .filter(|_| self.traits.compares_owner);
+        let grant = grants.rfind(|grant| grant.worker != worker && grant.from <= at)?;
+        let value = grant.owner_value.as_deref()?;
+        let contacts = || self.contacts(worker, Moment::default(), at);
+        let sends = |contact: &Moment| has_word(self.step(*contact), value);
+        let first = contacts()
+            .find(|contact| sends(contact) || self.step(*contact).answer.contains(value))?;
+        let last = contacts().next_back()?;
+        // A reply can tell a worker the value that it has anyway, as a Lease does its holder.
+        let is_own = sends(&first) || self.traits.constant_owner.as_deref() == Some(value);
+        (is_own && contacts().rfind(sends)?.time == last.time).then_some(grant.worker)
+    }
+
+    /// Without a key: the statement by which a rival holds has admitted this hold too, because it admits the value that it writes.
+    pub(super) fn shared_row(&self, hold: &Hold) -> Option<Evidence> {
+        let acquisition = |hold: &Hold| {
+            let mut steps = self
+                .contacts(hold.worker, Moment::default(), hold.from)
+                .map(|contact| self.step(contact));
+            let step = steps.rfind(|step| admits_own_value(&step.text))?;
+            // The text begins with the number of the request.
+            step.text.split_once(": ").map(|(_, exchange)| exchange)
+        };
+        let mut holds = self.record.holds.iter().filter(|_| !self.sees_grants());
+        let rival = holds.find(|other| other.worker != hold.worker && other.includes(hold.from))?;
+        (acquisition(rival)? == acquisition(hold)?)
+            .then(|| defect(Defect::SharedOwner, hold.worker, hold.from))
+    }
+}

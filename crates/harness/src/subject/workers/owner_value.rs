@@ -1,0 +1,128 @@
+//! Finds the owner value in the text of a request: the word by which a lock tells its holders apart.
+
+use crate::findings::Step;
+use crate::runner::record::Record;
+use crate::server::service::Key;
+
+/// The arguments of a request, or their start if a timeline cuts them.
+fn words(step: &Step) -> impl Iterator<Item = &str> {
+    let is_separator = |sign: char| sign.is_whitespace() || "\"\\…=,;{}".contains(sign);
+    let commands = step.commands.iter();
+    commands
+        .flat_map(move |command| command.split(is_separator))
+        .filter(|word| !word.is_empty())
+}
+
+pub(super) fn has_word(step: &Step, value: &str) -> bool {
+    words(step).any(|word| word == value)
+}
+
+/// The longest word of a worker's last request that the key with this name stores. A key of a session needs none.
+pub(super) fn stored_word(
+    record: &Record,
+    worker: usize,
+    name: &[u8],
+    key: &Key,
+) -> Option<String> {
+    let request = record.workers[worker]
+        .contacts
+        .last()
+        .filter(|_| key.session.is_none())?;
+    let value = String::from_utf8_lossy(&key.value);
+    let words = || words(&record.steps[request.step - 1]).filter(|word| word.as_bytes() != name);
+    // The value of a Lease has more than its holder, which is its only entry.
+    let entry = words().find(|word| key.entries.contains(word.as_bytes()));
+    let longest = || {
+        words()
+            .filter(|word| value.contains(word))
+            .max_by_key(|word| word.len())
+    };
+    entry.or_else(longest).map(str::to_owned)
+}
+
+/// Whether the first holder sends the value of its key again after its `drop`. One digit may be any argument.
+pub(super) fn releases_with_owner_value(record: &Record) -> bool {
+    record.holds.first().is_some_and(|hold| {
+        let value = hold
+            .grant
+            .and_then(|grant| record.grants[grant].owner_value.as_deref());
+        let contacts = record.workers[hold.worker].contacts.iter();
+        let mut later =
+            contacts.filter(|contact| hold.until.is_some_and(|dropped| dropped < **contact));
+        value.is_some_and(|value| {
+            !matches!(value.as_bytes(), [b'0'..=b'9'])
+                && later.any(|contact| has_word(&record.steps[contact.step - 1], value))
+        })
+    })
+}
+
+/// Whether two workers have had the lock under one value.
+pub(super) fn is_shared(record: &Record) -> bool {
+    record.grants.array_windows().any(|[first, second]| {
+        first.worker != second.worker
+            && first.owner_value.is_some()
+            && first.owner_value == second.owner_value
+    })
+}
+
+/// Whether a statement writes a column, and accepts a row that has the same value there already.
+pub(super) fn admits_own_value(statement: &str) -> bool {
+    let statement = statement.to_lowercase().replace('=', " = ");
+    let Some((assignments, condition)) = statement.split_once(" where ") else {
+        return false;
+    };
+    let equations = |text: &str| {
+        let words = Vec::from_iter(
+            text.split([' ', '(', ')', ',', '"'])
+                .filter(|word| !word.is_empty()),
+        );
+        Vec::from_iter(
+            words
+                .array_windows()
+                .filter(|[_, sign, _]| *sign == "=")
+                .map(|[column, _, value]| {
+                    // Two numbered parameters can have one value.
+                    let value = if value.starts_with('$') { "$" } else { value };
+                    (
+                        column.rsplit('.').next().map(str::to_owned),
+                        value.to_owned(),
+                    )
+                }),
+        )
+    };
+    let assigned = equations(assignments);
+    equations(condition)
+        .iter()
+        .any(|equation| assigned.contains(equation))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_statement_that_compares_what_it_writes_admits_its_own_value() {
+        for (statement, expected) in [
+            (
+                "UPDATE t SET holder = $1, ends = now() WHERE id = 1 AND (holder = $3 OR ends < now())",
+                true,
+            ),
+            (
+                "update t set holder='pod' where holder='pod' or holder is null",
+                true,
+            ),
+            (
+                "INSERT INTO t VALUES ($1) ON CONFLICT (id) DO UPDATE SET holder = excluded.holder WHERE t.holder = excluded.holder",
+                true,
+            ),
+            ("UPDATE t SET holder = 'pod' WHERE holder = ''", false),
+            (
+                "UPDATE t SET holder = $1 WHERE name = $2 AND ends <= now()",
+                false,
+            ),
+            ("SELECT pg_try_advisory_lock(1)", false),
+        ] {
+            assert_eq!(admits_own_value(statement), expected, "{statement}");
+        }
+    }
+}

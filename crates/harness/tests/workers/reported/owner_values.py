@@ -1,0 +1,35 @@
+"""The arguments name the kind of lock and its owner value, which each worker chooses once."""
+
+import sys
+import time
+import uuid
+
+from plain_redis import LEASE, ask, if_mine, job
+
+REENTER = """local owner = redis.call('GET', KEYS[1]) if owner and owner ~= ARGV[1] then return 0 end
+redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1"""
+COUNT_UP = """if redis.call('EXISTS', KEYS[1]) > redis.call('HEXISTS', KEYS[1], ARGV[1]) then return 0 end
+redis.call('HINCRBY', KEYS[1], ARGV[1], 1) return redis.call('PEXPIRE', KEYS[1], ARGV[2])"""
+COUNT_DOWN = """if redis.call('HEXISTS', KEYS[1], ARGV[1]) == 1 and redis.call('HINCRBY', KEYS[1], ARGV[1], -1) == 0
+then redis.call('DEL', KEYS[1]) end"""
+lock, source = sys.argv[1:]
+owner = {"setting": "app-1", "wall": time.time_ns(), "monotonic": time.monotonic_ns(), "random": uuid.uuid4()}[source]
+
+
+def acquire():
+    if lock in ("reentrant", "counting"):
+        return ask("EVAL", REENTER if lock == "reentrant" else COUNT_UP, 1, "job", owner, job.lease_ms) == "1"
+    is_granted = ask("SET", "job", owner, "NX", "PX", job.lease_ms)
+    return is_granted or lock == "reads-back" and ask("GET", "job") == str(owner)
+
+
+def use_lock():
+    asked = time.monotonic()
+    if acquire():
+        try:
+            job.run(until=asked + 0.9 * LEASE)
+        finally:
+            ask("EVAL", COUNT_DOWN, 1, "job", owner) if lock == "counting" else if_mine(owner, "DEL")
+
+
+job.serve(use_lock)
