@@ -377,7 +377,20 @@ fn grants_without_any_end_are_unknown() {
         0,
         &[],
     );
-    shows(&audit(&both.replace("\"b\"", "\"a\""), &[]), 0, &[]);
+}
+
+#[test]
+fn one_client_name_is_unknown_whichever_overlap_counts() {
+    let history = "op,result,client,start,end,ttl
+acquire,ok,billing,0,4,30s
+acquire,ok,billing,1000,1004,30s
+release,ok,billing,5000,5004
+release,ok,billing,6000,6004";
+    for option in ["-v", "--property=grant-overlap", "--accept=belief-overlap"] {
+        shows(&audit(history, &[option]), 3, &["one client, billing"]);
+    }
+    let accepted = audit(history, &["--accept=grant-overlap,belief-overlap"]);
+    shows(&accepted, 0, &[]);
 }
 
 #[test]

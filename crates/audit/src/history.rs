@@ -160,8 +160,10 @@ pub struct History {
     pub(crate) clients_without_zone: BTreeSet<Name>,
     /// The possible extents of holds, by the index of their first event.
     pub(crate) extents: BTreeMap<usize, Extent>,
-    /// Whether a profile has assigned all lines of such logs to one client.
-    pub(crate) has_one_client: bool,
+    /// The clients whose lines a profile has read. A standby may have no event.
+    pub(crate) clients_of_logs: BTreeSet<Name>,
+    /// The clients that stand for a further thread of another client.
+    pub(crate) further_threads: BTreeSet<Name>,
     /// The clients under whose name two processes log side by side, with those processes.
     pub(crate) shared_clients: BTreeMap<Name, [Name; 2]>,
     /// The step to which its times are rounded, if the user has given it.

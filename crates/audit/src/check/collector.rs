@@ -71,6 +71,11 @@ impl<'a> Collector<'a> {
         self.tallies[property as usize].is_asked = true;
     }
 
+    pub(super) fn is_asked(&self, property: Property) -> bool {
+        let tally = &self.tallies[property as usize];
+        tally.is_asked || tally.violations + tally.possible > 0
+    }
+
     pub(super) fn is_violation(&self, property: Property, culprit: Id) -> bool {
         let (violated, _) = self.culprits[culprit as usize];
         violated & 1 << property as u16 != 0

@@ -11,6 +11,7 @@ mod lease;
 mod lock;
 mod longest;
 mod near_misses;
+mod one_client;
 mod outsiders;
 mod overlap;
 mod prefix;
@@ -23,12 +24,11 @@ mod zones;
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Id, Name};
-use crate::property::Property;
-use crate::report::{Report, Term, Verdict};
+use crate::report::{Report, Term};
 use crate::time::{FOREVER, Nanos};
 
 use clocks::Timeline;
-use collector::{Collector, Evidence};
+use collector::Collector;
 use lock::{Lock, Span};
 use versions::Versions;
 
@@ -92,16 +92,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         intrusions.extend(outsiders::find(timeline, &lock));
     }
     outsiders::report(intrusions, &mut found);
-    if history.has_one_client && !history.is_empty() {
-        found.add(Property::BeliefOverlap, Verdict::Possible, 0, || Evidence {
-            message: format!(
-                "All lines count for one client, {}, so no overlap can show. Give a file for each process, or a field that tells them apart with `--map client=NAME`",
-                timeline.client(0)
-            ),
-            events: Vec::new(),
-            skew: None,
-        });
-    }
+    one_client::find(&mut found);
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));
     Ok(Report {

@@ -75,7 +75,7 @@ fn a_verdict_that_depends_on_a_doubtful_unit_of_leases_is_possible() {
             NotSeen,
         ),
         (
-            "acquire a 00.001 60; hold a 01.001; drop a 02.001",
+            "acquire a 00.001 60; hold a 01.001; drop a 02.001; lost b 03.001",
             Possible,
         ),
         ("acquire a 00.001 60; acquire b 00.011 60", Violated),

@@ -13,6 +13,7 @@ mod joined;
 mod leases;
 mod long_logs;
 mod mid_term;
+mod one_client;
 mod profiles;
 mod random;
 mod reading;

@@ -82,12 +82,12 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
             }
         }
     }
-    if by_pid.is_empty() {
-        let clients = HashSet::<_>::from_iter(matching(logs).map(only_client));
-        history.has_one_client = clients.len() == 1 && !clients.contains(&None);
-        if !uses_sources && named.is_empty() {
-            history.assume("each file is from one process");
-        }
+    let clients = named.values().flatten().copied();
+    history.clients_of_logs = clients
+        .chain(matching(logs).filter_map(only_client))
+        .into_set();
+    if by_pid.is_empty() && !uses_sources && named.is_empty() {
+        history.assume("each file is from one process");
     }
     let unnamed = matching(logs)
         .filter(|it| sources[*it].is_none())

@@ -37,8 +37,9 @@ pub(super) fn separate(history: &mut History, marks: &mut [Mark]) {
         }
         if thread > 1 {
             let process = history.text(history.records[mark.record].client);
-            history.records[mark.record].client =
-                history.name(&format!("{process} (thread {thread})"));
+            let client = history.name(&format!("{process} (thread {thread})"));
+            history.records[mark.record].client = client;
+            history.further_threads.insert(client);
         }
     }
 }
