@@ -157,6 +157,8 @@ pub struct History {
     pub(crate) has_possible_extents: bool,
     /// Whether its locks should always have a holder, which alone logs an end.
     pub(crate) is_election: bool,
+    /// Whether its profile has a `kind`, but does not say which lines begin a hold.
+    pub(crate) lacks_start_rule: bool,
     pub(crate) clients_without_zone: BTreeSet<Name>,
     /// The possible extents of holds, by the index of their first event.
     pub(crate) extents: BTreeMap<usize, Extent>,

@@ -17,7 +17,9 @@ const BETWEEN_CLIENTS: [Property; 4] = [
 pub(super) fn find(found: &mut Collector<'_>) {
     let timeline = found.timeline;
     // A history that answers no question is reported as such.
-    let is_checked = Property::ALL.into_iter().any(|property| found.is_asked(property));
+    let is_checked = Property::ALL
+        .into_iter()
+        .any(|property| found.is_asked(property));
     if !is_checked || !has_one_client(timeline.history) {
         return;
     }

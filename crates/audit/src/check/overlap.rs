@@ -362,6 +362,10 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             ". {second} logs no start of its hold, which may reach back to {}",
             bound.place
         );
+        if history.lacks_start_rule && timeline.record(new.first).op == Op::Hold {
+            message += ". A `hold` that a holder repeats is no start; \
+                        give the rule for a start `op = [\"idle\", \"hold\"]`";
+        }
     }
     Evidence {
         message,

@@ -23,6 +23,7 @@ mod rounding;
 mod rules;
 mod search;
 mod stamps;
+mod starts;
 mod templates;
 mod zones;
 

@@ -12,7 +12,11 @@ use crate::{audit, read};
 /// Two grants that overlap, as JSON Lines, logfmt, CSV, a Jepsen history and an API server's log.
 fn formats(clients: [u8; 2]) -> [String; 5] {
     let lines = |line: &dyn Fn(u8, u8) -> String| {
-        String::from_iter((0..).zip(clients).map(|(at, client)| line(at, client) + "\n"))
+        String::from_iter(
+            (0..)
+                .zip(clients)
+                .map(|(at, client)| line(at, client) + "\n"),
+        )
     };
     [
         lines(&|at, client| {
@@ -24,7 +28,8 @@ fn formats(clients: [u8; 2]) -> [String; 5] {
         "op,result,client,start,end,ttl\n".to_owned()
             + &lines(&|at, client| format!("acquire,ok,{client},{at},{at},30s")),
         lines(&|at, client| {
-            let line = |kind| format!("{{:type :{kind}, :f :acquire, :process {client}, :time {at}}}");
+            let line =
+                |kind| format!("{{:type :{kind}, :f :acquire, :process {client}, :time {at}}}");
             line("invoke") + "\n" + &line("ok")
         }),
         lines(&|at, client| {
@@ -65,18 +70,36 @@ drop,ok,a,2006,2006
 release,ok,a,2007,2008,,a";
     let verdicts = |log: &str| {
         let report = audit(log);
-        [GrantOverlap, ForeignRelease, RegrantWhileHolding, BeliefOverlap, HoldAfterExpiry]
-            .map(|property| report.property(property).verdict)
+        [
+            GrantOverlap,
+            ForeignRelease,
+            RegrantWhileHolding,
+            BeliefOverlap,
+            HoldAfterExpiry,
+        ]
+        .map(|property| report.property(property).verdict)
     };
-    assert_eq!(verdicts(log), [Possible, Possible, Possible, Possible, NotSeen]);
+    assert_eq!(
+        verdicts(log),
+        [Possible, Possible, Possible, Possible, NotSeen]
+    );
     assert_eq!(verdicts(&log.replace("5,5", "2005,2005"))[4], Violated);
-    assert_eq!(verdicts(&format!("{log}\nacquire,refused,b,6,7")), [NotSeen; 5]);
-    assert_eq!(verdicts("op=read result=ok client=a start=1 end=2"), [NotAsked; 5]);
+    assert_eq!(
+        verdicts(&format!("{log}\nacquire,refused,b,6,7")),
+        [NotSeen; 5]
+    );
+    assert_eq!(
+        verdicts("op=read result=ok client=a start=1 end=2"),
+        [NotAsked; 5]
+    );
 }
 
 #[test]
 fn a_standby_is_a_second_client_and_a_thread_is_none() {
-    assert_eq!(verdict(&two_logs(klog, &[(1, ACQUIRED)], &[(2, ATTEMPT)])), NotSeen);
+    assert_eq!(
+        verdict(&two_logs(klog, &[(1, ACQUIRED)], &[(2, ATTEMPT)])),
+        NotSeen
+    );
     assert_eq!(verdict(&read(klog(1, ACQUIRED)).unwrap()), Possible);
     let (start, end) = ("Locked job.", "Unlocked job.");
     let tasks = [(0, start), (10, start), (10, end), (20, end)];

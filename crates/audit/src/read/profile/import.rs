@@ -405,6 +405,7 @@ impl Import {
         self.marks.push(Mark {
             record: history.len() - 1,
             log,
+            rule: profile.0.rules.element_offset(found.rule),
             meaning,
             has_client,
             doubt,

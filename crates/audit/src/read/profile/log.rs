@@ -17,6 +17,8 @@ use crate::zone::{Offset, Zone};
 pub(super) struct Mark {
     pub(super) record: usize,
     pub(super) log: usize,
+    /// The index of the rule that has made it.
+    pub(super) rule: Option<usize>,
     pub(super) meaning: Meaning,
     pub(super) has_client: bool,
     pub(super) doubt: Option<Doubt>,

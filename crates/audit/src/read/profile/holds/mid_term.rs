@@ -61,6 +61,7 @@ pub(super) fn add_marks(
             marks.push(Mark {
                 record: history.push_hold(client, lock, time, &logs[log].file, line),
                 log,
+                rule: None,
                 meaning: Meaning::Alive,
                 has_client: false,
                 doubt: None,

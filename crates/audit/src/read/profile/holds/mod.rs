@@ -1,6 +1,7 @@
 //! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
 
 mod mid_term;
+mod starts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,9 +74,6 @@ pub(super) fn follow(
         mid_term::add_marks(history, marks, logs, clients);
     }
     let unplaced = later_ends::apply(history, marks, logs);
-    if kind == Some(Kind::Task) {
-        for_each_holder(history, marks, threads::separate);
-    }
     let mut activity = BTreeMap::<Name, Vec<_>>::new();
     for (log, client) in logs.iter().zip(&clients.of_logs) {
         if let Some(client) = client.filter(|_| history.has_possible_extents) {
@@ -92,6 +90,13 @@ pub(super) fn follow(
         let lines = activity.get(clients.by_pid.get(&client).unwrap_or(&client));
         lines.map_or(&[][..], Vec::as_slice)
     };
+    history.lacks_start_rule = kind.is_some() && !profile.has_rule(Meaning::NewHold);
+    if history.lacks_start_rule {
+        starts::mark(history, marks, activity_of);
+    }
+    if kind == Some(Kind::Task) {
+        for_each_holder(history, marks, threads::separate);
+    }
     for mark in marks.iter().filter(|it| it.stamp.is_some()) {
         if history.has_possible_extents && calendar::zone_of(mark, &logs[mark.log]).is_none() {
             let client = history.records[mark.record].client;
@@ -163,6 +168,12 @@ fn for_each_holder(
     for marks in Vec::from_iter(marks.chunk_by_mut(|a, b| holder(a) == holder(b))) {
         follow(history, marks);
     }
+}
+
+/// The lines from one time to another, with both ends. `activity` is sorted by time.
+fn lines_in<'a>(activity: &'a [Logged<'a>], from: Nanos, until: Nanos) -> &'a [Logged<'a>] {
+    let later = &activity[activity.partition_point(|(line, _)| line.time < from)..];
+    &later[..later.partition_point(|(line, _)| line.time <= until)]
 }
 
 fn bound_at(line: &Activity, log: &Log) -> Bound {
@@ -497,10 +508,8 @@ impl<'a> Holder<'a> {
         }
     }
 
-    /// Includes both ends.
     fn lines_in(&self, from: Nanos, until: Nanos) -> &'a [Logged<'a>] {
-        let later = &self.activity[self.activity.partition_point(|(line, _)| line.time < from)..];
-        &later[..later.partition_point(|(line, _)| line.time <= until)]
+        lines_in(self.activity, from, until)
     }
 
     /// A hold without a logged start may reach back to the last known role, or else to the first line of its process.

@@ -1,0 +1,53 @@
+//! A plain `hold` can be the start of a hold, as `became leader` is, or a line that a holder repeats.
+
+use std::collections::BTreeSet;
+
+use super::{HOLD, for_each_holder, lines_in};
+use crate::event::Op;
+use crate::history::{History, Name};
+use crate::read::profile::Meaning;
+use crate::read::profile::log::Mark;
+use crate::read::profile::restart::{self, Logged};
+
+/// For a profile that has no other rule for a start. A `hold` rule marks one, unless some holder logs its line during a hold.
+pub(super) fn mark<'a>(
+    history: &mut History,
+    marks: &mut [Mark],
+    activity_of: impl Fn(Name) -> &'a [Logged<'a>],
+) {
+    let mut repeated = BTreeSet::new();
+    for_each_holder(history, marks, |history, marks| {
+        let activity = activity_of(history.records[marks[0].record].client);
+        let mut last_hold = None;
+        for mark in &*marks {
+            match mark.meaning {
+                HOLD => {
+                    let last = last_hold.replace(mark);
+                    if last.is_some_and(|last| continues(history, activity, last, mark)) {
+                        repeated.insert(mark.rule);
+                    }
+                }
+                Meaning::Idle | Meaning::Demoting | Meaning::Event(Op::Drop | Op::Lost) => {
+                    last_hold = None;
+                }
+                _ => {}
+            }
+        }
+    });
+    for mark in marks {
+        if mark.meaning == HOLD && !repeated.contains(&mark.rule) {
+            mark.meaning = Meaning::NewHold;
+            history.assume("each `hold` that no holder repeats is the start of a hold");
+        }
+    }
+}
+
+/// Whether `next` is a further line of the process that logged `last`, and not a copy or that of a restart.
+fn continues(history: &History, activity: &[Logged<'_>], last: &Mark, next: &Mark) -> bool {
+    let [from, until] = [last, next].map(|mark| history.records[mark.record].start);
+    let is_copy = (from, last.rule) == (until, next.rule);
+    let mut between = lines_in(activity, from.saturating_add(1), until).iter();
+    !is_copy
+        && last.pid.zip(next.pid).is_none_or(|(old, new)| old == new)
+        && !between.any(|(line, _)| restart::is_start(line, last.pid))
+}
