@@ -59,7 +59,7 @@ pub(super) struct Audit {
     /// The guaranteed lease of grants without a `ttl`, such as 30s, or `forever`
     #[arg(long, value_name = "DURATION")]
     ttl: Option<String>,
-    /// The unit of plain numbers: s, ms, us or ns [default: ms; for Jepsen, ns]
+    /// The unit of plain numbers: s, ms, us or ns [default: ms, or inferred for Unix times; for Jepsen, ns]
     #[arg(long, value_name = "UNIT")]
     time_unit: Option<Unit>,
     /// The unit of leases that are plain numbers [default: that of --time-unit]

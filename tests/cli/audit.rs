@@ -142,16 +142,19 @@ fn names_in_a_history_stay_text() {
 }
 
 #[test]
-fn following_the_hints_about_units_finds_the_overlap() {
+fn units_that_are_inferred_or_given_find_the_overlap() {
     let history = "op,result,client,start,end,ttl
 acquire,ok,A,1772618400000000000,1772618400004000000,30000
 acquire,ok,B,1772618405000000000,1772618405004000000,30000";
+    shows(&audit(history, &[]), 1, &["violated: grant-overlap"]);
     let options = ["--time-unit=ns", "--ttl-unit=ms", "--format=json"];
-    for (given, hint) in [(0, "--time-unit ns"), (1, "--ttl-unit")] {
-        let output = audit(history, &options[..given]);
-        assert_eq!(output.status.code(), Some(2));
-        assert!(stderr(&output).contains(hint), "{}", stderr(&output));
-    }
+    let output = audit(history, &options[..1]);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(
+        stderr(&output).contains("--ttl-unit"),
+        "{}",
+        stderr(&output)
+    );
     let report: Value = serde_json::from_slice(&audit(history, &options).stdout).unwrap();
     assert_eq!(
         [

@@ -86,6 +86,15 @@ pub(crate) struct Bound {
     pub(crate) place: Place,
 }
 
+/// What is assumed about plain numbers if the times look as if they counted from 1970.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct UnixTimes {
+    /// The unit of leases, unless the user has given one.
+    pub(crate) lease_unit: Unit,
+    /// The unit that the times have instead if they count from the start of a machine, and nothing rules that out.
+    pub(crate) uptime_unit: Option<Unit>,
+}
+
 /// An [`Event`] with interned names.
 #[derive(Clone, Debug)]
 pub(crate) struct Record {
@@ -105,6 +114,8 @@ pub(crate) struct Record {
     has_end: bool,
     /// Zero if absent.
     ttl: Nanos,
+    /// Whether its line is known to give the lease with a unit.
+    pub(crate) has_ttl_unit: bool,
     token: u64,
     has_token: bool,
     seq: u64,
@@ -141,7 +152,10 @@ pub struct History {
     pub(crate) survivors: IndexSet<Name, FixedState>,
     /// The unit of plain numbers in its files.
     pub(crate) unit: Unit,
-    /// That of leases, if the user has given one.
+    /// Whether the user has given it.
+    pub(crate) has_given_unit: bool,
+    pub(crate) unix_times: Option<UnixTimes>,
+    /// The unit of leases, if the user has given one.
     pub(crate) ttl_unit: Option<Unit>,
     /// Whether a lease in its files is a plain number.
     pub(crate) has_plain_ttl: bool,
@@ -209,7 +223,21 @@ impl History {
 
     /// The unit of leases that are plain numbers.
     pub fn ttl_unit(&self) -> Unit {
-        self.ttl_unit.unwrap_or(self.unit)
+        let assumed = self.unix_times.map(|times| times.lease_unit);
+        self.ttl_unit.or(assumed).unwrap_or(self.unit)
+    }
+
+    /// Reads the leases that are plain numbers in another unit.
+    pub(crate) fn reread_leases(&mut self, from: Unit, to: Unit) {
+        if self.has_plain_ttl {
+            for record in self
+                .records
+                .iter_mut()
+                .filter(|record| !record.has_ttl_unit)
+            {
+                record.set_ttl(record.ttl().map(|ttl| from.reread_lease(ttl, to)));
+            }
+        }
     }
 
     /// The earliest time. A history that only gives the order of its events has none.
@@ -297,6 +325,7 @@ impl History {
             begins: Begins::Nothing,
             has_end: event.end.is_some(),
             ttl: event.ttl.unwrap_or(0),
+            has_ttl_unit: false,
             token: event.token.unwrap_or(0),
             has_token: event.token.is_some(),
             seq: event.seq.unwrap_or(0),
@@ -339,6 +368,7 @@ impl History {
             begins: Begins::Nothing,
             has_end: true,
             ttl: 0,
+            has_ttl_unit: false,
             token: 0,
             has_token: false,
             seq: 0,

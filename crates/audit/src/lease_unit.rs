@@ -1,87 +1,34 @@
-//! Leases that are plain numbers, if the user has not given their unit. A wrong unit hides overlaps, or makes them up.
+//! Leases that are plain numbers, if the user has not given their unit.
 
-use crate::check::{Options, check};
 use crate::error::Error;
 use crate::event::Op;
 use crate::history::{History, Record};
-use crate::report::{Report, Verdict};
-use crate::summary::{lease, median, typical_lease};
-use crate::time::{FOREVER, MILLISECOND, MINUTE, Nanos, SECOND, is_plain_number, show};
+use crate::summary::{median, plain_lease};
+use crate::time::{MILLISECOND, MINUTE, Nanos, SECOND, show};
 use crate::unit::Unit;
 
 /// Later times are those of a real clock, and not counted from the start of a test.
 const YEAR: Nanos = 365 * 86_400 * SECOND;
 
-const ADVICE: &str = "give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`";
+/// A number that gives a shorter lease is not meant in that unit.
+const SHORTEST_LEASE: Nanos = 100 * MILLISECOND;
 
-/// Like [`check`]. If the leases look as if they had another unit, a verdict that would differ in that unit is only
-/// *possible*. `ttl` is [`Options::ttl`] as the user wrote it.
-///
-/// # Errors
-/// Those of [`check`], and if the assumed unit is clearly wrong.
-pub fn check_in_likely_units(
-    history: &History,
-    options: &Options,
-    ttl: Option<&str>,
-) -> Result<Report, Error> {
-    let mut report = check(history, options)?;
-    let is_option_plain = ttl.is_some_and(is_plain_number);
-    let is_assumed = history.ttl_unit.is_none() && (history.has_plain_ttl || is_option_plain);
-    let Some(unit) = other_unit(history, options.ttl, is_assumed)? else {
-        return Ok(report);
-    };
-    let assumed = history.ttl_unit();
-    let converted = |ttl: Nanos| {
-        let nanos = i128::from(ttl) * i128::from(unit.nanos()) / i128::from(assumed.nanos());
-        let finite = nanos.try_into().ok().filter(|_| ttl != FOREVER);
-        finite.unwrap_or(FOREVER).max(1)
-    };
-    let (mut history, mut options) = (history.clone(), options.clone());
-    if history.has_plain_ttl {
-        for record in &mut history.records {
-            record.set_ttl(record.ttl().map(converted));
-        }
-    }
-    if is_option_plain {
-        options.ttl = options.ttl.map(converted);
-    }
-    let others = check(&history, &options)?.properties;
-    for (result, other) in report.properties.iter_mut().zip(others) {
-        let [own_weight, other_weight] = [&*result, &other].map(|one| (one.is_note, one.verdict));
-        if own_weight == other_weight || result.verdict.min(other.verdict) >= Verdict::NotSeen {
-            continue;
-        }
-        let mut condition = assumed;
-        if other_weight < own_weight {
-            (*result, condition) = (other, unit);
-        }
-        result.verdict = Verdict::Possible;
-        result.possible += std::mem::take(&mut result.violations);
-        for finding in &mut result.findings {
-            finding.message += &format!(
-                ". That is so if the leases are in {}; {ADVICE}",
-                condition.name()
-            );
-        }
-    }
-    Ok(report)
-}
+pub(crate) const ADVICE: &str =
+    "give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`";
 
 /// The unit in which the leases would look more usual. `default` is the lease of grants that state none.
-fn other_unit(
-    history: &History,
-    default: Option<Nanos>,
-    is_assumed: bool,
-) -> Result<Option<Unit>, Error> {
-    let Some(typical) = typical_lease(history, default).filter(|_| is_assumed) else {
+pub(crate) fn other_unit(history: &History, default: Option<Nanos>) -> Result<Option<Unit>, Error> {
+    let lease = |record: &Record| plain_lease(record, default);
+    let leases = || history.records.iter().filter_map(lease);
+    let Some(typical) = median(leases()) else {
         return Ok(None);
     };
     let length = |record: &Record| record.end.saturating_sub(record.start);
-    let is_short = |record: &Record| lease(record, default).is_some_and(|ttl| ttl < length(record));
+    let is_short = |record: &Record| lease(record).is_some_and(|ttl| ttl < length(record));
     // A coarse clock gives many calls no length.
     let calls = || history.records.iter().filter(|record| length(record) > 0);
     let short = calls().filter(|call| is_short(call)).count();
-    let are_most_short = 2 * short > calls().filter_map(|call| lease(call, default)).count();
+    let are_most_short = 2 * short > calls().filter_map(lease).count();
     // One call can be slow, and every acquisition can wait for its turn.
     let other_call = median(calls().filter(|call| call.op != Op::Acquire).map(length));
     let is_wrong = are_most_short && other_call.map_or(short > 1, |call| typical < call);
@@ -97,16 +44,23 @@ fn other_unit(
     let number = typical / history.ttl_unit().nanos();
     let is_round_in_milliseconds = number % (SECOND / MILLISECOND / 2) == 0;
     let is_round_in_seconds = number % (5 * MINUTE / SECOND) == 0 && !is_round_in_milliseconds;
-    let shortest = history
-        .records
-        .iter()
-        .filter_map(|record| lease(record, default))
-        .min();
-    let has_real_clock = history.start().is_some_and(|start| start > YEAR);
-    Ok(if history.ttl_unit() == Unit::Seconds {
-        (typical > 60 * MINUTE && is_round_in_milliseconds).then_some(Unit::Milliseconds)
+    let (unit, is_unit_inferred) = (history.ttl_unit(), history.unix_times.is_some());
+    let fits = |unit: Unit| number.saturating_mul(unit.nanos()) >= SHORTEST_LEASE;
+    Ok(if unit == Unit::Seconds {
+        let are_whole_minutes = typical % MINUTE == 0 && !is_round_in_milliseconds;
+        let is_doubtful = if is_unit_inferred {
+            fits(Unit::Milliseconds) && !are_whole_minutes
+        } else {
+            typical > 60 * MINUTE && is_round_in_milliseconds
+        };
+        is_doubtful.then_some(Unit::Milliseconds)
+    } else if unit != history.unit && fits(history.unit) {
+        Some(history.unit)
     } else {
-        (are_most_short || has_real_clock && (shortest < Some(SECOND) || is_round_in_seconds))
+        // Leases that do not share the unit of the times are as doubtful as beside dates.
+        let has_real_clock = history.start().is_some_and(|start| start > YEAR);
+        let look_like_seconds = leases().min() < Some(SECOND) || is_round_in_seconds;
+        (are_most_short || (has_real_clock || unit != history.unit) && look_like_seconds)
             .then_some(Unit::Seconds)
     })
 }

@@ -34,7 +34,7 @@ impl Summary {
         }
         let default = ttl.map(|it| history.ttl_unit().duration(it));
         let default = default.transpose().map_err(Error::new)?;
-        let typical_lease = typical_lease(history, default);
+        let typical_lease = median(records.iter().filter_map(|record| lease(record, default)));
         let bounds = history
             .extents
             .values()
@@ -68,17 +68,13 @@ fn counts_days(history: &History) -> bool {
         && records.iter().any(|it| it.start % 1_000 != 0)
 }
 
-/// See [`Summary::typical_lease`]. `default` is the lease of grants that state none.
-pub(crate) fn typical_lease(history: &History, default: Option<Nanos>) -> Option<Nanos> {
-    median(
-        history
-            .records
-            .iter()
-            .filter_map(|record| lease(record, default)),
-    )
+/// The same as [`lease`], unless the record gives it with a unit.
+pub(crate) fn plain_lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
+    lease(record, default).filter(|_| !record.has_ttl_unit)
 }
 
-pub(crate) fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
+/// The lease of a successful call. `default` is that of grants that state none.
+fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
     match (record.op, record.result) {
         (Op::Acquire, Outcome::Ok) => record.ttl().or(default),
         (Op::Renew, Outcome::Ok) => record.ttl(),

@@ -1,5 +1,7 @@
 //! Times and durations.
 
+use std::ops::Range;
+
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use serde::Serializer;
@@ -13,6 +15,9 @@ pub const FOREVER: Nanos = Nanos::MAX;
 pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const MINUTE: Nanos = 60 * SECOND;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
+
+/// The years 2001 to 2096, in which a plain number can be a time since 1970.
+pub(crate) const DATES: Range<Nanos> = 1_000_000_000 * SECOND..4_000_000_000 * SECOND;
 
 pub(crate) fn now() -> Nanos {
     Timestamp::now().as_second().saturating_mul(SECOND)

@@ -5,11 +5,11 @@ use std::str::FromStr;
 use jiff::civil::Time;
 
 use crate::stamp;
-use crate::time::{FOREVER, Nanos};
+use crate::time::{DATES, FOREVER, Nanos};
 use crate::zone::Zone;
 
 /// The unit of times and durations that are plain numbers.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Unit {
     /// `ns`
     Nanoseconds,
@@ -56,6 +56,19 @@ impl Unit {
         10_i64.pow(self.places())
     }
 
+    /// The only unit in which a number is a time since 1970 in the years 2001 to 2096.
+    pub(crate) fn since_1970(number: f64) -> Option<Unit> {
+        let units = [
+            Unit::Seconds,
+            Unit::Milliseconds,
+            Unit::Microseconds,
+            Unit::Nanoseconds,
+        ];
+        let dates = DATES.start as f64..DATES.end as f64;
+        let fits = |unit: &Unit| dates.contains(&(number * unit.nanos() as f64));
+        units.into_iter().find(fits)
+    }
+
     /// Reads a number in this unit, a duration with a unit of its own, or `forever`.
     ///
     /// # Errors
@@ -90,6 +103,13 @@ impl Unit {
                 self.name()
             )
         })
+    }
+
+    /// The lease that the number of `ttl` in this unit stands for in another.
+    pub(crate) fn reread_lease(self, ttl: Nanos, other: Unit) -> Nanos {
+        let nanos = i128::from(ttl) * i128::from(other.nanos()) / i128::from(self.nanos());
+        let finite = nanos.try_into().ok().filter(|_| ttl != FOREVER);
+        finite.unwrap_or(FOREVER).max(1)
     }
 
     pub(crate) fn integer(self, number: i128) -> Result<Nanos, String> {

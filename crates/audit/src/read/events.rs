@@ -1,6 +1,7 @@
 //! Turns lines into events, and keeps account of what is left out.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use super::binary::Garbled;
 use super::dialect::Dialect;
@@ -16,7 +17,8 @@ use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::History;
 use crate::place::Place;
-use crate::stamp;
+use crate::unit::Unit;
+use crate::{stamp, unix_times};
 
 /// The lines of one file that are about other things.
 #[derive(Debug, Default)]
@@ -42,7 +44,9 @@ pub(super) struct Events {
     pub(super) import: Import,
     /// For each file without a lock event, its name and the error.
     quiet_files: Vec<(String, Error)>,
-    has_plain_times: bool,
+    pub(super) has_plain_times: bool,
+    /// The units in which plain times count from 1970, unless the user has given one.
+    pub(super) unix_units: BTreeSet<Unit>,
     has_empty_lock: bool,
     /// Whether some event has a value for each field.
     seen: [bool; NAMES.len()],
@@ -234,12 +238,16 @@ impl Events {
             *seen |= value.is_present();
         }
         let history = &mut self.history;
-        self.has_plain_times |= fields.is_plain_number(START);
-        history.has_plain_ttl |= fields.is_plain_number(TTL);
-        let (event, zones) = (
-            fields.event(history.unit, dialect),
-            self.import.file_zones(),
-        );
+        let [start, ttl] = [START, TTL].map(|field| fields.plain_number(field));
+        self.has_plain_times |= start.is_some();
+        history.has_plain_ttl |= ttl.is_some();
+        let unix_unit = start
+            .filter(|_| !history.has_given_unit)
+            .and_then(Unit::since_1970);
+        self.unix_units.extend(unix_unit);
+        let unit = unix_unit.map_or(history.unit, unix_times::first_reading);
+        let units = [unit, history.ttl_unit()];
+        let (event, zones) = (fields.event(units, dialect), self.import.file_zones());
         zones.has_known |= event.is_ok();
         let mut event = event.or_else(|why| {
             for time in fields.values[START..=END]
@@ -249,7 +257,7 @@ impl Events {
                 let refusal = stamp::unclear_in_rfc_2822(time.text().trim(), dialect.zone);
                 zones.of_event(Err(refusal.ok_or(&why)?), line, None)?;
             }
-            fields.event_with(history.unit, dialect, |_, it| {
+            fields.event_with(units, dialect, |_, it| {
                 Ok(stamp::rfc_2822(it.trim()).ok_or(&why)?)
             })
         })?;
@@ -259,7 +267,11 @@ impl Events {
         }
         let is_unfinished = event.end.is_none() && event.result != Outcome::Unknown;
         self.unfinished += usize::from(is_unfinished);
-        history.push(&event, line)
+        history.push(&event, line)?;
+        if let Some(record) = history.records.last_mut() {
+            record.has_ttl_unit = event.ttl.is_some() && ttl.is_none();
+        }
+        Ok(())
     }
 
     /// Reports the other lines of a file.
@@ -352,28 +364,23 @@ impl Events {
     }
 
     /// The history, with what was assumed and what is doubtful.
-    pub(super) fn finish(self, has_unit: bool, dialect: &Dialect) -> Result<History, Error> {
+    pub(super) fn finish(self, dialect: &Dialect) -> Result<History, Error> {
         let mut history = self.history;
         self.import.finish(&mut history, dialect)?;
-        history.has_assumed_unit = self.has_plain_times && !has_unit;
+        history.has_assumed_unit = self.has_plain_times && !history.has_given_unit;
+        unix_times::place(&mut history, &self.unix_units);
         if !self.seen[BASED_ON] && !self.seen[VERSION] {
             ignore_empty_bases(&mut history);
         }
         let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
-        if self.has_plain_times || history.has_plain_ttl && dialect.ttl_unit.is_none() {
+        let has_assumed_leases = history.has_plain_ttl && dialect.ttl_unit.is_none();
+        let has_unix_times = history.unix_times.is_some();
+        if !has_unix_times && (self.has_plain_times || has_assumed_leases) {
             assumptions.push(format!("numbers are {}", history.unit.name()));
-            // The years 2001 to 2096, as seconds.
-            let seconds = 1_000_000_000_000_000..4_000_000_000_000_000;
-            if !has_unit && history.start().is_some_and(|it| seconds.contains(&it)) {
-                let warning = "the times look like seconds since 1970; if so, pass `--time-unit s`";
-                warnings.push(warning.to_owned());
-            }
         }
-        assumptions.extend(
-            dialect
-                .ttl_unit
-                .map(|it| format!("leases are in {}", it.name())),
-        );
+        if dialect.ttl_unit.is_some() || has_unix_times && has_assumed_leases {
+            assumptions.push(format!("leases are in {}", history.ttl_unit().name()));
+        }
         let file_zones = dialect.file_zones.iter();
         assumptions.extend(file_zones.map(|(file, zone)| format!("{file} is in {zone}")));
         assumptions.extend(

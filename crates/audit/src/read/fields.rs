@@ -6,7 +6,7 @@ use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
 use super::names::{CLIENT, NAMES, OP, RESULT, START, index_of};
 use crate::event::{Event, Op, Outcome};
-use crate::time::{self, Nanos};
+use crate::time::Nanos;
 use crate::unit::Unit;
 
 /// Up to here, a double holds every integer.
@@ -89,22 +89,25 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Whether a time or a duration is a number without a unit.
-    pub(super) fn is_plain_number(&self, field: usize) -> bool {
+    /// A time or a duration, if it is a number without a unit.
+    pub(super) fn plain_number(&self, field: usize) -> Option<f64> {
         match &self.values[field] {
-            Scalar::Text(text) => time::is_plain_number(text),
-            value => matches!(value, Scalar::Integer(_) | Scalar::Float(_)),
+            Scalar::Text(text) => text.trim().parse().ok(),
+            Scalar::Integer(number) => Some(*number as f64),
+            Scalar::Float(number) => Some(*number),
+            _ => None,
         }
     }
 
-    pub(super) fn event(&self, unit: Unit, dialect: &Dialect) -> Result<Event<'_>, String> {
-        self.event_with(unit, dialect, |unit, text| unit.time(text, dialect.zone))
+    /// `units` are those of times and of leases.
+    pub(super) fn event(&self, units: [Unit; 2], dialect: &Dialect) -> Result<Event<'_>, String> {
+        self.event_with(units, dialect, |unit, text| unit.time(text, dialect.zone))
     }
 
     /// The same, with another reader of times.
     pub(super) fn event_with(
         &self,
-        unit: Unit,
+        [unit, ttl_unit]: [Unit; 2],
         dialect: &Dialect,
         time: impl Fn(Unit, &str) -> Result<Nanos, String> + Copy,
     ) -> Result<Event<'_>, String> {
@@ -161,9 +164,7 @@ impl<'a> Fields<'a> {
             data: data.name()?,
             start,
             end: end.or((!op.is_call()).then_some(start)),
-            ttl: ttl
-                .nanos(dialect.ttl_unit.unwrap_or(unit), Unit::duration)?
-                .filter(|_| may_grant),
+            ttl: ttl.nanos(ttl_unit, Unit::duration)?.filter(|_| may_grant),
             token: token.natural()?,
             version: version.name()?,
             based_on: based_on.name()?,

@@ -28,6 +28,7 @@ use crate::error::Error;
 use crate::history::History;
 use crate::place::Place;
 use crate::unit::Unit;
+use crate::unix_times;
 
 pub use dialect::{Alias, Dialect};
 use events::{Events, OtherLines};
@@ -47,7 +48,6 @@ type BadLine = (u32, String);
 pub struct Reader {
     events: Events,
     dialect: Dialect,
-    unit: Option<Unit>,
     files: usize,
     /// The file, if it is a Jepsen history.
     jepsen: Option<String>,
@@ -87,17 +87,18 @@ impl Content {
 }
 
 impl Reader {
-    /// Without a unit, plain numbers are milliseconds, or nanoseconds in a Jepsen history.
+    /// Without a unit, plain numbers are milliseconds, or nanoseconds in a Jepsen history. Times since 1970 show their
+    /// own unit.
     pub fn new(unit: Option<Unit>, dialect: Dialect) -> Reader {
         let mut events = Events::default();
         events.history.unit = unit.unwrap_or_default();
+        events.history.has_given_unit = unit.is_some();
         events.history.ttl_unit = dialect.ttl_unit;
         events.history.precision = dialect.precision;
         events.history.memory.limit = dialect.max_memory;
         Reader {
             events,
             dialect,
-            unit,
             ..Reader::default()
         }
     }
@@ -138,7 +139,7 @@ impl Reader {
     pub fn finish(mut self) -> Result<History, Error> {
         self.events.require_events()?;
         self.events.require_mapped_fields(&self.dialect)?;
-        self.events.finish(self.unit.is_some(), &self.dialect)
+        self.events.finish(&self.dialect)
     }
 
     /// JSON Lines, logfmt, CSV and free text are streamed. A line before the first event can begin another format, which is read into
@@ -261,7 +262,7 @@ impl Reader {
         &mut self,
         name: &str,
         text: &str,
-        read: impl FnOnce(&mut Import<'_>, &mut OtherLines) -> Result<(), BadLine>,
+        read: impl Fn(&mut Import<'_>, &mut OtherLines) -> Result<(), BadLine>,
     ) -> Result<(), BadLine> {
         self.jepsen = Some(name.to_owned());
         let history = &mut self.events.history;
@@ -269,9 +270,18 @@ impl Reader {
         let room = history.memory.require(text.len().saturating_mul(12));
         room.and_then(|()| input::require_for_values(text, &mut history.memory))
             .map_err(|it| (1, it))?;
-        history.unit = self.unit.unwrap_or(Unit::Nanoseconds);
+        if !history.has_given_unit {
+            history.unit = Unit::Nanoseconds;
+        }
         let mut import = Import::new(history.unit, &self.dialect);
         read(&mut import, &mut self.events.other)?;
+        if let Some(unit) = import.unix_unit().filter(|_| !history.has_given_unit) {
+            self.events.has_plain_times = true;
+            self.events.unix_units.insert(unit);
+            history.unit = unix_times::first_reading(unit);
+            import = Import::new(history.unit, &self.dialect);
+            read(&mut import, &mut OtherLines::default())?;
+        }
         import.finish(history)
     }
 }

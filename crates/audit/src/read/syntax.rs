@@ -29,6 +29,7 @@ pub(super) fn begins_document(line: &str) -> bool {
 }
 
 /// A sequence of values, which may be in one pair of brackets.
+#[derive(Clone, Copy)]
 pub(super) struct Values<'a> {
     rest: &'a str,
     line: u32,

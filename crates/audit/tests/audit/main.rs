@@ -25,6 +25,7 @@ mod search;
 mod stamps;
 mod starts;
 mod templates;
+mod unix_times;
 mod zones;
 
 use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};

@@ -77,7 +77,7 @@ fn a_bad_line_is_reported_with_its_number() {
         ("\"ok\"", "true", "`result` is true"),
         ("\"7\"", "null", "`client` is missing"),
         ("2000", "1000", "`end` is 500ms before `start`"),
-        ("1500", "1800000000123456789", "`--time-unit ns`"),
+        ("1500", "50000000000000", "`--time-unit ns`"),
         ("1500", "\"2025-01-31T12:00:00\"", "a time with its zone"),
         (
             ":3",
@@ -124,7 +124,6 @@ fn each_event_knows_its_file() {
 fn what_is_ignored_or_doubtful_gets_a_warning() {
     let report = audit(r#"{"op":"read","result":"ok","client":"A","start":1800000000,"tokn":1}"#);
     let expected = [
-        "the times look like seconds since 1970; if so, pass `--time-unit s`",
         "calls that count as `unknown` because they have no `end`: 1",
         "ignored fields: `tokn`",
     ];

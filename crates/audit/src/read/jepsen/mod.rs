@@ -15,8 +15,10 @@ use super::listed::Listed;
 use super::names::NAMES;
 use crate::event::{Op, Outcome};
 use crate::history::History;
+use crate::summary::median;
 use crate::time::Nanos;
 use crate::unit::Unit;
+use crate::unix_times::SHORTEST_CALL;
 
 pub(super) fn is_operation(entries: &Entries<'_>) -> bool {
     let has = |key| entries.0.iter().any(|it| it.0 == key);
@@ -235,6 +237,15 @@ impl<'a> Import<'a> {
         let time = Some(&operation["time"]).filter(|it| !it.is_null());
         let time = time.map(|it| self.unit.time(&text(it), self.dialect.zone));
         time.transpose().map_err(|why| format!("`time`: {why}"))
+    }
+
+    /// The unit in which the times count from 1970, if the calls are too short for the nanoseconds that were read.
+    pub(super) fn unix_unit(&self) -> Option<Unit> {
+        let unit = Unit::since_1970(self.calls.first()?.start.time? as f64)?;
+        let calls = self.calls.iter().filter(|call| call.op != Op::Lost);
+        let length = |call: &Call| Some(call.end?.time?.saturating_sub(call.start.time?));
+        let is_too_short = median(calls.filter_map(length))? < SHORTEST_CALL;
+        (is_too_short && unit != Unit::Nanoseconds && !self.is_untimed).then_some(unit)
     }
 
     pub(super) fn finish(mut self, history: &mut History) -> Result<(), BadLine> {

@@ -23,7 +23,8 @@ use crate::read::joined::RUNS_ON;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
 use crate::read::unclear_zones::{FileZones, Zones};
 use crate::stamp::{NOT_VALID, Reading, Refusal, Stamp};
-use crate::time::Nanos;
+use crate::time::{Nanos, is_plain_number};
+use crate::unix_times::UPTIMES;
 use crate::zone::Zone;
 
 /// The state of the file that is being read.
@@ -374,11 +375,11 @@ impl Import {
             }
             ttl => StoredTtl::Replaced(history.ttl_unit().duration(&ttl.text()).ok()),
         };
-        history.has_plain_ttl |= fields.is_plain_number(TTL);
+        history.has_plain_ttl |= fields.plain_number(TTL).is_some();
         let mut event = Event {
             start,
             end: Some(end),
-            ..fields.event(history.unit, dialect)?
+            ..fields.event([history.unit, history.ttl_unit()], dialect)?
         };
         // A refused renewal has no effect on the lock, so it only shows a role.
         if (event.op, event.result) == (Op::Renew, Outcome::Refused)
@@ -451,9 +452,14 @@ impl Import {
         history: &History,
         dialect: &Dialect,
     ) -> Result<(Nanos, Option<Stamp>), Refusal> {
-        let Some(reading) = times::of_value(text, found, dialect.zone) else {
-            let number = history.unit.time(text, None);
-            return Ok((number.map_err(|_| Refusal::new(text, NOT_VALID))?, None));
+        let number = || history.unit.time(text, None);
+        // In the user's unit, a number that looks like a time since 1970 can be an uptime.
+        let is_uptime = history.has_given_unit
+            && is_plain_number(text)
+            && number().is_ok_and(|time| UPTIMES.contains(&time));
+        let reading = times::of_value(text, found, dialect.zone).filter(|_| !is_uptime);
+        let Some(reading) = reading else {
+            return Ok((number().map_err(|_| Refusal::new(text, NOT_VALID))?, None));
         };
         let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
         Ok((stamp.local, Some(stamp)))

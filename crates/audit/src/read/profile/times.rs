@@ -9,7 +9,6 @@ use super::unread::{Doubt, doubt_in};
 use super::{Line, Match};
 use crate::date::Missing;
 use crate::stamp::{self, Reading, Stamp, starts_with_level};
-use crate::time::SECOND;
 use crate::unit::Unit;
 use crate::zone::{Offset, Zone};
 
@@ -255,7 +254,7 @@ pub(super) fn of_value(value: &str, found: &Match<'_>, zone: Option<Zone>) -> Op
     in_message.map(|it| it.1).or_else(|| of_field(value, zone))
 }
 
-/// Reads a first word that counts from 1970. Only one unit puts it in the years 2001 to 2096.
+/// Reads a first word that counts from 1970.
 pub(super) fn since_1970(text: &str) -> Option<Stamp> {
     let word = text.split_whitespace().next()?;
     let number: f64 = word.parse().ok()?;
@@ -264,16 +263,7 @@ pub(super) fn since_1970(text: &str) -> Option<Stamp> {
     } else {
         word
     };
-    let units = [
-        Unit::Seconds,
-        Unit::Milliseconds,
-        Unit::Microseconds,
-        Unit::Nanoseconds,
-    ];
-    let mut times = units
-        .into_iter()
-        .filter_map(|it| it.time(decimal, None).ok());
-    let local = times.find(|it| (1_000_000_000..4_000_000_000).contains(&(it / SECOND)))?;
+    let local = Unit::since_1970(number)?.time(decimal, None).ok()?;
     Some(Stamp {
         local,
         zone: Some(Offset::UTC),

@@ -1,0 +1,87 @@
+//! A verdict does not rest on a guessed unit. A wrong one hides overlaps, or makes them up.
+
+use crate::check::{Options, check};
+use crate::error::Error;
+use crate::history::History;
+use crate::lease_unit::{self, other_unit};
+use crate::report::{Report, Verdict};
+use crate::time::is_plain_number;
+use crate::unit::Unit;
+use crate::unix_times::as_uptime;
+
+const TIME_ADVICE: &str = "give the unit of times with `--time-unit`: `s`, `ms`, `us` or `ns`";
+
+/// Like [`check`]. If the times or the leases may have another unit, a verdict that would differ in that unit is only
+/// *possible*. `ttl` is [`Options::ttl`] as the user wrote it.
+///
+/// # Errors
+/// Those of [`check`], and if the assumed unit is clearly wrong.
+pub fn check_in_likely_units(
+    history: &History,
+    options: &Options,
+    ttl: Option<&str>,
+) -> Result<Report, Error> {
+    let is_option_plain = ttl.is_some_and(is_plain_number);
+    let mut report = check_with_likely_leases(history, options, is_option_plain)?;
+    if let Some(uptime) = as_uptime(history) {
+        let lease_units = [history.ttl_unit(), uptime.ttl_unit()];
+        let options = reread_option(options, is_option_plain, lease_units);
+        let other = check_with_likely_leases(&uptime, &options, is_option_plain)?;
+        let units = [history.unit, uptime.unit];
+        doubt_differences(&mut report, other, "times", units, TIME_ADVICE);
+    }
+    Ok(report)
+}
+
+fn check_with_likely_leases(
+    history: &History,
+    options: &Options,
+    is_option_plain: bool,
+) -> Result<Report, Error> {
+    let mut report = check(history, options)?;
+    let is_assumed = history.ttl_unit.is_none() && (history.has_plain_ttl || is_option_plain);
+    if is_assumed && let Some(unit) = other_unit(history, options.ttl)? {
+        let (units, mut reread) = ([history.ttl_unit(), unit], history.clone());
+        reread.reread_leases(history.ttl_unit(), unit);
+        let other = check(&reread, &reread_option(options, is_option_plain, units))?;
+        doubt_differences(&mut report, other, "leases", units, lease_unit::ADVICE);
+    }
+    Ok(report)
+}
+
+fn reread_option(options: &Options, is_plain: bool, [from, to]: [Unit; 2]) -> Options {
+    let mut options = options.clone();
+    if is_plain {
+        options.ttl = options.ttl.map(|ttl| from.reread_lease(ttl, to));
+    }
+    options
+}
+
+/// Where two reports differ, keeps the stronger findings as *possible*. `units` are those of the `numbers` in each.
+fn doubt_differences(
+    report: &mut Report,
+    other: Report,
+    numbers: &str,
+    [own_unit, other_unit]: [Unit; 2],
+    advice: &str,
+) {
+    for (result, other) in report.properties.iter_mut().zip(other.properties) {
+        let [own_weight, other_weight] = [&*result, &other].map(|one| (one.is_note, one.verdict));
+        if own_weight == other_weight || result.verdict.min(other.verdict) >= Verdict::NotSeen {
+            continue;
+        }
+        let mut unit = own_unit;
+        if other_weight < own_weight {
+            (*result, unit) = (other, other_unit);
+        }
+        result.verdict = Verdict::Possible;
+        result.possible += std::mem::take(&mut result.violations);
+        let condition = format!(
+            ". That is so if the {numbers} are in {}; {advice}",
+            unit.name()
+        );
+        for finding in &mut result.findings {
+            finding.message += &condition;
+        }
+    }
+}
