@@ -68,7 +68,7 @@ impl<D: Driver> Run<'_, D> {
                 }
             }
             Kind::ErrorReply | Kind::WorkError => {
-                self.connections[index].requests[0].rejection = kind.rejection()
+                self.connections[index].requests[0].rejection = kind.rejection();
             }
             _ => beginning.request = Some(self.connections[index].requests[0].text()),
         }
