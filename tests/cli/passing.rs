@@ -196,8 +196,11 @@ fn a_margin_counts_progress_as_its_check_does() {
 fn a_sweep_does_not_count_a_property_in_a_cell_where_it_does_not_apply() {
     // With a budget of 1 the worker has no write, so its refused reads are no failing work.
     let model = include_str!("models/never-saves.toml")
-        .replace("  write status blind", "  read status")
-        .replace("  read result", "  refuse if budget is 1\n  read result")
+        .replace(
+            "  write status blind",
+            "  read status\n  refuse if budget is 1",
+        )
+        .replace("  read result", "  read result\n  refuse if budget is 1")
         .replace("spare is running", "budget > 1 and spare is running");
     let model = format!("accept = ['false-rejection']\n{model}");
     assert_eq!(run(&model, "check --set budget=1").0, 0);

@@ -1,4 +1,4 @@
-//! `work-done` counts refused reads, and judges each value by itself.
+//! `work-done` ignores a client that only reads, counts refused reads, and judges each value by itself.
 
 use super::fixtures::{assert_check, named};
 use crate::process::{check_text, shows};
@@ -71,4 +71,55 @@ fn work_on_one_value_does_not_excuse_failing_work_on_another() {
             &[],
         );
     }
+}
+
+#[test]
+fn a_holder_that_never_writes_owes_no_work() {
+    let text = named("backup");
+    let (writer, backup) = text.split_once("[client.backup]").unwrap();
+    let with_backup = |code: String| format!("{writer}[client.backup]{code}");
+    for reworded in [
+        text.clone(),
+        with_backup(backup.replace("db.get(token)", "wait 1")),
+        with_backup(backup.replace("wait any", "wait 2")),
+        with_backup(format!("\ncopies = 2{backup}")),
+    ] {
+        shows(
+            &check_text(&reworded, &["--verbose"]),
+            0,
+            &["work-done always"],
+        );
+    }
+}
+
+#[test]
+fn a_writer_beside_a_reader_still_owes_its_work() {
+    let text = named("backup");
+    for broken in [
+        text.replace(
+            "put(token: counter)\n  refuse if token < seen",
+            "put(token: counter)\n  refuse if token <= seen",
+        ),
+        text.replace("if not db.get(token)", "if db.get(token)"),
+    ] {
+        assert_ne!(broken, text);
+        shows(&check_text(&broken, &["--property", "work-done"]), 1, &[]);
+    }
+    // The writer waits for ever behind a backup that keeps its lock.
+    let (before, _) = text.rsplit_once("  free: drop").unwrap();
+    let kept = before.replace("caller for 5", "caller") + "  stop\n'''\n";
+    shows(&check_text(&kept, &["--property", "work-done"]), 1, &[]);
+}
+
+#[test]
+fn a_thread_that_only_reads_owes_no_work() {
+    let text = named("backup");
+    let (services, clients) = text.split_once("[client.writer]").unwrap();
+    let mut codes = clients.split("'''").skip(1).step_by(2);
+    let threads = String::from_iter(["writer", "backup"].map(|name| {
+        let code = codes.next().unwrap().replace('\n', "\n  ");
+        format!("thread {name}{}\n", code.trim_end())
+    }));
+    let model = format!("{services}[client.app]\ncode = '''\n{threads}'''\n");
+    shows(&check_text(&model, &["--property", "work-done"]), 0, &[]);
 }

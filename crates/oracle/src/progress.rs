@@ -119,7 +119,7 @@ impl<'a> Cycle<'a> {
     pub(super) fn stuck_lock(&self) -> Option<Witness> {
         let mut stuck = self.locks().filter(|it| self.winners(*it).next().is_none());
         stuck
-            .find_map(|it| self.contention(it))
+            .find_map(|lock| self.contention(lock, |_| true))
             .map(Witness::StuckLock)
     }
 
@@ -190,14 +190,14 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// Who waits for a lock and who has it, unless the waiting is excused.
-    fn contention(&self, lock: LockId) -> Option<Contention> {
+    /// Which of the parties that count wait for a lock, and who has it, unless the waiting is excused.
+    fn contention(&self, lock: LockId, counts: impl Fn(Party) -> bool) -> Option<Contention> {
         let clients = || self.history.clients();
         let waiters: Vec<ClientId> = clients()
             .filter(|it| {
                 self.history
                     .parties(*it, lock)
-                    .any(|it| self.keeps_asking(it, lock))
+                    .any(|party| counts(party) && self.keeps_asking(party, lock))
             })
             .collect();
         let holders: Vec<Claim> = self.family(lock).flat_map(|it| self.keepers(it)).collect();

@@ -5,7 +5,10 @@
 use std::collections::BTreeMap;
 
 use crate::program::control_flow::reach_from;
-use crate::program::{Basis, CallTarget, DataId, Instruction, Operation, Program, ServiceId, Type};
+use crate::program::{
+    Basis, CallTarget, ClientId, DataId, Instruction, LockId, Operation, Program, ServiceId,
+    ThreadId, Type,
+};
 
 pub(super) fn is_snapshot(ty: &Type) -> bool {
     matches!(ty, Type::Copy(_))
@@ -87,6 +90,34 @@ impl Program {
             }
         }
         found
+    }
+
+    /// Whether a client that asks for a lock has code that can write one of these values. If the request is that of a
+    /// thread with rivals, the code of its rivals does not count.
+    pub fn asker_can_write(
+        &self,
+        client: ClientId,
+        thread: Option<ThreadId>,
+        lock: LockId,
+        values: &[DataId],
+    ) -> bool {
+        let code_of = |thread: ThreadId| self.threads[usize::from(thread)].code;
+        let is_of_rival = |code| {
+            thread.is_some_and(|own| code_of(own) != code)
+                && self
+                    .rivals(client, lock)
+                    .any(|rival| code_of(rival) == code)
+        };
+        let own = self.codes_of(client).filter(|code| !is_of_rival(*code));
+        let codes = self.with_callees(own.collect()).into_iter();
+        let mut lines = codes.flat_map(|code| &self.codes[usize::from(code)].lines);
+        lines.any(|line| match line {
+            Instruction::Write(place, _) => {
+                let written = place.values(&self.data);
+                written.iter().any(|data| values.contains(data))
+            }
+            _ => false,
+        })
     }
 
     /// Whether an operation that writes a value can wait, so that even an instant call reaches its replicas at different times.

@@ -11,10 +11,11 @@ use fencepost_semantics::interpreter::signal::Signal;
 
 use super::Cycle;
 use crate::history::Position;
+use crate::rivals::Party;
 use crate::witness::Witness;
 
 impl Cycle<'_> {
-    /// A client keeps asking and is not excused, and no write is accepted to the data that the lock guards.
+    /// A writer keeps asking and is not excused, and no write is accepted to the data that the lock guards.
     pub(crate) fn no_work_done(&self) -> Option<Witness> {
         let program = self.history.program;
         let is_idle = |values: &Vec<DataId>| {
@@ -30,8 +31,16 @@ impl Cycle<'_> {
                     .take(program.data.len())
                     .filter(|data| self.is_work(lock, *data)),
             );
+            let can_write =
+                |(client, thread): Party| program.asker_can_write(client, thread, lock, &all);
+            let winners = || {
+                self.winners(lock)
+                    .filter_map(|(party, won)| (won == lock).then_some(party))
+            };
+            let goes_to_readers = winners().next().is_some() && !winners().any(can_write);
             if is_idle(&all)
-                && let Some(contention) = self.contention(lock)
+                && !goes_to_readers
+                && let Some(contention) = self.contention(lock, can_write)
             {
                 return Some(Witness::NoWorkDone(contention));
             }

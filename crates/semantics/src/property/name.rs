@@ -147,7 +147,7 @@ impl Property {
                 "a client asks for ever, nobody gets the lock again, and no healthy holder has it"
             }
             Property::WorkDone => {
-                "a client asks for ever, not just behind a healthy holder, and no write is accepted again"
+                "a writer asks for ever, not just behind a healthy holder or a reader, and no write is accepted again"
             }
         }
     }
@@ -186,7 +186,7 @@ impl Property {
                 "no client asks for ever while nobody gets the lock and no healthy holder keeps it"
             }
             Property::WorkDone => {
-                "whenever a client keeps asking, a write is accepted again or another, healthy holder keeps the lock"
+                "whenever a writer keeps asking, a write is accepted again, or the lock stays with a healthy holder or with readers"
             }
         }
     }

@@ -14,6 +14,7 @@
 //! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock for good. Any other
 //!   client that keeps a quorum must be healthy too, or keep asking.
 //! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
+//!   It ignores the requests of a client that cannot write that data. A writer that keeps losing to one only starves.
 //!   Nobody's writes, and no holder's reads, may fail for ever for any [one value](value_groups).
 
 use std::collections::BTreeSet;
@@ -263,23 +264,18 @@ impl<'a> Builder<'a> {
         }
         let wanted = self.askers.iter().map(|it| it.1);
         for lock in wanted.into_set() {
+            let askers = select(&self.askers, |_, wanted| wanted == lock);
             if asked.contains(Property::StuckLock) {
                 let gets = events(Event::Gets, &self.in_family(&self.askers, lock));
                 self.add_unexcused(
                     &mut all,
                     lock,
+                    &askers,
                     &Condition::new(Property::StuckLock).never(gets),
                 )?;
             }
             if asked.contains(Property::WorkDone) && !self.program.sharing.is_read_lock(lock) {
-                let idle = Condition::new(Property::WorkDone).never(self.writes(lock));
-                let gets = events(Event::Gets, &select(&self.askers, |_, it| it == lock));
-                all.exact.push(idle.again_and_again(gets.clone()));
-                all.relaxed.push(idle.again_and_again(gets.clone()));
-                self.add_unexcused(&mut all, lock, &idle.never(gets))?;
-                for values in value_groups(self.program, work_data(self.program, lock).collect()) {
-                    self.add_failing_work(&mut all, lock, &values);
-                }
+                self.add_no_work(&mut all, lock, &askers)?;
             }
         }
         if !names_clients {
@@ -294,9 +290,30 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// The writes of the data that a lock guards, or of any data if it guards none.
-    fn writes(&self, lock: LockId) -> Any {
-        any_of(work_data(self.program, lock).map(Event::Wrote))
+    /// Adds the ways in which the data of a lock is never written again.
+    fn add_no_work(&self, all: &mut Conditions, lock: LockId, askers: &Pairs) -> Option<()> {
+        let program = self.program;
+        let values = Vec::from_iter(work_data(program, lock));
+        let writers = select(askers, |party, _| {
+            program.asker_can_write(party.client, party.rival, lock, &values)
+        });
+        if !writers.is_empty() {
+            let writes = any_of(values.iter().copied().map(Event::Wrote));
+            let idle = Condition::new(Property::WorkDone).never(writes);
+            let holds_in_vain = idle.again_and_again(events(Event::Gets, &writers));
+            all.exact.push(holds_in_vain.clone());
+            all.relaxed.push(holds_in_vain);
+            self.add_unexcused(
+                all,
+                lock,
+                &writers,
+                &idle.never(events(Event::Gets, askers)),
+            )?;
+        }
+        for group in value_groups(program, values) {
+            self.add_failing_work(all, lock, &group);
+        }
+        Some(())
     }
 
     /// Adds the ways in which a client keeps one grant without being a healthy holder.
@@ -377,17 +394,17 @@ impl<'a> Builder<'a> {
         all.exact.extend(fails);
     }
 
-    /// Adds the ways in which a client keeps asking for a lock that nobody gets, and is not excused.
+    /// Adds the ways in which one of the `waiters` keeps asking for a lock that nobody gets, and is not excused.
     fn add_unexcused(
         &self,
         all: &mut Conditions,
         lock: LockId,
+        waiters: &Pairs,
         no_progress: &Condition,
     ) -> Option<()> {
-        let waiters = select(&self.askers, |_, it| it == lock);
         let marked = self.in_family(&self.marked, lock);
 
-        let waiting = no_progress.again_and_again(asks(&waiters));
+        let waiting = no_progress.again_and_again(asks(waiters));
 
         // No client is healthy. That includes the waiter, since it never gets the lock.
         self.add_unhealthy(all, waiting.clone(), &marked)?;
