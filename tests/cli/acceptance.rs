@@ -1,4 +1,4 @@
-//! Only the user accepts a violation.
+//! A violation fails the check, unless the user accepts it or it is harmless.
 
 use super::fixtures::{assert_check, named};
 use crate::process::{check_text, directory_with, field, run, run_in, shows, stdout};
@@ -35,32 +35,111 @@ fn no_proof_excuses_a_broken_fence() {
 }
 
 #[test]
-fn a_version_column_is_one_line_from_passing() {
-    assert_check(
-        &named("version-column"),
-        1,
-        &["FAILED The lock works. No update is lost. But", LINE],
-    );
+fn a_version_column_passes() {
+    for name in ["version-column", "own-version-column", "increment"] {
+        let reason = "This passes because no update is lost";
+        assert_check(&named(name), 0, &["stale-overwrite tolerated", reason]);
+    }
     assert_check(&accepting("version-column"), 0, &["the model accepts"]);
-    let by_name = ["--property", "stale-overwrite"];
-    shows(&check_text(&accepting("version-column"), &by_name), 1, &[]);
-    shows(
-        &check_text(&accepting("version-column"), &["--fencing", "off"]),
-        1,
-        &["FAILED (violated: lost-update"],
-    );
 }
 
 #[test]
-fn a_fix_accepts_no_refusal_that_a_lone_client_meets() {
+fn a_version_column_passes_in_the_short_form() {
+    let client = |name| {
+        format!("[[client]]\nname = '{name}'\nprogram = ['acquire', 'read', 'write', 'release']\n")
+    };
+    let text = format!(
+        "name = 'm'\n[lock]\nservers = 1\nttl = 8\ntoken = 'counter'\n{}{}\
+         [resource]\nfencing = 'cas'\n[adversary]\npauses = 'any'\n",
+        client("A"),
+        client("B")
+    );
+    assert_check(&text, 0, &["stale-overwrite tolerated"]);
+}
+
+#[test]
+fn a_required_or_named_property_is_never_harmless() {
+    let text = named("own-version-column");
+    for property in ["stale-overwrite", "false-rejection"] {
+        let failure = format!("FAILED (violated: {property})");
+        let names = format!("lost-update,{property}");
+        shows(&check_text(&text, &["--property", &names]), 1, &[&failure]);
+        let listed = format!("require = ['lost-update', '{property}']\n{text}");
+        assert_check(&listed, 1, &[&failure]);
+    }
+    let by_name = ["--property", "stale-overwrite"];
+    shows(&check_text(&accepting("version-column"), &by_name), 1, &[]);
+}
+
+#[test]
+fn a_stale_write_is_harmless_only_after_a_proof_that_no_update_is_lost() {
+    let text = named("own-version-column");
+    let blind_too = text
+        .replace("  version: counter", "  note:    data\n  version: counter")
+        .replace("  write row", "  write row\n  write note blind");
+    for broken in [
+        text.replace("write row", "write row blind"),
+        blind_too,
+        text.replace("  raise version\n", ""),
+        text.replace("  refuse unless seen is version\n", ""),
+    ] {
+        assert_ne!(broken, text);
+        assert_check(&broken, 1, &["stale-overwrite violated"]);
+    }
+    let cut_off = check_text(&text, &["--max-states", "1000"]);
+    assert_ne!(cut_off.status.code(), Some(0));
+    let unfenced = check_text(&accepting("version-column"), &["--fencing", "off"]);
+    shows(&unfenced, 1, &["FAILED (violated: lost-update"]);
+}
+
+#[test]
+fn a_harmless_violation_hides_no_other() {
+    let text = named("own-version-column").replace("caller for 5", "caller");
+    let stolen = text.replace("  refuse unless owner is nobody\n", "");
+    assert_check(&stolen, 1, &["FAILED (violated: grant-overlap"]);
+}
+
+#[test]
+fn a_refusal_that_a_lone_client_meets_is_not_harmless() {
     let twice = named("two-puts");
     let once = twice.replace("  finish:  store.write(loaded)\n", "");
-    for (text, accepts) in [(&once, true), (&twice, false)] {
+    for (text, code) in [(&once, 0), (&twice, 1)] {
         let fix = field(&stdout(&check_text(text, &[])), "Fix").unwrap();
-        assert_eq!(fix.contains("--accept false-rejection"), accepts, "{fix}");
-        let report = shows(&check_text(text, &["--fencing", "if-match-nonce"]), 1, &[]);
-        assert_eq!(report.contains("accept ="), accepts, "{report}");
+        assert!(!fix.contains("--accept"), "{fix}");
+        shows(
+            &check_text(text, &["--fencing", "if-match-nonce"]),
+            code,
+            &[],
+        );
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_search_tolerates_a_harmless_violation() {
+    let text = named("own-version-column");
+    let timed = (text.replace("for 5", "for 5s"))
+        .replace("[adversary]", "[time]\nstep = '100ms'\n[adversary]");
+    let unpaused = text.replace("pauses = \"any\"", "pauses = \"none\"");
+    let files = [
+        ("m.toml", &*text),
+        ("timed.toml", &timed),
+        ("unpaused.toml", &unpaused),
+    ];
+    let directory = directory_with(&files);
+    let run = |line: &str| run_in(&directory, line);
+    for file in ["m.toml", "timed.toml"] {
+        shows(&run(&format!("check {file}")), 0, &[]);
+        let margin = stdout(&run(&format!("margin {file} pause")));
+        assert!(
+            margin.contains("MARGIN") && !margin.contains("violated from"),
+            "{margin}"
+        );
+    }
+    let tried = shows(&run("check unpaused.toml --try-faults"), 0, &[]);
+    assert!(!tried.contains("breaks stale-overwrite"), "{tried}");
+    let sweep = run("sweep client.worker.copies=2..2 m.toml");
+    shows(&sweep, 0, &["stale-overwrite is tolerated"]);
 }
 
 #[test]
@@ -100,23 +179,23 @@ fn an_invalid_acceptance_is_an_error() {
 }
 
 #[test]
-fn an_idle_leader_behind_a_fence_is_one_line_from_passing() {
-    let (fenced, line) = (named("lazy-fence"), r#"accept = ["belief-without-end"]"#);
-    let result =
-        "FAILED No write is stale and no update is lost. But a client that has lost the lock";
-    let report = shows(&check_text(&fenced, &[]), 1, &[result, line]);
-    assert!(
-        !field(&report, "Fix").unwrap().contains("lease"),
-        "{report}"
-    );
-    assert_check(&format!("{line}\n{fenced}"), 0, &[]);
-
+fn an_idle_leader_behind_a_fence_passes() {
+    let fenced = named("lazy-fence");
+    assert_check(&fenced, 0, &["belief-without-end tolerated"]);
+    let by_name = ["--property", "belief-without-end"];
     let leased = fenced.replace("owner = caller", "owner = caller for 9");
-    assert_check(&leased, 1, &[line, "once a lease has passed"]);
+    shows(
+        &check_text(&leased, &by_name),
+        1,
+        &["once a lease has passed"],
+    );
 
     for rule in ["off", "writes"] {
         let unsafe_data = fenced.replace("\"reads\"", &format!("\"{rule}\""));
-        let report = shows(&check_text(&unsafe_data, &[]), 1, &["lost-update"]);
-        assert!(!report.contains("accept ="), "{report}");
+        assert_check(
+            &unsafe_data,
+            1,
+            &["lost-update violated", "belief-without-end violated"],
+        );
     }
 }

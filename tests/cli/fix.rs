@@ -373,10 +373,10 @@ const SQL_FENCE: &str = "--set sql-fence=true";
 
 #[test]
 #[ignore = "slow"]
-fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
+fn a_fix_need_not_accept_a_harmless_price() {
     assert_repaired(
         "tests/cli/released/format-7/models/redis-single.toml --variant as-documented",
-        &format!("{SQL_FENCE} --accept false-rejection"),
+        SQL_FENCE,
     );
     // The current model accepts that price.
     assert_repaired("shedlock --variant pauses", SQL_FENCE);

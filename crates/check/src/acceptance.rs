@@ -1,8 +1,7 @@
-//! The violations that a report may propose to accept, and what an accepted one covers beyond the harmless cases of a conditional write.
+//! What an accepted or harmless violation covers beyond the harmless cases of a conditional write.
 //!
 //! A check has only the cheapest counterexample, which may be such a case. A further search then looks for the others.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_language::analysis::constants::accesses;
@@ -11,67 +10,18 @@ use fencepost_loader::CLIENT_COUNT;
 use fencepost_oracle::Witness;
 use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
-use fencepost_semantics::interpreter::runs_action;
-use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::derived::limits;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
 use crate::run::session::{SearchError, Session};
-use crate::verdict::result::{BlindWrite, CheckResult, PropertyResult, is_harm};
+use crate::verdict::harmless::is_lone_refusal;
+use crate::verdict::result::{BlindWrite, CheckResult, PropertyResult};
 use crate::verdict::status::Conclusion;
 
-/// The defects of a check, if a correct design has them too.
-///
-/// A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
-/// Behind a fence, an idle holder need never learn that it has been replaced.
-pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
-    let excluded = check.excluded_harms();
-    let keeps_updates = excluded.contains(&Property::LostUpdate.into());
-    // A stale write is a defect of its own below, unless the model accepts it.
-    let is_harmless = |row: &PropertyResult| {
-        !is_harm(row.id)
-            || row.verdict.is_proof()
-            || keeps_updates && row.id == Property::StaleOverwrite.into()
-    };
-    let is_safe = !excluded.is_empty() && check.rows().all(is_harmless);
-    let is_acceptable = |row: &PropertyResult| match row.id.built_in() {
-        Some(Property::StaleOverwrite) => {
-            keeps_updates && !has_blind_write(&check.plan.model.program)
-        }
-        Some(Property::FalseRejection) => (keeps_updates || is_safe) && !is_lone_refusal(row),
-        Some(Property::BeliefWithoutEnd) => is_safe,
-        _ => false,
-    };
-    let is_failure = |row: &&PropertyResult| row.is_defect() && row.plan.model.requires(row.id);
-    let defects = check.rows().filter(is_failure);
-    let applies = !check.plan.asked_by_name && defects.clone().all(is_acceptable);
-    defects.filter(|_| applies).map(|row| row.id).collect()
-}
-
-/// Whether one client alone is refused without a fault, judged by the cheapest counterexample.
-fn is_lone_refusal(row: &PropertyResult) -> bool {
-    let needs_fault_or_rival = row.trace().is_some_and(|trace| {
-        let program = trace.program();
-        let seen = trace.steps.iter().flat_map(|step| &step.seen);
-        let clients = BTreeSet::from_iter(seen.filter_map(|seen| match *seen {
-            Observation::Granted { client, .. } => Some(client),
-            Observation::Wrote { thread, .. } => Some(program.client_of(thread)),
-            _ => None,
-        }));
-        // An `action` stands for the world outside the model, such as another writer.
-        let has_action = trace.steps.iter().any(|step| match step.event {
-            Event::Serve { .. } => runs_action(program, &step.event),
-            _ => false,
-        });
-        trace.faults().total() > 0 || clients.len() > 1 || has_action
-    });
-    row.id == Property::FalseRejection.into() && !needs_fault_or_rival
-}
-
-/// Adds the lone refusal and the blind writes to a check that has not failed. That changes no verdict, but may add a warning.
+/// Adds the lone refusal and the blind writes to a check that has not failed. That may add a warning, and a
+/// `false-rejection` that one client meets alone is no longer harmless.
 pub(crate) fn examine_acceptance(
     check: &mut CheckResult,
     session: &mut Session,
@@ -79,13 +29,14 @@ pub(crate) fn examine_acceptance(
     if check.conclusion_without_warnings() < Conclusion::Fails {
         check.lone_refusal = lone_refusal(check, session)?.map(Box::new);
         check.blind_writes = blind_writes(check, session)?;
+        check.tolerate_harmless();
     }
     Ok(())
 }
 
 fn accepted_violation(check: &CheckResult, property: Property) -> Option<&PropertyResult> {
     let row = check.properties.get(&PropertyId::from(property))?;
-    (matches!(row.verdict, Verdict::Violated(_)) && check.plan.accepts(row.id)).then_some(row)
+    (matches!(row.verdict, Verdict::Violated(_)) && row.is_accepted()).then_some(row)
 }
 
 /// The property of `row` in a changed plan. `None` after a model error.

@@ -25,7 +25,8 @@ impl Session {
     ) -> Result<(), SearchError> {
         require_progress(check, max_states, self)?;
         require_lost_lock(check, max_states, self)?;
-        if check.plan.extent == Extent::Report || check.plan.denies_warnings {
+        let has_harmless = check.rows().any(|row| row.is_harmless);
+        if check.plan.extent == Extent::Report || check.plan.denies_warnings || has_harmless {
             examine_acceptance(check, self)?;
         }
         decide_storage(check, max_states, self);

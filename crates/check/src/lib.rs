@@ -21,7 +21,6 @@ pub mod run;
 mod table;
 pub mod verdict;
 
-pub use acceptance::acceptable;
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
 pub use advice::job::advise_on_jobs;

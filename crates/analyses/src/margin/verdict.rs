@@ -24,9 +24,9 @@ pub(super) enum Verdict {
     Invalid,
 }
 
-/// Whether a violation is tolerated because the model does not require the property.
+/// Whether a violation is tolerated because it is harmless, or the model does not require the property.
 pub(super) fn is_optional_violation(row: &PropertyResult) -> bool {
-    row.is_tolerated() && !row.plan.requires(row.id)
+    row.is_tolerated() && !row.is_required()
 }
 
 impl Probe {

@@ -202,6 +202,7 @@ fn cell_row(row: &PropertyResult) -> CellRow {
         id: row.id,
         word: row.verdict.word(),
         is_excused: is_note || is_inapplicable,
+        is_harmless: row.is_harmless,
         vacuity: row.vacuity().filter(|_| row.is_vacuous_gap()),
         is_rounded: !row.plan.model.rounded().is_empty(),
         broken_limits: row.plan.model.broken_limits.to_vec(),

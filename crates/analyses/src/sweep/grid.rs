@@ -22,6 +22,8 @@ pub(super) struct CellRow {
     pub word: &'static str,
     /// Whether the verdict is only a note.
     pub is_excused: bool,
+    /// Whether it is a violation that the proofs of this cell make harmless.
+    pub is_harmless: bool,
     /// Why its proof is vacuous, if that keeps the cell from passing.
     pub vacuity: Option<String>,
     /// Whether a value of the cell's model is rounded.
@@ -204,17 +206,21 @@ impl Grid {
         });
         let mut vacuous = IndexMap::new();
         for reason in rows
-            .into_iter()
-            .filter_map(|cell| cell.into_iter().find_map(|row| row.vacuity))
+            .iter()
+            .filter_map(|cell| cell.iter().find_map(|row| row.vacuity.clone()))
         {
             *vacuous.entry(reason).or_default() += 1;
         }
-        let tolerated = series.iter().filter(|it| {
+        let tolerated = series.iter().filter(|series| {
+            let id = series.id;
+            let violating = || (0..cells.len()).filter(|cell| series.counts(*cell) == Some(true));
+            let is_harmless =
+                |cell: usize| rows[cell].iter().any(|row| row.id == id && row.is_harmless);
             !plan.asked_by_name
-                && !further.contains(&it.id)
-                && !plan.first.requires(it.id)
-                && !plan.first.is_note(it.id)
-                && (0..cells.len()).any(|cell| it.counts(cell) == Some(true))
+                && !further.contains(&id)
+                && (!plan.first.requires(id) || violating().all(is_harmless))
+                && !plan.first.is_note(id)
+                && violating().next().is_some()
         });
         Grid {
             subject: plan.subject.clone(),

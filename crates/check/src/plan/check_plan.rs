@@ -13,7 +13,7 @@ use fencepost_loader::{
 use fencepost_search::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::{Demand, Hints, Steps};
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
 use crate::plan::clients::ClientFamily;
 use crate::run::search::{Method, Query};
@@ -145,7 +145,9 @@ impl CheckPlan {
     /// Lets the check end soon after it has failed.
     pub(crate) fn end_after_failure(&mut self) {
         let mut decisive = self.properties.clone();
-        decisive.retain(|id| self.requires(*id) && !id.is_goal(&self.model.program));
+        decisive.retain(|id| {
+            self.requires(*id) && !self.may_tolerate(*id) && !id.is_goal(&self.model.program)
+        });
         let mut states = AFTER_FAILURE;
         // That report shows no other property.
         if self.model.storage.is_some() && !self.checks_expectations() && !self.asked_by_name {
@@ -224,6 +226,27 @@ impl CheckPlan {
     /// Whether `--accept` or the model accepts a violation.
     pub fn accepts(&self, id: PropertyId) -> bool {
         self.accepted.contains(&id) || !self.requires(id) && self.model.accepted.contains(&id)
+    }
+
+    /// Whether a violation is harmless if the data is proved safe. It never is if the user names or lists the property.
+    pub(crate) fn may_tolerate(&self, id: PropertyId) -> bool {
+        let model = &self.model;
+        let applies = |harm: Property| model.why_inapplicable(harm.into()).is_none();
+        let is_candidate = match id.built_in() {
+            // `lost-update` does not check a blind write.
+            Some(Property::StaleOverwrite) => {
+                applies(Property::LostUpdate) && !has_blind_write(&model.program)
+            }
+            Some(Property::FalseRejection | Property::BeliefWithoutEnd) => {
+                Model::HARM.into_iter().any(applies)
+            }
+            _ => false,
+        };
+        is_candidate
+            && self.deciding.contains(&id)
+            && !self.asked_by_name
+            && model.listed_requirements().is_empty()
+            && model.jobs.is_none()
     }
 
     /// The options that a narrower key replaces for some targets, but not for all.

@@ -38,7 +38,7 @@ pub(crate) fn observer(plan: &Arc<CheckPlan>, query: &Query, notify: Notify) -> 
         );
         // The driver discards a path that was found as if `now` did not drift.
         let is_void = || known_in_advance(program, CheckSet::EMPTY).contains(&Cutoff::ClockDrift);
-        if seen.contains(check) || !plan.requires(id) || is_void() {
+        if seen.contains(check) || !plan.requires(id) || plan.may_tolerate(id) || is_void() {
             return;
         }
         seen.insert(check);

@@ -44,12 +44,15 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
             let checks = budget.with_further(&plans, spent_before, |budget| round(budget, &plans));
             checks.map(|mut checks| checks.remove(0))
         };
-        if let Some(whole) = second_checks::after_early_end(result) {
-            *result = second(whole)?;
+        while let Some(rest) = second_checks::after_early_end(result) {
+            if !second_checks::merge_rest(result, second(rest)?) {
+                break;
+            }
         }
         if let Some(plan) = second_checks::for_writes_without_grant(result) {
             second_checks::merge(result, second(plan)?);
         }
+        result.tolerate_harmless();
     }
     Ok(results)
 }

@@ -6,17 +6,30 @@ use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
 use crate::verdict::result::CheckResult;
 
-/// The plan to check instead, if a timed margin's search has ended at a violation that turns out to be tolerated.
+/// The plan for the other properties, if a timed margin's search has ended at a violation that need not fail the check.
 pub(crate) fn after_early_end(result: &CheckResult) -> Option<CheckPlan> {
     let plan = &*result.plan;
+    let mut rest = plan.properties.clone();
+    rest.retain(|id| !result.properties.contains_key(id));
     let is_needed = matches!(plan.method, Method::Refuting(_))
         && result.error.is_none()
-        && result.rows().all(|row| !row.status.is_failure())
-        && (plan.properties.iter()).any(|id| !result.properties.contains_key(id));
+        && (result.rows()).all(|row| !row.status.is_failure() || plan.may_tolerate(row.id))
+        && !rest.is_empty();
     is_needed.then(|| CheckPlan {
-        method: Method::Ordinary,
+        properties: rest,
         ..plan.clone()
     })
+}
+
+/// Takes over the result of [`after_early_end`]. Returns whether it has a verdict.
+pub(crate) fn merge_rest(result: &mut CheckResult, rest: CheckResult) -> bool {
+    let has_verdict = !rest.properties.is_empty();
+    if rest.error.is_some() {
+        *result = rest;
+    } else {
+        result.extend(rest);
+    }
+    has_verdict
 }
 
 /// The plan that looks for the unlocked writes that are never tolerated by default, unless there are none at all.

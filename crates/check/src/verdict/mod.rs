@@ -2,6 +2,7 @@
 
 pub(crate) mod assessment;
 pub(crate) mod data;
+pub(crate) mod harmless;
 pub(crate) mod passing;
 pub(crate) mod property_result;
 pub(crate) mod result;

@@ -1,6 +1,6 @@
 //! Decides whether a check passes. Every command and the Rust API ask [`CheckResult::conclusion`].
 //!
-//! A violation fails unless the model or the user tolerates it. A gap in the evidence gives *unknown*: a required property
+//! A violation fails unless it is harmless, or the model or the user tolerates it. A gap in the evidence gives *unknown*: a required property
 //! without a verdict or with a vacuous proof, an omission in the model, or no property at all.
 
 use fencepost_loader::{Expected, ExpectedVerdict};
@@ -29,7 +29,7 @@ impl PropertyResult {
 
     /// The status in a check of this configuration alone.
     pub(crate) fn status_without_expectation(&self) -> Status {
-        let is_required = self.plan.deciding.contains(&self.id);
+        let is_required = self.plan.deciding.contains(&self.id) && !self.is_harmless;
         match &self.verdict {
             Verdict::Unknown(why) if is_required || why.is_limit() => Status::Unknown,
             Verdict::Unknown(_) => Status::Note,

@@ -19,6 +19,8 @@ pub struct PropertyResult {
     pub id: PropertyId,
     pub verdict: Verdict,
     pub status: Status,
+    /// Whether it is a violation that is tolerated because the data is proved safe.
+    pub is_harmless: bool,
     pub plan: Arc<CheckPlan>,
     /// The search of the plan's own model. After a proof [without the lock](crate::CheckResult::without_lock), that search
     /// only shows whether the property is exercised.
@@ -48,7 +50,7 @@ impl PropertyResult {
             id,
             verdict: search.verdict(id),
             status: Status::Unknown,
-
+            is_harmless: false,
             plan: Arc::clone(plan),
             search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
             clients: None,
@@ -86,6 +88,16 @@ impl PropertyResult {
         matches!(self.status, Status::Finding | Status::Note)
             && self.verdict.counterexample().is_some()
             && !self.info().is_goal()
+    }
+
+    /// Whether the user accepts a violation, or it is harmless.
+    pub fn is_accepted(&self) -> bool {
+        self.is_harmless || self.plan.accepts(self.id)
+    }
+
+    /// Whether the check is of one configuration, and a violation in this row fails it.
+    pub fn is_required(&self) -> bool {
+        !self.is_harmless && self.plan.requires(self.id)
     }
 
     /// The verdict after "is": "proved impossible".

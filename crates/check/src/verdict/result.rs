@@ -34,7 +34,7 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub any_clients: Option<AnyClients>,
-    /// An accepted `false-rejection` that needs no rival and no fault. Its plan may have fewer clients.
+    /// A `false-rejection` that needs no rival and no fault, if it is accepted or has seemed harmless. Its plan may have fewer clients.
     pub lone_refusal: Option<Box<PropertyResult>>,
     pub blind_writes: Vec<BlindWrite>,
     /// Empty unless a fix was searched for.
@@ -137,6 +137,7 @@ impl CheckResult {
             row.plan = Arc::clone(&check.plan);
             row.status = row.decide();
         }
+        check.tolerate_harmless();
         check
     }
 

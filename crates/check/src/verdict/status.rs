@@ -9,7 +9,7 @@ pub enum Status {
     Good,
     /// A required property is violated, or a required goal is unreachable.
     Violated,
-    /// An accepted violation: reported, but not a failure.
+    /// An accepted or harmless violation: reported, but not a failure.
     Finding,
     /// A property that is not required: reported, but not a failure.
     Note,

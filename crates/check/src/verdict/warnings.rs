@@ -7,7 +7,7 @@ use crate::verdict::result::{CheckResult, PropertyResult};
 pub enum Warning<'a> {
     /// About the parameters of the model, or an option.
     Code(&'a fencepost_loader::Warning),
-    /// An accepted `false-rejection` that needs no rival and no fault.
+    /// A `false-rejection` that needs no rival and no fault.
     LoneRefusal(&'a PropertyResult),
     /// An accepted harm of jobs that needs no fault.
     HarmWithoutFault(&'a PropertyResult),

@@ -53,11 +53,6 @@ pub(crate) fn lock_and_data(check: &CheckResult) -> Option<String> {
     })
 }
 
-/// "the lock works".
-pub(crate) fn of_lock(check: &CheckResult) -> Option<String> {
-    Some(lock(check)?.with_bounds(check))
-}
-
 /// The properties that fail the check, and are about neither the lock nor the harms.
 pub(crate) fn other_failures(check: &CheckResult) -> impl Iterator<Item = &PropertyResult> {
     let rows = check.rows_by_weight();

@@ -46,16 +46,13 @@ pub(crate) fn without_commands(
         return block;
     }
     let is_brief = !verbose && !finding::draws_by_default(check);
-    let (result, acceptance) =
-        accept::proposal(check).unwrap_or_else(|| (result(check, is_brief), Vec::new()));
-    let mut block = Block::new(check.conclusion(), result);
+    let mut block = Block::new(check.conclusion(), result(check, is_brief));
     if check.model_error().is_some() {
         return block;
     }
     block.tone = outcome::tone_of_result(check);
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, verbose);
-    block.fix = acceptance;
     block.fix.extend(verdict::way_out_of_vacuity(check));
     if !is_brief {
         fix::add_to(&mut block, check, None);

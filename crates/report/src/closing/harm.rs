@@ -30,11 +30,11 @@ pub(crate) fn in_words(id: PropertyId) -> &'static str {
     known.map_or(id.name(), |(_, words)| words)
 }
 
-/// Like [`found`], without stale writes that are accepted and lose no update.
+/// Like [`found`], without stale writes that are tolerated and lose no update.
 pub(crate) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
     found(check).filter(|(id, _)| {
         !(*id == Property::StaleOverwrite.into()
-            && check.plan.accepts(*id)
+            && check.properties[id].is_accepted()
             && loses_no_update(check))
     })
 }

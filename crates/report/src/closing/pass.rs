@@ -1,6 +1,6 @@
 //! What a passing configuration shows: what cannot happen, what still can, and why that passes.
 
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harm};
 use fencepost_document::duration;
 use fencepost_document::wording::joined;
 use fencepost_loader::{Described, Tunable};
@@ -152,6 +152,8 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     }
     let reason = match row.status {
         Status::Good => return None,
+        _ if row.is_harmless && is_harm(id) => "no update is lost".to_owned(),
+        _ if row.is_harmless => format!("{id} harms no data here"),
         _ if row.plan.accepts(id) => {
             let accepted = tolerated(check)
                 .into_iter()

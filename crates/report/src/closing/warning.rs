@@ -15,7 +15,7 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
         Warning::Code(it) => it.message.clone(),
 
         Warning::LoneRefusal(row) => format!(
-            "the accepted false-rejection also happens to one client alone, without a fault, so the design refuses \
+            "false-rejection also happens to one client alone, without a fault, so the design refuses \
              its own write; `--property false-rejection{}` shows it",
             String::from_iter(
                 row.plan

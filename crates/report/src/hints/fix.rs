@@ -76,10 +76,11 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
     candidate.changes.iter().filter_map(instruction).collect()
 }
 
-/// Whether a search for a fix has found none. A violation that the user accepts needs none.
+/// Whether a search for a fix has found none. An accepted or harmless violation needs none.
 pub(crate) fn is_missing(check: &CheckResult) -> bool {
     let advice = &check.advice;
-    advice.fix.is_none() && advice.violated.iter().any(|id| !check.plan.accepts(*id))
+    advice.fix.is_none()
+        && (check.rows()).any(|row| advice.violated.contains(&row.id) && !row.is_accepted())
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.

@@ -210,6 +210,8 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
         Verdict::Violated(_) if row.status == Status::Finding => {
             let reason = if row.plan.accepted.contains(&row.id) {
                 "by --accept"
+            } else if row.is_harmless {
+                "a correct design has this too"
             } else {
                 "the model accepts this"
             };

@@ -8,7 +8,7 @@ use indexmap::{IndexMap, IndexSet};
 use super::is_harm;
 use crate::advice::results::Effect;
 use crate::verdict::assessment::Assessment;
-use crate::{CheckResult, Conclusion, Status, WithoutLock, acceptable};
+use crate::{CheckResult, Conclusion, Status, WithoutLock};
 
 impl Assessment {
     fn is_worse_than(self, before: Assessment) -> bool {
@@ -31,7 +31,6 @@ pub(super) struct Assessments {
     only_for: Vec<(PropertyId, usize)>,
     failing: Vec<PropertyId>,
     pub(super) without_lock: Option<WithoutLock>,
-    pub(super) acceptable: Vec<PropertyId>,
 }
 
 impl Assessments {
@@ -47,7 +46,6 @@ impl Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
             without_lock: check.without_lock,
-            acceptable: acceptable(check),
             failing: check
                 .rows()
                 .filter(|row| row.is_defect())
@@ -65,7 +63,6 @@ impl Assessments {
             only_for: Vec::new(),
             failing: Vec::new(),
             without_lock: None,
-            acceptable: Vec::new(),
         }
     }
 

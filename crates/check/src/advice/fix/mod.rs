@@ -112,9 +112,7 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
     let is_meant = |row: &PropertyResult| match has_harm {
         true => is_harm(row.id),
         false => {
-            row.status == Status::Good
-                && !row.plan.model.is_note(row.id)
-                && !row.plan.accepts(row.id)
+            row.status == Status::Good && !row.plan.model.is_note(row.id) && !row.is_accepted()
         }
     };
     variants.iter().map(|it| violations(it, is_meant)).collect()

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use fencepost_loader::{Change, Override};
-use fencepost_semantics::property::Property;
 
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
@@ -232,13 +231,6 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     effect.failing.retain(|id| !asked.accepted.contains(id));
     if asked.asked_by_name {
         effect.failing = after.violated().filter(|id| asked.requires(*id)).collect();
-    } else if effect
-        .failing
-        .iter()
-        // A fix brings only the acceptance that belongs to a conditional write.
-        .all(|id| after.acceptable.contains(id) && *id != Property::BeliefWithoutEnd.into())
-    {
-        Arc::make_mut(&mut candidate.plan).accept(&std::mem::take(&mut effect.failing));
     }
     Trial::Fixes(Box::new(CheckedFix {
         candidate,

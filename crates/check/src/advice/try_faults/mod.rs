@@ -209,6 +209,7 @@ impl Round<'_> {
                 check.extend(part);
             }
         }
+        check.tolerate_harmless();
 
         let mut row = judge(self.base, fault, &check, &excused);
         if own.has_storage_table()
@@ -320,8 +321,7 @@ fn judge(
     excused: &[PropertyId],
 ) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
-    let counts = |row: &&PropertyResult| row.plan.requires(row.id);
-    for row in check.rows_by_weight().filter(counts) {
+    for row in check.rows_by_weight().filter(|row| row.is_required()) {
         let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
         let reason = match (assessment(row), &row.verdict) {
             (_, Verdict::Unknown(why)) if why.is_limit() => Some(stopped(check, &fault.kind)),

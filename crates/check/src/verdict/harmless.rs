@@ -1,0 +1,88 @@
+//! The violations that a correct design has too. They are tolerated once the data is proved safe.
+//!
+//! A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
+//! Behind a fence, an idle holder need never learn that it has been replaced.
+
+use std::collections::BTreeSet;
+
+use fencepost_loader::Model;
+use fencepost_semantics::interpreter::{Event, Observation, runs_action};
+use fencepost_semantics::property::Property;
+
+use crate::verdict::result::{CheckResult, PropertyResult};
+
+impl CheckResult {
+    /// Gives the harmless violations their status. That depends on other verdicts, so it follows each change of these.
+    pub(crate) fn tolerate_harmless(&mut self) {
+        let harmless = Vec::from_iter(self.rows().map(|row| self.is_harmless(row)));
+        for (row, is_harmless) in self.properties.values_mut().zip(harmless) {
+            if row.is_harmless != is_harmless {
+                row.is_harmless = is_harmless;
+                row.status = row.decide();
+            }
+        }
+    }
+
+    fn is_harmless(&self, row: &PropertyResult) -> bool {
+        if row.verdict.counterexample().is_none() || !self.plan.may_tolerate(row.id) {
+            return false;
+        }
+        let keeps_updates = self.excluded_harms().contains(&Property::LostUpdate.into());
+        match row.id.built_in() {
+            Some(Property::StaleOverwrite) => keeps_updates && !self.may_be_broken_fence(),
+            Some(Property::FalseRejection) => {
+                (keeps_updates || self.protects_data(keeps_updates))
+                    && self.lone_refusal.is_none()
+                    && !is_lone_refusal(row)
+            }
+            _ => self.protects_data(keeps_updates),
+        }
+    }
+
+    /// Whether every harm is ruled out, apart from stale writes that lose no update. Those are judged by their own row.
+    fn protects_data(&self, keeps_updates: bool) -> bool {
+        let is_ruled_out = |harm: Property| {
+            keeps_updates && harm == Property::StaleOverwrite
+                || self.has_verdict_if_asked(harm, PropertyResult::is_sufficient_proof)
+        };
+        !self.excluded_harms().is_empty() && Model::HARM.into_iter().all(is_ruled_out)
+    }
+
+    /// A store that can refuse, but never refuses the current holder, compares tokens. It should have stopped a stale write.
+    fn may_be_broken_fence(&self) -> bool {
+        !self.has_verdict_if_asked(Property::FalseRejection, |row| {
+            row.verdict.counterexample().is_some()
+        })
+    }
+
+    /// Whether the property does not apply to the model, or has such a verdict.
+    fn has_verdict_if_asked(
+        &self,
+        property: Property,
+        is_such: fn(&PropertyResult) -> bool,
+    ) -> bool {
+        let id = property.into();
+        self.plan.model.why_inapplicable(id).is_some()
+            || self.rows().any(|row| row.id == id && is_such(row))
+    }
+}
+
+/// Whether one client alone is refused without a fault, judged by the cheapest counterexample.
+pub(crate) fn is_lone_refusal(row: &PropertyResult) -> bool {
+    let needs_fault_or_rival = row.trace().is_some_and(|trace| {
+        let program = trace.program();
+        let seen = trace.steps.iter().flat_map(|step| &step.seen);
+        let clients = BTreeSet::from_iter(seen.filter_map(|seen| match *seen {
+            Observation::Granted { client, .. } => Some(client),
+            Observation::Wrote { thread, .. } => Some(program.client_of(thread)),
+            _ => None,
+        }));
+        // An `action` stands for the world outside the model, such as another writer.
+        let has_action = trace.steps.iter().any(|step| match step.event {
+            Event::Serve { .. } => runs_action(program, &step.event),
+            _ => false,
+        });
+        trace.faults().total() > 0 || clients.len() > 1 || has_action
+    });
+    row.id == Property::FalseRejection.into() && !needs_fault_or_rival
+}
