@@ -158,13 +158,9 @@ fn a_saved_counterexample_keeps_its_storage() {
 
 #[test]
 #[ignore = "slow"]
-fn a_version_column_passes_only_if_its_stale_writes_are_accepted() {
+fn a_version_column_passes_unless_its_stale_writes_are_named() {
     let text = OWN_MODEL.replace("'off'", "'cas'");
-    assert_check(
-        &text,
-        1,
-        &["accept = [\"stale-overwrite\", \"false-rejection\"]"],
-    );
+    assert_check(&text, 0, &["stale-overwrite tolerated"]);
     let accepted = format!("accept = ['stale-overwrite', 'false-rejection']\n{text}");
     assert_check(&accepted, 0, &["stale-overwrite tolerated"]);
     shows(
@@ -257,6 +253,15 @@ fn a_kubernetes_leader_that_shuts_down_must_release_after_its_work() {
         ),
     ] {
         shows(&run(&format!("{line} --set {settings}")), code, &[row]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_kubernetes_leader_that_cannot_renew_releases_before_it_stops_its_work() {
+    let line = "check kubernetes-lease --storage sql --set only-fault=lost-messages";
+    for (release, code) in [("never", 0), ("after-the-work", 1)] {
+        shows(&run(&format!("{line} --set release={release}")), code, &[]);
     }
 }
 
