@@ -195,3 +195,50 @@ fn a_message_is_named_only_if_its_receiver_plays_a_part() {
         "{failover}"
     );
 }
+
+#[test]
+fn the_call_that_blocks_a_polling_loop_is_named() {
+    let text = named("poll-cause");
+    let attempt = "  try: if table.insert\n         break\n";
+    let test_first =
+        (text.replace(attempt, "")).replace("  wait 1\n", &format!("{attempt}  wait 1\n"));
+    // Here the test could lead to the lock too.
+    let takeover = text.replace("         stop\n", "         break\n");
+    let read_only = (text.replace(
+        "if table.insert\n",
+        "if table.is-free\n         add: table.insert\n",
+    ))
+    .replace(
+        "operation insert",
+        "operation is-free\n  return row is nobody\n\noperation insert",
+    );
+    for (model, call) in [
+        (&text, "insert"),
+        (&test_first, "insert"),
+        (&takeover, "insert"),
+        (&read_only, "is-free"),
+    ] {
+        let cause = format!("repeats `{call}`, which is refused");
+        shows(
+            &check_text(model, &["--property", "stuck-lock"]),
+            1,
+            &[&cause],
+        );
+    }
+}
+
+#[test]
+fn the_restart_of_a_timer_that_outlasts_the_lock_is_shown() {
+    let text = named("timer-restart");
+    let longer_timer = text
+        .replace("  valid: timer", "  valid: timer\n  shift: timer")
+        .replace("take: want", "take: want\n      start shift for 10m")
+        .replace("wait 20s", "wait 20s\nwait until shift is over");
+    // These restarts are folded, except for the last.
+    let frequent = text.replace("repeat 2\n  wait 12s", "repeat 12\n  wait 2s");
+    for (model, rows) in [(&text, 2), (&longer_timer, 2), (&frequent, 1)] {
+        let output = check_text(model, &["--property", "belief-overlap"]);
+        let report = shows(&output, 1, &["A's timer `valid`, restarted at 24"]);
+        assert!(report.matches("restarts").count() >= rows, "{report}");
+    }
+}

@@ -20,7 +20,9 @@ pub(crate) struct Period {
     pub steps: Range<usize>,
     /// The step that last starts it.
     pub started: usize,
-    /// The time that it then has left.
+    /// The steps that start it while it runs, each with the time that it then has left.
+    restarts: Vec<(usize, u64)>,
+    /// The time that it has left after its last start.
     pub length: u64,
     /// When that time is over; `None` if it counts the ticks of a clock that may drift.
     pub due: Option<u64>,
@@ -118,6 +120,35 @@ pub(crate) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Pe
     last
 }
 
+/// A step that extends a running timer.
+pub(crate) struct Restart {
+    pub position: usize,
+    pub timer: Location,
+    /// The time that the timer then has left.
+    pub length: u64,
+    /// Whether the timer is not extended again.
+    pub is_last: bool,
+}
+
+/// The restarts of the timers that outlast their client's lock. No step reads the timer of a `hold while`, so a
+/// slice lacks them.
+pub(crate) fn outlasting_restarts(trace: &Trace) -> Vec<Restart> {
+    // The reports of a storage name no variable of the lock's model.
+    if trace.program().storage.is_some() {
+        return Vec::new();
+    }
+    let mut restarts = Vec::new();
+    for period in deciding(trace, Some(&BTreeSet::new())) {
+        restarts.extend(period.restarts.iter().map(|&(position, length)| Restart {
+            position,
+            timer: period.timer.clone(),
+            length,
+            is_last: position == period.started,
+        }));
+    }
+    restarts
+}
+
 fn start(
     periods: &mut Vec<Period>,
     trace: &Trace,
@@ -132,6 +163,7 @@ fn start(
     let due = is_true_time.then(|| step.seen_at() + length);
     match periods.iter_mut().rfind(|it| it.timer == *timer) {
         Some(it) if it.is_open || it.steps.end > position => {
+            it.restarts.push((position, length));
             (it.started, it.length, it.due) = (position, length, due);
             (it.steps.end, it.is_open) = (trace.steps.len(), true);
         }
@@ -139,6 +171,7 @@ fn start(
             timer: timer.clone(),
             steps: position..trace.steps.len(),
             started: position,
+            restarts: Vec::new(),
             length,
             due,
             outlasts: None,

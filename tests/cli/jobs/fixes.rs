@@ -197,6 +197,22 @@ fn a_step_outside_the_lock_is_named_and_moved_inside() {
 }
 
 #[test]
+fn the_cause_of_a_repeat_names_the_step_outside_the_lock() {
+    for (job, cause) in [
+        (
+            "on message: lock; skip if done; publish invoice; unlock; mark done",
+            "A unlocks before `mark done`.",
+        ),
+        (
+            "on message: skip if done; lock; publish invoice; mark done; unlock",
+            "`skip if done` is outside the lock.",
+        ),
+    ] {
+        shows(&check(job, "--set only-fault=redelivery"), 1, &[cause]);
+    }
+}
+
+#[test]
 fn a_restatement_is_a_question_and_never_the_fix() {
     for (jobs, question, restated) in [
         (

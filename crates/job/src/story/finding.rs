@@ -115,6 +115,25 @@ impl<'a> History<'a> {
         })
     }
 
+    /// That the worker whose effect is repeated has released its lock, and has yet to record its work.
+    pub(super) fn unlock_before_record(&self) -> Option<String> {
+        let repeat = &self.effects.last()?.attempt;
+        self.workers.iter().find_map(|attempt| {
+            let job = attempt.job;
+            let record = (job.steps.iter()).position(|step| step.has(Operation::sets_record))?;
+            let is_free = |step| job.held_keys(step).is_empty();
+            let has_unlocked = attempt.step <= record
+                && (attempt.step..=record).all(is_free)
+                && !(0..attempt.step).all(is_free);
+            (attempt.piece == repeat.piece && attempt.worker != repeat.worker && has_unlocked).then(
+                || {
+                    let worker = worker_name(attempt.worker);
+                    format!("{worker} unlocks before `{}`.", job.steps[record])
+                },
+            )
+        })
+    }
+
     fn lost_work(&self) -> Option<Finding> {
         self.workers.iter().find_map(|attempt| {
             let (job, piece) = (attempt.job, attempt.piece);

@@ -124,10 +124,14 @@ impl Translation {
             worker_name(worker) + &number.unwrap_or_default()
         };
         let workers = jobs.iter().enumerate().map(heading).collect();
+        let early_unlock = (harm == Harm::DuplicateEffect)
+            .then(|| history.unlock_before_record())
+            .flatten();
         let mut lines = [history.lines, finding.last_lines.clone()].concat();
         // If nothing else explains the harm, the reader needs to see what the lock has failed to cover.
-        let is_unexplained =
-            !history.has_old_read && lines.iter().all(|line| line.kind != LineKind::Fault);
+        // A lock is there to make a second delivery harmless, so that explains no repeat.
+        let explains = |fault: &Fault| *fault != Fault::Redelivery || harm != Harm::DuplicateEffect;
+        let is_unexplained = !history.has_old_read && !faults.iter().any(explains);
         let shows_locks = is_unexplained && !matches!(harm, Harm::DuplicateEffect | Harm::LostWork);
         for line in &mut lines {
             line.is_relevant = match line.kind {
@@ -146,7 +150,9 @@ impl Translation {
         let relevant = lines.iter().filter(|line| line.is_relevant);
         let outside =
             IndexSet::<_>::from_iter(relevant.filter_map(|line| line.outside_lock.as_ref()));
-        if is_unexplained
+        if let Some(sentence) = early_unlock.filter(|_| is_unexplained) {
+            finding.conclusion += &format!(" {sentence}");
+        } else if is_unexplained
             && harm != Harm::LostWork
             && !outside.is_empty()
             && all.iter().any(Job::takes_lock)

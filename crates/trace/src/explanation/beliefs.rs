@@ -13,7 +13,7 @@ use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::calls::Stage;
 use crate::phrase::{self, plain};
-use crate::{changes, time, variables};
+use crate::{changes, time, timers, variables};
 
 /// How a party comes to act after its loss, unless it simply goes on.
 pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
@@ -136,7 +136,8 @@ fn refusal(
         .then(|| Fact::new(Rank::Reason, position, text))
 }
 
-/// The party's own timer that runs longest when it acts as holder without the lock, or without any lease.
+/// The party's own timer that runs when it acts as holder without the lock, or without any lease: that of its
+/// `hold while`, or else the one that runs longest.
 pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let client = (!context.has_storage()).then_some(party.client)?;
     let believes =
@@ -166,8 +167,24 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
             }
         }
     }
-    let (left, timer) = timers.into_iter().max_by_key(|it| it.0)?;
+    let mut of_holds = Vec::new();
+    for code in program.codes_of(client) {
+        for line in &program.codes[usize::from(code)].lines {
+            if let Instruction::Hold {
+                while_: Some(timer),
+                ..
+            } = line
+            {
+                of_holds.extend(phrase::own_variable(program, client, code, timer.base));
+            }
+        }
+    }
+    let (left, timer) = (timers.into_iter())
+        .max_by_key(|(left, timer)| (of_holds.contains(&changes::part(program, timer).0), *left))?;
     let started = context.last_store(&timer, position + 1)?;
+    let is_restart = timers::outlasting_restarts(context.trace)
+        .iter()
+        .any(|restart| restart.position == started && restart.timer == timer);
     let rest = match (&program.timing, program.adversary.clocks.all.is_empty()) {
         // A timer in ticks counts on its own clock.
         (None, false) => format!(
@@ -183,16 +200,17 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
     let (name, timer) = (context.name(client), changes::part(program, &timer).0);
     let takes_answer =
         context.trace.steps[started].observes(|it| matches!(it, Observation::Heard { .. }));
-    let set = if takes_answer {
-        "set after the answer"
+    let set = if is_restart { "restarted" } else { "set" };
+    let when = if takes_answer {
+        " after the answer"
     } else {
-        "set"
+        ""
     };
     let text = format!(
-        "{name}'s timer `{timer}`, {set} at {}, {rest}",
+        "{name}'s timer `{timer}`, {set}{when} at {}, {rest}",
         context.time(started)
     );
-    Some(Fact::new(rank, position, text))
+    Some(Fact::new(rank, position, text).about(is_restart.then_some(Subject::TimerRestart)))
 }
 
 /// That the code which ends a party's lease notifies it too late, or could notify it but does not.

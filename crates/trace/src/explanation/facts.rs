@@ -36,6 +36,8 @@ pub(super) enum Subject {
     Declared(ServiceId, u8),
     LostLock,
     LongWork,
+    /// The restart of a timer that outlasts the lock.
+    TimerRestart,
     SameToken,
     SplitVote,
     Deadlock,

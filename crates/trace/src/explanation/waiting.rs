@@ -1,5 +1,8 @@
 //! For a violation of progress: who waits, at which statement, and for what.
 
+use std::collections::BTreeSet;
+
+use fencepost_language::program::control_flow::reach_from;
 use fencepost_language::program::{Base, ClientId, Instruction, LockId, Machine, Place, ThreadId};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
@@ -156,11 +159,12 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
 /// A rule that could change what refuses a waiter in the loop, but does not run there.
 fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fact> {
     let program = context.program;
-    let request = context.calls.iter().rfind(|it| {
-        it.position >= from
-            && program.client_of(it.call.thread) == waiter
-            && context.all_answer(it.position, Response::No)
-    })?;
+    let refusals = context.calls.iter().filter(|request| {
+        request.position >= from
+            && program.client_of(request.call.thread) == waiter
+            && context.all_answer(request.position, Response::No)
+    });
+    let request = blocking(context, &Vec::from_iter(refusals))?;
     let test = Test::of_request(context, request.position)?;
     let is_tested = |place: &Place| {
         !matches!(place.base, Base::Local(_))
@@ -230,7 +234,40 @@ fn blocked(
     ))
 }
 
-/// The last refused request of a thread that keeps running, or else its last statement.
+/// Of the refusals in a polling loop, the one that keeps its client from the lock. The others answer tests, as for a shutdown.
+///
+/// A `hold` can follow that call without another refused one in between. If that leaves a choice, the call that would change
+/// the service is preferred, and then the last.
+fn blocking<'a>(context: &Context<'_>, refusals: &[&'a Tracked]) -> Option<&'a Tracked> {
+    let program = context.program;
+    let sites = BTreeSet::from_iter(
+        refusals
+            .iter()
+            .filter_map(|request| context.call_site(request)),
+    );
+    let leads_to_hold = |(code, pc)| {
+        let lines = &program.codes[usize::from(code)].lines;
+        let is_other = |at| {
+            (sites.iter()).any(|&(other_code, other_pc)| {
+                other_code == code && other_pc != pc && usize::from(other_pc) == at
+            })
+        };
+        let reached = reach_from(lines, vec![usize::from(pc)], &is_other);
+        (lines.iter().zip(reached))
+            .any(|(line, is_reached)| is_reached && matches!(line, Instruction::Hold { .. }))
+    };
+    let changes_service = |request: &Tracked| {
+        let lines = &program.codes[usize::from(request.call.callee(program).code)].lines;
+        let mut written = lines.iter().flat_map(Instruction::written_places);
+        written.any(|place| !matches!(place.base, Base::Local(_)))
+    };
+    refusals.iter().copied().max_by_key(|request| {
+        let site = context.call_site(request);
+        (site.is_some_and(leads_to_hold), changes_service(request))
+    })
+}
+
+/// The refused request that holds up a thread that keeps running, or else its last statement.
 fn repeats(
     context: &Context<'_>,
     thread: ThreadId,
@@ -254,7 +291,17 @@ fn repeats(
             .and_then(|it| context.trace.instruction(it));
         matches!(line, Some(Instruction::Call(_)))
     };
-    let refused = refusals.clone().rfind(is_awaited).or(refusals.next_back());
+    let awaited = Vec::from_iter(refusals.clone().filter(is_awaited));
+    let client = usize::from(program.client_of(thread));
+    let holds = |position| context.trace.before(position).believes[client].contains(&true);
+    // A client that keeps getting the lock is held up by what it does with it.
+    let gets_lock = (from..end).any(|position| !holds(position) && holds(position + 1));
+    let refused = if gets_lock {
+        awaited.last().copied()
+    } else {
+        blocking(context, &awaited)
+    };
+    let refused = refused.or(refusals.next_back());
     let Some(request) = refused.or(own.clone().next_back()) else {
         return Some(format!(
             "{name} {verb} {}",

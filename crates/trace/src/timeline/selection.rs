@@ -8,12 +8,13 @@ use fencepost_language::program::Instruction;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
 
-use super::cell::{Cell, NBSP, TextStyle, non_breaking};
+use super::cell::{Cell, NBSP, TextStyle, assignment, non_breaking};
 use super::row::Row;
 use crate::losses::LossRuns;
 use crate::narrate::{Narration, grouped};
 use crate::slice::Slice;
-use crate::{Trace, phrase, time, variables};
+use crate::timers::{self, Restart};
+use crate::{Trace, changes, phrase, time, variables};
 
 /// The summary of the folded steps names this many kinds.
 const MAX_KINDS: usize = 3;
@@ -31,6 +32,7 @@ pub(super) struct Selection<'a> {
     /// `None` if all steps are shown.
     shown: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
+    restarts: Vec<Restart>,
 }
 
 impl<'a> Selection<'a> {
@@ -61,6 +63,7 @@ impl<'a> Selection<'a> {
             other_slices,
             shown: None,
             losses: LossRuns::of(trace),
+            restarts: timers::outlasting_restarts(trace),
         }
     }
 
@@ -82,6 +85,7 @@ impl<'a> Selection<'a> {
             shown: shown.map(|it| it.shown(trace).into_iter().chain(later).into_set()),
             slice,
             losses: LossRuns::of(trace),
+            restarts: timers::outlasting_restarts(trace),
         }
     }
 
@@ -94,7 +98,13 @@ impl<'a> Selection<'a> {
     }
 
     pub(super) fn shows(&self, position: usize) -> bool {
-        !self.losses.covers(position) && self.shown.as_ref().is_none_or(|it| it.contains(&position))
+        let is_selected = (self.shown.as_ref()).is_none_or(|shown| shown.contains(&position));
+        !self.losses.covers(position) && (is_selected || self.is_last_restart(position))
+    }
+
+    /// Whether the step sets the deadline that outlasts a lock. It is never folded.
+    pub(super) fn is_last_restart(&self, position: usize) -> bool {
+        (self.restarts.iter()).any(|restart| restart.is_last && restart.position == position)
     }
 
     /// The row of a step; empty if the step is folded.
@@ -118,6 +128,17 @@ impl<'a> Selection<'a> {
         }
         assignments.retain(|text: &String| !crate::phrase::is_of_library(trace.program(), text));
         let client = trace.steps[position].client(trace.program());
+        let restarts = self.restarts.iter();
+        for restart in restarts.filter(|restart| restart.position == position) {
+            let (name, _) = changes::part(trace.program(), &restart.timer);
+            let length = time::duration(trace.program(), restart.length);
+            let text = format!("restarts `{name}` for {length}");
+            if let Some(client) = client {
+                assignments.retain(|other| !other.starts_with(&assignment(&name, "")));
+                row.act(client, &text, TextStyle::Plain);
+                row.is_poll = false;
+            }
+        }
         if let Some(client) = client.filter(|_| !assignments.is_empty()) {
             let text = format!("sets {}", assignments.join(", "));
             row.act(client, &text, TextStyle::Plain);

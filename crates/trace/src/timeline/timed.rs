@@ -57,10 +57,12 @@ pub(super) fn rows(selection: &Selection<'_>, timing: &Timing) -> Vec<Line> {
     lines
 }
 
-/// Splits an episode around the start of a run of losses, and into single steps where too few are shown to count them.
+/// Splits an episode around the start of a run of losses and the last restart of a timer, and into single steps where too few are shown to count them.
 fn parts(selection: &Selection<'_>, episode: Range<usize>) -> Vec<Range<usize>> {
     let positions: Vec<_> = episode.collect();
-    let is_ordinary = |it: &usize| selection.losses.starting_at(*it).is_none();
+    let is_ordinary = |position: &usize| {
+        selection.losses.starting_at(*position).is_none() && !selection.is_last_restart(*position)
+    };
     let is_visible =
         |it: &&usize| selection.shows(**it) && !selection.trace.steps[**it].is_silent();
     let mut parts = Vec::new();
