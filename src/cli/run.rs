@@ -2,9 +2,12 @@
 
 use clap::Args;
 use fencepost_check::Conclusion;
+use fencepost_check::plan::arguments::all_arguments;
 use fencepost_document::SpecError;
+use fencepost_document::wording::for_a_shell;
+use fencepost_loader::origin::is_built_in;
 use fencepost_report::formats::run as report;
-use fencepost_schedule::catalogue;
+use fencepost_schedule::{ScheduleFile, catalogue};
 
 use super::errors::{spec_error, spec_errors};
 use super::invocation::{invocation, report_options};
@@ -57,10 +60,42 @@ impl Run {
         })?
     }
 
+    /// Adds how to save the schedule again, if it is a saved counterexample that its own built-in model no longer allows.
+    fn with_upgrade_step(&self, error: SpecError, file: &ScheduleFile) -> SpecError {
+        let summary = file.summary.as_deref().unwrap_or_default();
+        let property = (summary.split_once("counterexample to "))
+            .and_then(|(_, rest)| rest.split([' ', ':', ',']).next());
+        // The user's own options may be what rules the path out.
+        if !is_built_in(&file.model.origin) || !file.has_path() || file.run(&[]).is_ok() {
+            return error;
+        }
+        let model = file.model.argument();
+        let mut words = vec!["check".to_owned(), model.to_owned()];
+        for (flag, value) in [("--variant", file.variant()), ("--property", property)] {
+            words.extend(
+                value
+                    .into_iter()
+                    .flat_map(|value| [flag, value])
+                    .map(String::from),
+            );
+        }
+        words.extend(file.overrides(&[]).iter().flatten().flat_map(all_arguments));
+        words.extend(["--trace-out".to_owned(), self.schedule.clone()]);
+        let words = Vec::from_iter(words.iter().map(|word| for_a_shell(word)));
+        error
+            .note(format!(
+                "if an earlier release saved this schedule, the built-in model `{model}` has changed since"
+            ))
+            .help([format!("save it again: fencepost {}", words.join(" "))])
+    }
+
     fn execute(&self) -> CliResult {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
-        let mut execution = file.run(&overrides).map_err(spec_errors)?;
+        let mut execution = file.run(&overrides).map_err(|errors| {
+            let explained = (errors.into_iter()).map(|error| self.with_upgrade_step(error, &file));
+            spec_errors(explained.collect())
+        })?;
         print_problems(&execution.model);
         for &id in &self.property {
             let error = |title: String| SpecError::new(title).in_file(&file.model.origin);

@@ -1,7 +1,7 @@
 //! Files of earlier releases open and get today's rules, and their flags and JSON keep working.
 //!
 //! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0, 0.7.0 and 0.12.0.
-//! Never edit them.
+//! `0.11.0/` has schedules that were saved from the models of that release. Never edit them.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use fencepost_loader::ModelFile;
 use serde_json::Value;
 
 use crate::common::effort::{sample, scale};
-use crate::process::{check_text, command, fencepost, run_in, stderr, stdout};
+use crate::process::{check_text, command, directory_with, fencepost, run_in, stderr, stdout};
 
 const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
 const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
@@ -236,6 +236,57 @@ fn released_schedules_of_jobs_show_their_harm() {
         let is_violation = |line: &str| line.contains(harm) && line.contains("violated");
         assert!(text.lines().any(is_violation), "{text}");
     }
+}
+
+/// Requires that a saved counterexample still violates the property that its summary names.
+#[track_caller]
+fn assert_counterexample(path: &str) {
+    let text = std::fs::read_to_string(path).unwrap();
+    let (_, rest) = text.split_once("counterexample to ").unwrap();
+    let property = rest.split([' ', ':']).next().unwrap();
+    expect_exit(1, &fencepost(&["run", path, "--property", property]));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_released_schedule_of_each_catalogue_model_shows_its_violation() {
+    let entries = std::fs::read_dir(released("0.12.0/schedules/catalogue")).unwrap();
+    let paths = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
+    assert_eq!(paths.len(), 76);
+    for path in paths {
+        assert_counterexample(path.to_str().unwrap());
+    }
+}
+
+#[test]
+fn schedules_of_kubernetes_run_whether_or_not_their_model_had_a_shutdown() {
+    for name in [
+        "0.11.0/schedules/release-on-cancel",
+        "0.11.0/schedules/release-on-cancel-read",
+        "0.12.0/schedules/catalogue/kubernetes-lease",
+        "0.12.0/schedules/work-stopped-first",
+    ] {
+        assert_counterexample(&released(&format!("{name}.toml")));
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_schedule_that_a_correction_rules_out_can_be_saved_again() {
+    let text = include_str!("released/0.11.0/schedules/postgres-restart.toml");
+    let directory = directory_with(&[("bug.toml", text)]);
+    let error = expect_exit(2, &run_in(&directory, "run bug.toml"));
+    assert!(error.contains("`postgres-locks` has changed"), "{error}");
+    let (_, line) = error.split_once("save it again: fencepost ").unwrap();
+    expect_exit(1, &run_in(&directory, &line.trim().replace('\'', "")));
+    expect_exit(1, &run_in(&directory, "run bug.toml"));
+}
+
+#[test]
+fn an_option_that_rules_a_schedule_out_is_no_change_of_its_model() {
+    let path = released("0.12.0/schedules/catalogue/kubernetes-lease.toml");
+    let error = expect_exit(2, &fencepost(&["run", &path, "--set", "release=never"]));
+    assert!(!error.contains("has changed"), "{error}");
 }
 
 #[test]

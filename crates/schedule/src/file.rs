@@ -17,7 +17,7 @@ use crate::client::{self, ParsedClient};
 use crate::locations::{ClientLocations, Locations};
 use crate::path::EventPath;
 use crate::plan::{ClientSchedule, Plan, ScheduledEvent};
-use crate::{Execution, keys, model, time};
+use crate::{Execution, keys, migration, model, time};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -150,10 +150,14 @@ impl ScheduleFile {
                 let setting = Override::new(CLIENT_COUNT, &count.to_string());
                 self.in_model(&[&[setting], overrides].concat()).ok()
             });
+            let earlier = migration::without_added_choices(&self.model)
+                .filter(|_| self.has_path())
+                .filter_map(|setting| self.in_model(&[&[setting], overrides].concat()).ok());
             // A full link disables events, so the schedule may only lack room for its messages.
             let larger = model.with_growing_links().skip(1);
             larger
                 .chain(fewer)
+                .chain(earlier)
                 .find_map(|model| self.run_in(model).ok())
                 .ok_or(errors)
         })
@@ -227,6 +231,15 @@ impl ScheduleFile {
         check_until(&model.program, &plan, &locations, &mut errors);
         errors.unless(|| (plan, locations))
     }
+
+    /// Whether it lists every event, as a saved counterexample does.
+    #[must_use]
+    pub fn has_path(&self) -> bool {
+        ["path", "loop"]
+            .into_iter()
+            .any(|key| self.document.entry(key).is_some())
+    }
+
     /// The variant of the model, if the file names one.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {

@@ -16,6 +16,7 @@ mod executor;
 mod file;
 mod keys;
 mod locations;
+mod migration;
 mod model;
 mod obstacle;
 mod path;
