@@ -1,6 +1,6 @@
 //! A violation fails the check, unless the user accepts it or it is harmless.
 
-use super::fixtures::{assert_check, named};
+use super::fixtures::{assert_check, model, named};
 use crate::process::{check_text, directory_with, field, run, run_in, shows, stdout};
 
 const LINE: &str = r#"accept = ["stale-overwrite", "false-rejection"]"#;
@@ -90,6 +90,12 @@ fn a_stale_write_is_harmless_only_after_a_proof_that_no_update_is_lost() {
     assert_ne!(cut_off.status.code(), Some(0));
     let unfenced = check_text(&accepting("version-column"), &["--fencing", "off"]);
     shows(&unfenced, 1, &["FAILED (violated: lost-update"]);
+}
+
+#[test]
+fn a_fence_for_blind_writes_must_not_refuse_the_current_holder() {
+    let text = model("soundness/fence-of-another-key");
+    assert_check(&text, 1, &["FAILED (violated: false-rejection"]);
 }
 
 #[test]

@@ -305,6 +305,10 @@ fn an_accepted_refusal_of_a_lone_client_gets_a_warning() {
             warning,
         );
     }
+    // Without `accept`, only the refusal that needs a rival is harmless.
+    let unaccepted = edited(name, &rival_first).replace(line, "");
+    shows(&check_text(&unaccepted, &[]), 1, &[warning]);
+    shows(&check_text(&unaccepted, &["--set", "fixed=true"]), 0, &[]);
 }
 
 #[test]

@@ -57,10 +57,10 @@ fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
 }
 
 #[test]
-fn a_job_without_end_fails() {
+fn a_job_without_end_is_found() {
     let text = model("soundness/work-without-end");
-    assert_check(
-        &text,
+    shows(
+        &check_text(&text, &["--property", "belief-without-end"]),
         1,
         &[
             "FAILED (violated: belief-without-end",

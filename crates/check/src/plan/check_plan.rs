@@ -237,9 +237,8 @@ impl CheckPlan {
             Some(Property::StaleOverwrite) => {
                 applies(Property::LostUpdate) && !has_blind_write(&model.program)
             }
-            Some(Property::FalseRejection | Property::BeliefWithoutEnd) => {
-                Model::HARM.into_iter().any(applies)
-            }
+            Some(Property::FalseRejection) => applies(Property::LostUpdate),
+            Some(Property::BeliefWithoutEnd) => Model::HARM.into_iter().any(applies),
             _ => false,
         };
         is_candidate

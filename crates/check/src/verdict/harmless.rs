@@ -31,9 +31,7 @@ impl CheckResult {
         match row.id.built_in() {
             Some(Property::StaleOverwrite) => keeps_updates && !self.may_be_broken_fence(),
             Some(Property::FalseRejection) => {
-                (keeps_updates || self.protects_data(keeps_updates))
-                    && self.lone_refusal.is_none()
-                    && !is_lone_refusal(row)
+                keeps_updates && self.lone_refusal.is_none() && !is_lone_refusal(row)
             }
             _ => self.protects_data(keeps_updates),
         }
