@@ -192,7 +192,7 @@ fn a_stopped_search_keeps_all_finished_schedules() {
     let report = fencepost_harness::run(&options, &stop, &mut |update| {
         if let Update::Progress(progress) = update {
             done = progress.done;
-            stop.store(done >= 4, Ordering::Relaxed);
+            stop.store(done >= 5, Ordering::Relaxed);
         }
     })
     .unwrap();

@@ -32,11 +32,11 @@ pub(super) fn stored_word(
     let words = || words(&record.steps[request.step - 1]).filter(|word| word.as_bytes() != name);
     // The value of a Lease has more than its holder, which is its only entry.
     let entry = words().find(|word| key.entries.contains(word.as_bytes()));
-    let longest = || {
-        words()
-            .filter(|word| value.contains(word))
-            .max_by_key(|word| word.len())
+    // A lease of 2000 is no part of the time 1800000002000.
+    let is_stored = |word: &&str| {
+        (value.match_indices(word)).any(|(start, _)| !value[..start].ends_with(char::is_numeric))
     };
+    let longest = || words().filter(is_stored).max_by_key(|word| word.len());
     entry.or_else(longest).map(str::to_owned)
 }
 
