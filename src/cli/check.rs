@@ -26,6 +26,7 @@ use super::outputs::Outputs;
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
+use super::stale_outputs::EarlierOutputs;
 use super::trace_args::TraceArgs;
 use super::watch::{self, Revision};
 use super::{CliError, CliResult, progress, save_expect};
@@ -121,7 +122,7 @@ impl Check {
                 &self.models,
                 self.recursive,
                 self.model_args.overrides()?,
-                |it| self.check(Some(it)),
+                |revision| EarlierOutputs::find().guard(|| self.check(Some(revision))),
             ),
             false => self.check(None),
         }

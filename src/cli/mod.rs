@@ -30,6 +30,7 @@ mod save_expect;
 mod schema;
 mod search_args;
 mod shrink;
+mod stale_outputs;
 mod study;
 mod sweep;
 mod test;
@@ -43,6 +44,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use result::{CliError, CliResult};
+use stale_outputs::EarlierOutputs;
 
 #[derive(Parser)]
 #[command(
@@ -112,10 +114,21 @@ fn read() -> Result<Cli, clap::Error> {
 /// Runs the `fencepost` command with the arguments of this process.
 pub fn run_command_line() -> ExitCode {
     output::silence_panics();
+    let earlier = EarlierOutputs::find();
     let subcommand = match read() {
         Ok(cli) => cli.subcommand,
-        Err(error) => return output::print_clap_error(&error),
+        Err(error) => {
+            if error.use_stderr() {
+                earlier.clear(&error.to_string());
+            }
+            return output::print_clap_error(&error);
+        }
     };
+    let result = earlier.guard(|| run(subcommand));
+    ExitCode::from(result.unwrap_or_else(CliError::report))
+}
+
+fn run(subcommand: Action) -> CliResult {
     let outcome = std::panic::catch_unwind(|| match subcommand {
         Action::Check(check) => check.run(),
         Action::Test(test) => test.run(),
@@ -135,6 +148,5 @@ pub fn run_command_line() -> ExitCode {
         Action::Completions(completions) => completions.run(Cli::command()),
         Action::Manual(manual) => manual.run(Cli::command()),
     });
-    let result = outcome.unwrap_or_else(|_| Err(CliError::Internal(output::panic_message())));
-    ExitCode::from(result.unwrap_or_else(CliError::report))
+    outcome.unwrap_or_else(|_| Err(CliError::Internal(output::panic_message())))
 }

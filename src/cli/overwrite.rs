@@ -59,7 +59,8 @@ impl Inputs {
         Ok(())
     }
 
-    fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
+    /// Why an output must not take the place of this file.
+    pub(super) fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
         let Inputs(inputs) = self;
         // Opening a pipe would block. The comparison also sees through hard links and letter case.
         let is_output = |input: &PathBuf| {

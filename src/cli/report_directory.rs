@@ -8,12 +8,13 @@ use std::fs;
 use std::hash::{DefaultHasher, Hasher};
 use std::path::Path;
 
-use fencepost_report::formats::files::File;
+use fencepost_report::formats::files::{File, PAGE, REPORT};
+use fencepost_report::html::findings::of_error;
+use fencepost_report::output::sanitise::Sanitised;
 
-use super::{CliError, write};
-
-/// The name of that list.
-const MANIFEST: &str = ".fencepost.json";
+use super::CliError;
+use super::overwrite::Inputs;
+use super::write::{self, MANIFEST};
 
 /// The hash of each file, by its name.
 type Manifest = BTreeMap<String, String>;
@@ -49,6 +50,24 @@ pub(super) fn replace(
     }
     let manifest = serde_json::to_string_pretty(&new).map_err(CliError::internal)?;
     write::replace(&[(path, manifest + "\n")])
+}
+
+/// Replaces an earlier report by a page with the error.
+pub(super) fn show_error(directory: &Path, error: &str, inputs: &Inputs) -> Result<(), CliError> {
+    if !write::has_report(directory) {
+        return Ok(());
+    }
+    let page = File {
+        name: PAGE.to_owned(),
+        content: Sanitised::plain(&of_error(error)).as_str().to_owned(),
+    };
+    replace(directory, std::iter::once(Ok(page)))?;
+    // The list may lack it, or have its hash from another release.
+    let report = directory.join(REPORT);
+    if report.is_file() && inputs.conflict(&report, None).is_none() {
+        write::remove(&report)?;
+    }
+    Ok(())
 }
 
 /// `None` for a link, a pipe or a directory, which no report creates.

@@ -83,6 +83,11 @@ impl Format {
         traces.chain([Format::Schedule])
     }
 
+    /// `.itf.json` comes before `.json`, so the longer match wins.
+    fn of_file(file: &str) -> Option<Format> {
+        Format::all().find(|format| file.to_ascii_lowercase().ends_with(format.extension()))
+    }
+
     fn name(self) -> &'static str {
         match self {
             Format::Trace(format) => format.name(),
@@ -126,13 +131,7 @@ impl TraceArgs {
 
     fn format(&self) -> Option<Format> {
         let named = Format::all().find(|it| Some(it.name()) == self.trace_format.as_deref());
-        let file = self
-            .trace_out
-            .as_deref()
-            .unwrap_or_default()
-            .to_ascii_lowercase();
-        // `.itf.json` comes before `.json`, so the longer match wins.
-        named.or_else(|| Format::all().find(|it| file.ends_with(it.extension())))
+        named.or_else(|| Format::of_file(self.trace_out.as_deref()?))
     }
 }
 
@@ -286,6 +285,14 @@ fn around_stem(format: Format, file: &Path) -> (String, String) {
         name.rfind('.').filter(|dot| *dot > 0).unwrap_or(name.len())
     };
     (format!("{}-", &name[..end]), name[end..].to_owned())
+}
+
+/// The files that `--trace-out` may have written for built-in properties, beside the one that it names.
+pub(super) fn earlier_counterexamples(file: &Path) -> Vec<PathBuf> {
+    let format = Format::of_file(&file.to_string_lossy()).unwrap_or(Format::HTML);
+    let (start, end) = around_stem(format, file);
+    let properties = Property::ALL.map(|property| property.name().to_owned());
+    counterexamples_in(directory_of(file), &start, &end, &properties)
 }
 
 /// The files with one of the properties between this start and end of their names. Some file systems ignore case.

@@ -71,10 +71,15 @@ pub(super) fn check_directory(directory: &Path, other_outputs: &[PathBuf]) -> Re
     Ok(())
 }
 
-fn has_report(directory: &Path) -> bool {
+/// The name of the list of a report's files.
+pub(super) const MANIFEST: &str = ".fencepost.json";
+
+/// After an error, only the list marks the directory.
+pub(super) fn has_report(directory: &Path) -> bool {
     let report = fs::File::open(directory.join(REPORT)).map(io::BufReader::new);
     // Streamed: reports can be large, and other files fail at the first invalid byte.
-    report.is_ok_and(|report| serde_json::from_reader::<_, ReportHeader>(report).is_ok())
+    directory.join(MANIFEST).is_file()
+        || report.is_ok_and(|report| serde_json::from_reader::<_, ReportHeader>(report).is_ok())
 }
 
 /// The fields that identify a Fencepost report.
@@ -105,6 +110,14 @@ pub(super) fn into_directory(
             let _ = fs::remove_dir(directory);
         }
     })
+}
+
+/// A symbolic link stays, and its file becomes empty.
+pub(super) fn remove(file: &Path) -> Result<(), CliError> {
+    if file.is_symlink() {
+        return replace(&[(file.to_path_buf(), "")]);
+    }
+    fs::remove_file(file).map_err(|cause| error(file, &cause.to_string()))
 }
 
 /// Stages all files before replacing any.

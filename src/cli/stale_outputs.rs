@@ -1,0 +1,171 @@
+//! Keeps the outputs of an earlier run from standing for one that has failed.
+//!
+//! The outputs are read from the words of the command line, so that this works for every command, and after a usage error too.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+
+use fencepost_check::Conclusion;
+use fencepost_loader::Override;
+use fencepost_report::formats::files::PAGE;
+
+use super::output::emit_stderr;
+use super::overwrite::Inputs;
+use super::{CliError, CliResult, report_directory, trace_args, write};
+use crate::resolve::file_kind::{FileKind, HISTORY};
+use crate::resolve::{self, Skipped};
+
+/// An output, as it was before the run.
+struct Output {
+    path: PathBuf,
+    /// The kind of input that its option is meant to write.
+    purpose: Option<FileKind>,
+    modified: Option<SystemTime>,
+}
+
+fn modified(file: &Path) -> Option<SystemTime> {
+    let metadata = fs::metadata(file).ok().filter(fs::Metadata::is_file)?;
+    metadata.modified().ok()
+}
+
+impl Output {
+    fn new(path: PathBuf, purpose: Option<FileKind>) -> Output {
+        let modified = modified(&path);
+        Output {
+            path,
+            purpose,
+            modified,
+        }
+    }
+
+    /// A name such as /dev/stdout can lead to a file of the shell.
+    fn is_stale(&self, inputs: &Inputs) -> bool {
+        self.modified.is_some()
+            && self.modified == modified(&self.path)
+            && !["/dev", "/proc"]
+                .iter()
+                .any(|root| self.path.starts_with(root))
+            && inputs.conflict(&self.path, self.purpose).is_none()
+            && write::check_editable(&self.path).is_ok()
+    }
+}
+
+#[derive(Default)]
+pub(super) struct EarlierOutputs {
+    files: Vec<Output>,
+    /// That of each `--report`.
+    pages: Vec<Output>,
+    /// Any of them may name an input.
+    other_words: Vec<String>,
+}
+
+impl EarlierOutputs {
+    pub(super) fn find() -> EarlierOutputs {
+        let arguments = std::env::args_os().skip(1);
+        let mut words = arguments.map(|word| word.to_string_lossy().into_owned());
+        let (command, mut found) = (words.next().unwrap_or_default(), EarlierOutputs::default());
+        let mut words = words.flat_map(|word| match word.split_once('=') {
+            Some((option, value)) if option.starts_with("--") => {
+                vec![option.to_owned(), value.to_owned()]
+            }
+            _ => vec![word],
+        });
+        while let Some(word) = words.next() {
+            let is_output = match (&command[..], &word[..]) {
+                ("check" | "test" | "audit" | "sweep" | "margin" | "run" | "export", "--out")
+                | ("check", "--report" | "--trace-out")
+                | ("test", "--history")
+                | ("sweep", "--svg" | "--png" | "--csv" | "--json") => true,
+                (_, "--") => break,
+                _ => false,
+            };
+            if !is_output {
+                found.other_words.push(word);
+            } else if let Some(path) = words.next().filter(|value| !value.starts_with('-')) {
+                found.add(&word, path.into());
+            }
+        }
+        found.other_words.extend(words);
+        found
+    }
+
+    fn add(&mut self, option: &str, path: PathBuf) {
+        if option == "--report" {
+            return self.pages.push(Output::new(path.join(PAGE), None));
+        }
+        if option == "--trace-out" {
+            let traces = trace_args::earlier_counterexamples(&path).into_iter();
+            self.files
+                .extend(traces.map(|trace| Output::new(trace, None)));
+        }
+        self.files.push(Output::new(
+            path,
+            (option == "--history").then_some(HISTORY),
+        ));
+    }
+
+    /// Runs a command. After an error or a stop, it removes the outputs that the command has not written.
+    pub(super) fn guard(self, run: impl FnOnce() -> CliResult) -> CliResult {
+        let result = run();
+        match &result {
+            Err(error) => self.clear(error.message().as_str()),
+            Ok(code) if *code == Conclusion::Unknown.exit_code() => {
+                self.clear("The run was stopped before its report.")
+            }
+            Ok(_) => {}
+        }
+        result
+    }
+
+    /// The page of a report's directory then shows the `error`.
+    pub(super) fn clear(self, error: &str) {
+        if self
+            .files
+            .iter()
+            .chain(&self.pages)
+            .all(|output| output.modified.is_none())
+        {
+            return;
+        }
+        let (inputs, error) = (
+            self.inputs(),
+            anstream::adapter::strip_str(error).to_string(),
+        );
+        let files = self.files.iter().filter(|file| file.is_stale(&inputs));
+        let pages = self.pages.iter().filter(|page| page.is_stale(&inputs));
+        let removals = files.map(|file| write::remove(&file.path));
+        let replacements = pages.filter_map(|page| {
+            Some(report_directory::show_error(
+                page.path.parent()?,
+                &error,
+                &inputs,
+            ))
+        });
+        for failure in removals.chain(replacements).filter_map(Result::err) {
+            emit_stderr(CliError::message(&failure));
+        }
+    }
+
+    fn inputs(&self) -> Inputs {
+        let words = &self.other_words;
+        let directories = words.iter().filter(|word| Path::new(word).is_dir());
+        let is_recursive = words
+            .iter()
+            .any(|word| word == "--recursive" || word == "-r");
+        let models = directories.flat_map(|directory| {
+            resolve::inputs(directory, is_recursive, &mut Skipped::default())
+        });
+        let origins = models.map(|model| {
+            model
+                .and_then(resolve::Input::load)
+                .map_or_else(|failure| failure.origin, |file| file.origin)
+        });
+        let origins = Vec::from_iter(origins.chain(words.iter().cloned()));
+        let overrides = Vec::from_iter(words.iter().filter_map(|word| Override::parse(word).ok()));
+        Inputs::of_models(
+            &Vec::from_iter(origins.iter().map(String::as_str)),
+            &overrides,
+        )
+    }
+}

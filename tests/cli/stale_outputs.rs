@@ -1,0 +1,75 @@
+//! After an error, no output of an earlier run can be taken for its result.
+
+use std::fs;
+
+use crate::process::{directory_with, outcome, run_in};
+
+const MODEL: &str = "name = 'mailer'\njobs = ['on request: read row; write row if unchanged']\n";
+const HISTORY: &str = include_str!("../../docs/examples/paused-holder.jsonl");
+
+#[test]
+fn a_report_shows_the_error_instead_of_an_earlier_pass() {
+    for broken in [
+        "check broken.toml --report out",
+        "check --job lcok --report=out",
+        "check m.toml --report out --no-such-option",
+    ] {
+        let directory = directory_with(&[("m.toml", MODEL), ("broken.toml", "name = ")]);
+        let page = || fs::read_to_string(directory.path().join("out/index.html")).unwrap();
+        for _ in 0..2 {
+            assert_eq!(
+                outcome(&run_in(&directory, "check m.toml --report out")).0,
+                0
+            );
+            assert!(page().contains("PASSED"));
+            assert_eq!(outcome(&run_in(&directory, broken)).0, 2, "{broken}");
+            assert!(
+                !page().contains("PASSED") && page().contains("error"),
+                "{broken}"
+            );
+            assert!(
+                !directory.path().join("out/report.json").exists(),
+                "{broken}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_file_shows_the_error_or_is_removed() {
+    for (input, command) in [
+        ("m.toml", "check input --format json --out old"),
+        ("m.toml", "check input --format markdown --out old"),
+        ("m.toml", "check input --format junit --out old"),
+        ("m.toml", "check input --format html --out old"),
+        ("h.jsonl", "audit input --format json --out old"),
+    ] {
+        let directory = directory_with(&[("m.toml", MODEL), ("h.jsonl", HISTORY)]);
+        let (command, output) = (
+            command.replace("input", input),
+            directory.path().join("old"),
+        );
+        assert!(outcome(&run_in(&directory, &command)).0 < 2, "{command}");
+        let earlier = fs::read(&output).unwrap();
+        fs::write(directory.path().join(input), "name = ").unwrap();
+        assert_eq!(outcome(&run_in(&directory, &command)).0, 2, "{command}");
+        assert_ne!(fs::read(&output).ok(), Some(earlier), "{command}");
+    }
+}
+
+#[test]
+fn an_error_removes_no_input() {
+    let directory = directory_with(&[
+        ("m.toml", MODEL),
+        ("h.jsonl", HISTORY),
+        ("m.txt", "name = "),
+    ]);
+    for (file, command) in [
+        ("m.toml", "check missing.toml --format json --out m.toml"),
+        ("m.txt", "check m.txt --format json --out m.txt"),
+        ("h.jsonl", "check --no-such-option --out h.jsonl"),
+    ] {
+        assert_eq!(outcome(&run_in(&directory, command)).0, 2, "{command}");
+        assert!(directory.path().join(file).exists(), "{command}");
+    }
+}
