@@ -44,7 +44,12 @@ fn suite_of<'a>(
         outcome,
     };
     let cases = cases.into_iter().map(case).collect();
-    Suite { name, time, cases }
+    Suite {
+        name,
+        time,
+        cases,
+        output: None,
+    }
 }
 
 fn outcome(audit: &Audit, result: &PropertyResult) -> Outcome {

@@ -2,9 +2,10 @@
 
 use std::fmt;
 
+use fencepost_check::verdict::story::playback;
 use fencepost_report::counterexample::trace_format;
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed, job};
+use fencepost_report::{Invocation, Replayed};
 use fencepost_trace::timeline;
 
 use crate::{Error, TraceFormat};
@@ -21,9 +22,10 @@ impl Counterexample<'_> {
     /// A one-line description of each step. In a timed model it starts with the time: `at 30.001 s, `.
     pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
         let (trace, jobs) = (&self.case.trace, self.case.row.model().jobs.as_deref());
-        (0..trace.steps.len()).map(move |step| {
-            job::timeline::describe(jobs, trace, step)
-                .unwrap_or_else(|| trace.describe_with_time(step..step + 1))
+        let playback = jobs.map(|jobs| playback(jobs, trace));
+        (0..trace.steps.len()).map(move |step| match &playback {
+            Some(playback) => playback.frames[step].label(),
+            None => trace.describe_with_time(step..step + 1),
         })
     }
 

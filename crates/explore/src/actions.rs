@@ -23,8 +23,12 @@ impl Content {
     }
 
     pub(super) fn actions(&self, at: &Position) -> Vec<Action> {
-        let events = self.product.events(&at.node).into_iter().map(Action::from);
+        let mut events = self.product.events(&at.node);
+        // A tick changes nothing for jobs. It is the last event, so the others keep their numbers.
+        events.pop_if(|event| self.jobs.is_some() && *event == Event::Tick);
         events
+            .into_iter()
+            .map(Action::from)
             .chain(self.shortcuts.get(at).into_iter().flatten().cloned())
             .collect()
     }

@@ -8,6 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_check::advice::compare::Comparison;
+use fencepost_check::verdict::story::playback;
 use fencepost_check::verdict::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
@@ -16,15 +17,14 @@ use fencepost_loader::Source;
 use fencepost_report::counterexample::address::fragment;
 use fencepost_report::counterexample::explanation::explain_row;
 use fencepost_report::html::{header, notes, verdicts};
-use fencepost_report::job::timeline;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo};
-use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
 use fencepost_trace::rounding::{Precision, precision_for};
+use fencepost_trace::{StateDescription, Trace};
 use serde::Serialize;
 
 use crate::menu::Menu;
@@ -226,10 +226,17 @@ impl Content {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {
                 let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
-                entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
+                entry.comparison = trace.and_then(|trace| {
+                    Comparison::of(check, row, trace)
+                        .or_else(|| Comparison::of_jobs(check, row, trace))
+                });
                 entry.rank = rank;
                 entry.is_note = notes.contains(&row.id);
                 entry.label = row.label();
+                if let Some(story) = row.story() {
+                    entry.violation.clone_from(&story.finding.possibility);
+                    entry.meaning.clone_from(&entry.violation);
+                }
                 entry.is_vacuous = row.vacuity().is_some();
             }
         }
@@ -239,7 +246,10 @@ impl Content {
             let known = content
                 .entry(row.name())
                 .and_then(|it| it.comparison.clone());
-            known.or_else(|| Comparison::of_row(check, row))
+            // The closing block of jobs has its own words for their fix.
+            known
+                .filter(|comparison| comparison.jobs.is_none())
+                .or_else(|| Comparison::of_row(check, row))
         };
         let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
@@ -294,14 +304,36 @@ impl Content {
 
     /// What happens in these steps of a trace.
     pub(super) fn describe(&self, trace: &Trace, steps: Range<usize>) -> String {
-        timeline::describe(self.jobs.as_deref(), trace, steps.start)
-            .unwrap_or_else(|| trace.describe_episode(steps))
+        match &self.jobs {
+            Some(jobs) => playback(jobs, trace).frames[steps.start].label(),
+            None => trace.describe_episode(steps),
+        }
     }
 
-    /// The code and data of an action's last step; empty if it has no steps.
+    /// The state after these steps of a trace, with what they have changed.
+    pub(super) fn describe_state(&self, trace: &Trace, steps: Range<usize>) -> StateDescription {
+        let state =
+            StateDescription::new(trace, trace.before(steps.start), trace.before(steps.end));
+        let state = state.with_notes(&self.tolerated);
+        let Some(jobs) = &self.jobs else {
+            return state;
+        };
+        let states = playback(jobs, trace).states;
+        let (before, now) = (&states[steps.start], &states[steps.end]);
+        state.with_values([
+            ("shared", [&before.things[..], &now.things]),
+            ("workers", [&before.workers[..], &now.workers]),
+        ])
+    }
+
+    /// The code and data of an action's last step; empty if it has no steps. The user has not seen the code of jobs.
     pub(super) fn details(&self, trace: &Trace, mut steps: Range<usize>) -> StepDetails {
         let details = |last| trace.details(last, &self.sources);
-        steps.next_back().map(details).unwrap_or_default()
+        steps
+            .next_back()
+            .filter(|_| self.jobs.is_none())
+            .map(details)
+            .unwrap_or_default()
     }
 
     /// The findings whose counterexample is this path.

@@ -123,10 +123,7 @@ impl Content {
 
 impl Explained<'_> {
     pub(super) fn header(&self) -> String {
-        let first = self.violations.first();
-        let timeline = first.and_then(|first| self.content.timeline(&self.trace, first.property));
-        let timeline = timeline.map(|timeline| timeline.html()).unwrap_or_default();
-        self.answer() + &timeline + &self.without_comparison()
+        self.answer() + &self.without_comparison()
     }
 
     /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.
@@ -175,8 +172,8 @@ impl Explained<'_> {
         });
         match compared.min_by_key(|(rank, ..)| *rank) {
             Some((_, address, comparison)) if self.comparison.is_none() => format!(
-                "<p class=\"hint\">The drawing with <code>{}</code> replays only <a href=\"{}\">the check's \
-                 counterexample</a>, and this is another path.</p>",
+                "<p class=\"hint\">The drawing with <code>{}</code> replays only the check's counterexample, and this is \
+                 another path. <a class=\"return\" href=\"{}\">Back to the counterexample</a></p>",
                 markup(&comparison.options),
                 markup(address),
             ),
@@ -203,6 +200,7 @@ impl Explained<'_> {
             notes: &self.content.tolerated,
             violated: first.map(|it| it.check),
             sources: &self.content.sources,
+            jobs: self.content.jobs.as_deref(),
             steps: Steps {
                 ranges: &self.ranges,
                 link,

@@ -48,6 +48,20 @@ impl Menu {
         let advice = &check.advice;
         let checked = (advice.fix.as_ref()).map(|it| (&it.candidate, "Open the fix"));
         let unchecked = (advice.unchecked.as_ref()).map(|it| (it, "Check a possible fix"));
+        let link = |plan: &CheckPlan, verb: &str, options: &str| {
+            (
+                Selection::of(plan),
+                format!("{verb}: <code>{}</code>", markup(options)),
+            )
+        };
+        let of_settings = checked
+            .or(unchecked)
+            .map(|(candidate, verb)| link(&candidate.plan, verb, &candidate.arguments()));
+        let of_jobs = || {
+            check
+                .job_fix()
+                .map(|(plan, options)| link(&plan, "Open the fix", &options.join(" ")))
+        };
         let variants = check
             .plan
             .file
@@ -59,10 +73,7 @@ impl Menu {
             variants: variants
                 .map(|it| (it.name.clone(), it.summary.clone().unwrap_or_default()))
                 .collect(),
-            fix: checked.or(unchecked).map(|(it, verb)| {
-                let text = format!("{verb}: <code>{}</code>", markup(&it.arguments()));
-                (Selection::of(&it.plan), text)
-            }),
+            fix: of_settings.or_else(of_jobs),
         }
     }
 

@@ -6,7 +6,7 @@ use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::details::SourceLine;
 use fencepost_trace::rounding::with_precision;
 use fencepost_trace::svg::Diagram;
-use fencepost_trace::{StateDescription, Trace, describe_node, time};
+use fencepost_trace::{StateDescription, Trace, time};
 use serde::Serialize;
 
 use crate::content::Content;
@@ -32,8 +32,8 @@ pub(super) struct Step {
 #[derive(Debug, Serialize)]
 struct StateView {
     time: u64,
-    /// The time as text.
-    when: String,
+    /// The time as text. Jobs have none.
+    when: Option<String>,
     /// How many steps lead here. An action of a timed model can stand for several.
     steps: usize,
     table: String,
@@ -60,14 +60,18 @@ impl PathView {
     ) -> PathView {
         let shown = with_precision(trace, &content.precision);
         let state = |steps: Range<usize>, at: &Position| {
-            let (before, now) = (trace.before(steps.start), trace.before(steps.end));
             let details = content.details(trace, steps.clone());
             StateView {
                 time: trace.time_before(steps.end),
-                when: time::short(shown.program(), trace.time_before(steps.end)),
+                when: content
+                    .jobs
+                    .is_none()
+                    .then(|| time::short(shown.program(), trace.time_before(steps.end))),
                 steps: steps.end,
-                table: describe_node(trace, now),
-                description: StateDescription::new(trace, before, now).after(&details),
+                table: content
+                    .describe_state(trace, steps.end..steps.end)
+                    .to_string(),
+                description: content.describe_state(trace, steps.clone()).after(&details),
                 line: details.line,
                 lines: details.lines,
                 place: diagram.y_range(steps),

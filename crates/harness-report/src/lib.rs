@@ -123,5 +123,10 @@ pub fn suite(name: String, cases: &[Case], time: Duration) -> Suite {
         outcome: case.block.outcome(case.verdict, &case.evidence),
     };
     let cases = cases.iter().map(case).collect();
-    Suite { name, time, cases }
+    Suite {
+        name,
+        time,
+        cases,
+        output: None,
+    }
 }

@@ -3,7 +3,7 @@
 //! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
 //! - A [`Design`] adds the workers and the faults. Its [`Translation`] is the text of an ordinary model.
 //! - A [`Search`] decides the harms of a design from the steps themselves.
-//! - A [`Story`] tells a path of that model in the user's steps.
+//! - A [`Story`] tells a counterexample of that model in the user's steps, and a [`Playback`] shows any path step by step.
 //! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
 //! - A [`Need`] is what a proof requires of the real system.
 //!
@@ -37,4 +37,7 @@ pub use operation::Operation;
 pub use parse::{LineError, omissions, parse};
 pub use restatement::Restatement;
 pub use search::{Decision, Search, Visited};
-pub use story::{Finding, Line, LineKind, Story, Thing, Transition};
+pub use story::{
+    Counterpart, Executor, Fact, Finding, Frame, Line, LineKind, Playback, Snapshot, Story, Thing,
+    Transition,
+};

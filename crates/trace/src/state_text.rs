@@ -98,6 +98,33 @@ impl StateDescription {
         }
     }
 
+    /// Replaces the model's terms by sections of named values. Each has its title, and its values before and now.
+    #[must_use]
+    pub fn with_values<'a>(
+        mut self,
+        sections: impl IntoIterator<Item = (&'a str, [&'a [(String, String)]; 2])>,
+    ) -> StateDescription {
+        let section = |(title, [before, now]): (&str, [&[(String, String)]; 2])| {
+            let row = |value @ (name, text): &(String, String)| Row {
+                name: format!("{name}:"),
+                cells: vec![Cell {
+                    text: text.clone(),
+                    changed: !before.contains(value),
+                }],
+            };
+            Section {
+                title: title.to_owned(),
+                rows: now.iter().map(row).collect(),
+            }
+        };
+        self.sections = sections
+            .into_iter()
+            .map(section)
+            .filter(|section| !section.rows.is_empty())
+            .collect();
+        self
+    }
+
     /// Calls the violations of these properties tolerated.
     #[must_use]
     pub fn with_notes(mut self, notes: &[PropertyId]) -> StateDescription {

@@ -305,7 +305,7 @@ fn a_page_names_the_job_of_each_counterexample_and_begins_with_a_failure() {
             .filter(|line| line.contains("<section class=\"job\"")),
     );
     assert!(
-        headings[0].contains(">stock</small>") && headings[1].contains(">mailer</small>"),
+        headings[0].contains(">stock · ") && headings[1].contains(">mailer · "),
         "{headings:?}"
     );
 }
@@ -375,7 +375,7 @@ fn the_explorer_shows_the_counterexample_in_the_users_steps() {
     assert!(link.contains("/stateright/#/steps/0/"), "{link}");
     let choices = request(server.addr, "GET", "/.states/0/0");
     assert!(
-        choices.contains("A: lock") && choices.contains("A crashes"),
+        choices.contains("A: lock") && choices.contains("A: crashes"),
         "{choices}"
     );
 }
@@ -407,4 +407,27 @@ fn a_harm_in_the_table_fails_a_check_that_a_limit_has_stopped() {
         "--clients 5 --max-states 3000 --property duplicate-effect",
     );
     shows(&output, 1, &["sends twice", "can happen twice"]);
+}
+
+#[test]
+fn junit_has_the_table_of_faults() {
+    shows(
+        &check(OUTBOX, "--format junit"),
+        1,
+        &["<system-out>", "No fault"],
+    );
+}
+
+#[test]
+fn a_short_timeline_has_the_steps_of_its_cause() {
+    let job = "on message: lock; read balance; call charge; write balance; unlock";
+    let text = shows(
+        &check(job, "redis-single --set ttl=30s --set work=45s"),
+        1,
+        &[],
+    );
+    assert!(
+        !text.contains("omitted") && text.contains("loses the lock"),
+        "{text}"
+    );
 }

@@ -1,6 +1,7 @@
 //! Reads a trace of the translation of jobs in the user's steps.
 
-use fencepost_job::{Harm, Story, Transition, Translation};
+use fencepost_job::{Harm, Playback, Story, Transition, Translation};
+use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
@@ -24,15 +25,24 @@ impl PropertyResult {
 pub fn story(translation: &Translation, trace: &Trace, harm: Harm) -> Option<Story> {
     let end = (trace.steps.iter()).position(|step| !step.violated.is_empty())?;
     translation.story(
-        (0..=end).filter_map(|position| transition(trace, position)),
+        (trace.steps[..=end].iter()).filter_map(|step| transition(trace.program(), &step.event)),
         harm,
     )
 }
 
+/// A frame for each step of a trace that starts in the initial state.
+pub fn playback(translation: &Translation, trace: &Trace) -> Playback {
+    let path = trace
+        .steps
+        .iter()
+        .map(|step| transition(trace.program(), &step.event));
+    translation.playback(&Vec::from_iter(path))
+}
+
 /// `None` for a tick.
-pub fn transition(trace: &Trace, position: usize) -> Option<Transition<'_>> {
-    let service = trace.program().services.first()?;
-    let (name, instance) = match &trace.steps.get(position)?.event {
+pub(crate) fn transition<'a>(program: &'a Program, event: &'a Event) -> Option<Transition<'a>> {
+    let service = program.services.first()?;
+    let (name, instance) = match event {
         Event::Serve { instance, .. } => (
             service.acts[usize::from(instance.number)].given_name()?,
             instance,

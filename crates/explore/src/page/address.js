@@ -31,10 +31,10 @@ function readNumber(text, most) {
   return /^\d{1,9}$/.test(text) && Number(text) <= most ? Number(text) : undefined;
 }
 
-/** The address of a path with the state after `at` steps shown. */
-function writeAddress(choices, at, loop) {
+/** The address of a path with the state after `at` steps shown. The last step is named only if it `isSelected`. */
+function writeAddress(choices, at, loop, isSelected = false) {
   const options = [];
-  if (at !== choices.length) {
+  if (isSelected || at !== choices.length) {
     options.push(`at=${at}`);
   }
   if (loop !== null) {

@@ -62,7 +62,7 @@ function show(route, whole, here) {
   showPanels({ figure: whole.figure, code: (whole.violations.length ? whole : here).code }, route.at);
   reveal(byId("verdicts"), document.querySelector("[data-shown]"));
   reveal(byId("steps"), byId("steps").querySelector("[aria-current]"));
-  if (isStepping || route.at < route.choices.length || history.state?.isStepping) {
+  if (isStepping || /[?&]at=/.test(location.hash) || history.state?.isStepping) {
     // The address of the last step is that of the whole path, so a reload could not tell them apart.
     history.replaceState({ isStepping: true }, "");
     followStep(byId("drawing"));
@@ -102,7 +102,7 @@ async function leadsNowhere(choices, turn) {
 /** Selects another step of the path. The browser's own "back" is for paths, not for steps. */
 function select(at) {
   if (shown && at >= 0 && at <= shown.choices.length && at !== shown.at) {
-    location.replace(writeAddress(shown.choices, at, shown.loop));
+    location.replace(writeAddress(shown.choices, at, shown.loop, true));
   }
 }
 

@@ -107,7 +107,7 @@ function pathEntry(route, account, step, index, number) {
     time > before ? "ticks" : "",
   ];
   return element("li", { class: kinds.join(" "), "data-number": number, "aria-current": route.at === taken ? "step" : null },
-    element("span", { class: "time" }, `t=${account.states[taken].when}`),
+    account.states[taken].when === null ? null : element("span", { class: "time" }, `t=${account.states[taken].when}`),
     element("a", { href: writeAddress(route.choices, taken, route.loop) }, ...prose(step.what)),
     ...marks(step),
     repeats && index === route.loop ? element("em", { class: "mark" }, "loop begins") : null);
@@ -148,7 +148,7 @@ function showState(route, account) {
   const title = route.at === 0
     ? "The beginning"
     : `S${stepsBetween(account, route.at - 1, route.at).slice(1)} of ${account.states.at(-1).steps}: ${account.steps[route.at - 1].what}`;
-  byId("here-title").textContent = `${title} (t=${state.when.replaceAll(" ", "\u00a0")})`;
+  byId("here-title").textContent = state.when === null ? title : `${title} (t=${state.when.replaceAll(" ", "\u00a0")})`;
   document.title = [title, listing.name, "Fencepost"].filter(Boolean).join(" · ");
   byId("state").replaceChildren(...state.sections.flatMap((section) => [
     element("h3", {}, section.title),

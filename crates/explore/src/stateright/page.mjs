@@ -12,7 +12,7 @@
  * @property {(offset: number) => string} computeUriWithOffset The address of its path, with an earlier step selected.
  * @typedef {{ progress: string }} Status
  * @typedef {object} Page What stateright's script defines.
- * @property {{ selectedStep: () => Step, farthestStep: () => Step, status: { subscribe: (listener: (status: Status) => void) => void } }} app
+ * @property {{ selectedStep: () => Step, farthestStep: () => Step, onKeyDown: (data: unknown, event: KeyboardEvent) => boolean, status: { subscribe: (listener: (status: Status) => void) => void } }} app
  * @property {() => Promise<void>} onhashchange Loads the states of the address, and selects one.
  * @property {(row: object) => object} getProperty
  * @property {(row: object) => object} getPropertyForState
@@ -96,7 +96,7 @@ function linkNextActions() {
  */
 function showStep({ numbers, timeline }, taken) {
   const [path, loop] = timeline.split("?");
-  const options = [taken < numbers.length && `at=${taken}`, loop].filter(Boolean).join("&");
+  const options = [document.body.classList.contains("stepping") && `at=${taken}`, loop].filter(Boolean).join("&");
   find(".menu .timeline").setAttribute("href", `../${path}${options && "?"}${options}`);
   find("#step").textContent = find("#step").title = taken > 0 ? `after step ${numbers[taken - 1]}: ${page.app.selectedStep().action}` : "";
 }
@@ -152,9 +152,26 @@ function groupState() {
   find(".main-flex-right").append(box);
 }
 
+/**
+ * Replaces stateright's handler, which adds an entry to the browser's history for each step.
+ * @param {unknown} _data
+ * @param {KeyboardEvent} event
+ * @returns {boolean} Whether the key is left to the browser.
+ */
+function stepByKey(_data, { key }) {
+  const move = { j: -1, ArrowDown: -1, k: 1, ArrowUp: 1 }[key];
+  if (move) {
+    const length = page.app.farthestStep().pathSteps().length;
+    const offset = length - page.app.selectedStep().pathSteps().length + move;
+    location.replace(page.app.farthestStep().computeUriWithOffset(Math.min(Math.max(offset, 0), length - 1)));
+  }
+  return !move;
+}
+
 /** Runs once stateright's script has started, and before it gets a response. */
 function attach() {
   page.getProperty = page.getPropertyForState = (row) => row;
+  page.app.onKeyDown = stepByKey;
   offerPause(false);
   page.app.status.subscribe(({ progress }) => offerPause(progress.startsWith("running")));
   const select = page.onhashchange;

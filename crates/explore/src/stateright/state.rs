@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::PropertyInfo;
-use fencepost_trace::{StateDescription, Trace};
+use fencepost_trace::Trace;
 
 use crate::content::Content;
 use crate::position::{Action, Position};
@@ -160,9 +160,9 @@ impl State {
             true => end - last,
             false => end,
         };
-        let state = StateDescription::new(&trace, trace.before(start), trace.before(end));
-        let state = state
-            .with_notes(&self.content.tolerated)
+        let state = self
+            .content
+            .describe_state(&trace, start..end)
             .after(&self.content.details(&trace, start..end));
         match &self.error {
             Some(error) => format!("{state}error: {error}\n"),

@@ -21,6 +21,8 @@ pub(super) struct Attempt<'a> {
     /// The step that it takes next.
     pub step: usize,
     pub is_running: bool,
+    /// Whether it leaves out its further steps.
+    pub has_skipped: bool,
     /// The version of each row that it has read.
     pub reads: BTreeMap<&'a String, usize>,
     /// The number of each grant that it has had.
@@ -68,10 +70,10 @@ pub(super) struct History<'a> {
     pub design: &'a Design,
     pub workers: Vec<Attempt<'a>>,
     /// By worker.
-    late: BTreeMap<usize, Attempt<'a>>,
+    pub late: BTreeMap<usize, Attempt<'a>>,
     pub holders: BTreeMap<String, usize>,
     /// The keys that have outlived their attempts, with their last holders.
-    abandoned: BTreeMap<String, usize>,
+    pub abandoned: BTreeMap<String, usize>,
     pub grants: usize,
     pub versions: BTreeMap<&'a String, usize>,
     /// The pieces of work that are recorded.
@@ -202,6 +204,7 @@ impl<'a> History<'a> {
             piece,
             step: 0,
             is_running: true,
+            has_skipped: false,
             reads: BTreeMap::new(),
             grants: BTreeMap::new(),
         });
@@ -233,6 +236,7 @@ impl<'a> History<'a> {
         }
         let attempt = &mut self.workers[worker];
         (attempt.is_running, line.ends_attempt) = (false, true);
+        attempt.has_skipped = false;
         attempt.reads.clear();
         attempt.grants.clear();
     }
@@ -260,6 +264,7 @@ impl<'a> History<'a> {
             }
             Outcome::Skipped | Outcome::Refused => self.stop(&attempt, outcome, &mut line),
         }
+        attempt.has_skipped = outcome == Outcome::Skipped;
         if is_late {
             line.text = format!("late: {}", line.text);
             line.is_late = true;

@@ -1,5 +1,8 @@
 //! [`Line`]: one row of a timeline.
 
+use crate::design::worker_name;
+use crate::operation::with_key_name;
+
 /// What a step touches. The order is that of the columns.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Thing {
@@ -9,6 +12,20 @@ pub enum Thing {
     Row(String),
     Receiver(String),
     Cache,
+}
+
+impl Thing {
+    pub(super) fn heading(&self, has_several_records: bool) -> String {
+        match self {
+            Thing::Lock(key) => with_key_name("lock", key),
+            Thing::Record(piece) if has_several_records => {
+                format!("{}'s record", worker_name(*piece))
+            }
+            Thing::Record(_) => "record".to_owned(),
+            Thing::Row(name) | Thing::Receiver(name) => name.clone(),
+            Thing::Cache => "cache".to_owned(),
+        }
+    }
 }
 
 #[derive(Clone, Debug)]

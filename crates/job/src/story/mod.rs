@@ -5,6 +5,8 @@ mod execution;
 mod finding;
 mod history;
 mod line;
+mod playback;
+mod rerun;
 
 use std::collections::BTreeSet;
 
@@ -15,10 +17,10 @@ use crate::design::{Fault, worker_name};
 use crate::harm::Harm;
 use crate::job::Job;
 use crate::model::Translation;
-use crate::model::event::{Event, Outcome};
-use crate::operation::with_key_name;
 use history::History;
 pub use line::{Line, LineKind, Thing};
+pub use playback::{Fact, Frame, Playback, Snapshot};
+pub use rerun::{Counterpart, Executor};
 
 #[derive(Clone, Debug)]
 pub struct Story {
@@ -55,42 +57,6 @@ pub struct Transition<'a> {
 }
 
 impl Translation {
-    /// One transition, without its history: "A: call mail".
-    pub fn describe(&self, transition: &Transition<'_>) -> Option<String> {
-        let attempt = transition.binders.first().copied().map_or(0, usize::from);
-        let worker = worker_name(attempt % self.design.workers);
-        Some(match self.events.get(transition.name)? {
-            Event::Start { job } => format!("the next worker starts job {}", job + 1),
-            Event::Redelivery => "the next worker gets the same message as the last".to_owned(),
-            Event::Retry => format!("{worker} starts again"),
-            Event::Finish => format!("{worker} succeeds"),
-            Event::LostLock { key } => format!("the holder loses {}", history::the_lock(key)),
-            Event::Expiry { key } => format!("{} expires", history::the_lock(key)),
-            Event::Crash => format!("{worker} crashes"),
-            Event::LostAnswer => format!("{worker} gets no answer"),
-            Event::LateRequest => format!("{worker}'s next request times out, and is late"),
-            Event::Step {
-                job, step, outcome, ..
-            } => {
-                let late = if attempt < self.design.workers {
-                    ""
-                } else {
-                    "'s late request"
-                };
-                let result = match outcome {
-                    Outcome::Executed if transition.binders[1..].contains(&1) => ": an old value",
-                    Outcome::Executed => "",
-                    Outcome::Skipped => ": skips",
-                    Outcome::Refused => ": refused",
-                };
-                format!(
-                    "{worker}{late}: {}{result}",
-                    self.design.jobs[*job].steps[*step]
-                )
-            }
-        })
-    }
-
     /// The path up to the point where it has this harm. `None` if it does not end there.
     pub fn story<'a>(
         &self,
@@ -175,15 +141,7 @@ impl Story {
         let mut cells = self.lines.iter().flat_map(|line| &line.cells);
         let has_other_record =
             cells.any(|cell| matches!(cell.thing, Thing::Record(_)) && cell.thing != *thing);
-        match thing {
-            Thing::Lock(key) => with_key_name("lock", key),
-            Thing::Record(piece) if has_other_record => {
-                format!("{}'s record", worker_name(*piece))
-            }
-            Thing::Record(_) => "record".to_owned(),
-            Thing::Row(name) | Thing::Receiver(name) => name.clone(),
-            Thing::Cache => "cache".to_owned(),
-        }
+        thing.heading(has_other_record)
     }
 
     /// One sentence for each run of a worker's steps that bear on the harm, and then the harm.

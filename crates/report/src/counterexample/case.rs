@@ -56,7 +56,7 @@ pub(crate) fn drawing(
     verbose: bool,
 ) -> String {
     match Timeline::of(row) {
-        Some(timeline) => timeline.text(style.width, usize::MAX, usize::MAX),
+        Some(timeline) => timeline.text(style.width, usize::MAX),
         None => view(row, verbose).draw(trace, row.check(), style),
     }
 }

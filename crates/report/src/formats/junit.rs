@@ -49,6 +49,7 @@ pub fn load_suites(failures: &[LoadError]) -> Vec<Suite> {
             name: failure.origin.clone(),
             time: Duration::ZERO,
             cases: vec![case],
+            output: None,
         }
     };
     failures.iter().map(suite).collect()
@@ -99,7 +100,11 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     for check in checks {
         cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));
     }
+    let tables = checks.iter().filter_map(configuration::table);
     Suite {
+        output: tables
+            .map(|table| table.text())
+            .reduce(|all, next| all + &next),
         name,
         time: checks.iter().map(|it| it.statistics().time).sum(),
         cases,

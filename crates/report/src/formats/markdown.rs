@@ -76,6 +76,7 @@ fn verdicts(model: &[CheckResult]) -> String {
     for check in model {
         let groups = verdict::names_by(check, |row| match row.vacuity() {
             Some(_) => Some("vacuous"),
+            None if row.is_tolerated() => Some(row.label()),
             None => Some(row.predicate()),
         });
         let _ = writeln!(

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use fencepost_check::verdict::story::playback;
 use fencepost_document::SpecError;
+use fencepost_job::Frame;
 use fencepost_language::settings::Override;
 use fencepost_schedule::{Execution, ScheduleFile};
 use fencepost_semantics::property::CheckId;
@@ -12,6 +14,7 @@ use fencepost_trace::{time, timeline};
 use crate::Invocation;
 use crate::counterexample::explanation::explain;
 use crate::hints::advice::advice;
+use crate::job::timeline::Timeline;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
 use crate::tables::property_table::verdict_columns;
@@ -129,6 +132,13 @@ fn heading(
 }
 
 fn drawing(execution: &Execution, view: &timeline::View<'_>, options: &ReportOptions) -> String {
+    if let Some(jobs) = &execution.model.jobs {
+        let frames = playback(jobs, &execution.trace).frames;
+        let row = |(number, frame): (usize, &Frame)| {
+            wrapped(&frame.label(), &format!("{number:>3}  "), "       ") + "\n"
+        };
+        return (1..).zip(&frames).map(row).collect();
+    }
     let style = timeline::Style {
         width: width(),
         color: options.color,
@@ -160,11 +170,22 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
         };
         return verdict_columns(info.name(), word, |it| paint.good(it), "");
     };
-    let word = format!(
-        "{}, {}",
-        info.word("violated"),
-        time::instant(&execution.model.program, tick)
-    );
+    let story = (execution.model.jobs.as_ref())
+        .and_then(|jobs| Timeline::of_path(jobs, &execution.trace, info.name()));
+    let (word, meaning) = match story {
+        Some(timeline) => (
+            info.word("violated").to_owned(),
+            timeline.story.finding.possibility,
+        ),
+        None => (
+            format!(
+                "{}, {}",
+                info.word("violated"),
+                time::instant(&execution.model.program, tick)
+            ),
+            info.meaning(true),
+        ),
+    };
     let decides = execution.deciding_violations().contains(property);
     let beyond = if decides || info.is_goal() || execution.model.is_note(info.id) {
         ""
@@ -175,7 +196,7 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
         true => paint.bad(word),
         false => paint.note(word),
     };
-    verdict_columns(info.name(), &word, style, &(info.meaning(true) + beyond))
+    verdict_columns(info.name(), &word, style, &(meaning + beyond))
 }
 
 /// One explanation per tick in which a property is first violated.

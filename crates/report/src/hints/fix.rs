@@ -51,11 +51,15 @@ pub(crate) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
     }
 }
 
-/// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote.
+/// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote,
+/// and a rule of the storage has been checked by its table.
 fn unchecked(check: &CheckResult) -> Option<&Candidate> {
     let advice = &check.advice;
     let is_split = || explanation::is_split_vote(&check.properties[&advice.violated[0]]);
-    advice.unchecked.as_ref().filter(|_| !is_split())
+    let rule = check.storage_answer.as_ref().and_then(|answer| answer.rule);
+    let in_table = rule.map(|rule| format!("--fencing {rule}"));
+    let candidate = advice.unchecked.as_ref().filter(|_| !is_split());
+    candidate.filter(|candidate| Some(candidate.arguments()) != in_table)
 }
 
 /// What the changes mean for the application, in the model's words.

@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use fencepost_check::CheckResult;
 use fencepost_check::advice::compare::Comparison;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
@@ -56,20 +55,40 @@ pub(super) fn section(
     .concat()
 }
 
-/// A timeline of jobs is short, and says all that its states would. So it is one table, which is always shown.
+/// A drawing of jobs is short, and says all that its states would. So it is always shown, and has no steps to select.
 pub(super) fn of_jobs(
+    case: &Replayed<'_>,
     timeline: &Timeline,
-    check: &CheckResult,
     id: &str,
     is_in_block: bool,
 ) -> String {
+    let (check, model) = (case.check, case.row.model());
     let cause = (!is_in_block).then(|| format!("<p>{}</p>", prose(&timeline.story.cause())));
+    let comparison = Comparison::of_jobs(check, case.row, &case.trace);
+    let panels = Panels {
+        id,
+        trace: &case.trace,
+        width: WIDTH,
+        notes: &notes(check),
+        violated: Some(case.row.check()),
+        sources: &model.sources,
+        jobs: model.jobs.as_deref(),
+        steps: Steps {
+            ranges: &[],
+            link: &|_| String::new(),
+        },
+        comparison: comparison.as_ref(),
+    };
     format!(
         "<section class=\"job\" id=\"{id}\"><h2>{} <small class=\"hint\">{}</small></h2>{}{}</section>\n",
         markup(&capital(&timeline.title())),
-        markup(&check.plan.configuration_name()),
+        markup(&format!(
+            "{} · {}",
+            check.plan.configuration_name(),
+            model.line()
+        )),
         cause.unwrap_or_default(),
-        timeline.html()
+        panels.html()
     )
 }
 
@@ -118,6 +137,7 @@ fn execution(
         notes: &notes(case.check),
         violated: Some(check),
         sources: &case.row.model().sources,
+        jobs: None,
         steps: Steps {
             ranges: &trace.episodes(),
             link: &|taken| format!("#{id}/{taken}"),

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use fencepost_job::Job;
 use fencepost_trace::code_listing::{CodeBlock, CodeLine, CodeListing};
 use fencepost_trace::escape::markup;
 
@@ -28,6 +29,25 @@ pub(crate) fn html(listing: &CodeListing, steps: &Steps<'_>) -> String {
         );
     }
     html + "</div>"
+}
+
+/// Each job with one step on a line.
+pub(crate) fn of_jobs(jobs: &[Job]) -> String {
+    let block = |(number, job): (usize, &Job)| {
+        let steps = (1..).zip(&job.steps).map(|(line, step)| {
+            format!("<p data-line=\"{line}\">{}</p>", markup(&step.to_string()))
+        });
+        let text = job.to_string();
+        let trigger = markup(text.split(':').next().unwrap_or_default());
+        format!(
+            "<details open><summary>Job {number} <small>{trigger}</small></summary>{}</details>",
+            String::from_iter(steps)
+        )
+    };
+    format!(
+        "<div class=\"code scrolls\" tabindex=\"0\">{}</div>",
+        String::from_iter((1..).zip(jobs).map(block))
+    )
 }
 
 fn line(line: &CodeLine, steps: &Steps<'_>) -> String {

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use fencepost_trace::escape::markup;
-use fencepost_trace::svg::{Diagram, Drawing};
+use fencepost_trace::svg::Diagram;
 
 /// Taller drawings do not fit on a sheet of paper.
 const TALLEST_ON_PAPER: f64 = 800.0;
@@ -52,22 +52,22 @@ struct Layout {
 }
 
 impl<'a> Figure<'a> {
-    /// `name` is the stem of the saved file. Without `steps`, the rows are no links. `pointer` is the position of a step
-    /// to frame, and a sentence about the frame.
+    /// `draw` makes the strip and the diagram with an id and a width. `name` is the stem of the saved file. Without `steps`,
+    /// the rows are no links. `pointer` is the position of a step to frame, and a sentence about the frame.
     pub(super) fn new(
-        drawing: &Drawing<'_>,
+        draw: impl Fn(&str, f64) -> (Option<String>, Diagram),
         name: &'a str,
         width: f64,
         steps: Option<&'a Steps<'a>>,
         pointer: Option<(usize, &'a str)>,
     ) -> Figure<'a> {
         let layouts = [("wide", width), ("narrow", NARROW)].map(|(class, width)| {
-            let id = format!("-{name}.{class}");
+            let (strip, diagram) = draw(&format!("-{name}.{class}"), width);
             Layout {
                 class,
                 width,
-                strip: drawing.strip(&id, width),
-                diagram: drawing.diagram(&id, width),
+                strip,
+                diagram,
             }
         });
         Figure {

@@ -90,6 +90,21 @@ pub(super) fn are_variants(checks: &[CheckResult]) -> bool {
         && plans.all(|it| it.checks_expectations() && it.origin == checks[0].plan.origin)
 }
 
+/// A line of jobs is printed without backquotes, so that it can be pasted. It ends its item.
+fn with_jobs_as_code(item: &str) -> String {
+    match item
+        .find("--job '")
+        .or(item.starts_with("\"on ").then_some(0))
+    {
+        Some(start) if !item[start..].contains('`') => format!(
+            "{}<code>{}</code>",
+            prose(&item[..start]),
+            markup(&item[start..])
+        ),
+        _ => prose(item),
+    }
+}
+
 fn fields(block: &Block, answer: Option<&Answer>) -> String {
     let class = class_of_tone(answer.map_or(block.tone, |it| it.tone.max(block.tone)));
     let mut html = format!("<dl class=\"closing {class}\">");
@@ -106,7 +121,11 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
     for (label, items) in block.fields() {
         if !(items.is_empty() || folds_fixes && label == "Fix") {
             let _ = write!(html, "<dt>{}</dt>", markup(label));
-            html.extend(items.iter().map(|it| format!("<dd>{}</dd>", prose(it))));
+            html.extend(
+                items
+                    .iter()
+                    .map(|item| format!("<dd>{}</dd>", with_jobs_as_code(item))),
+            );
         }
     }
     if folds_fixes {

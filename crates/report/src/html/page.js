@@ -4,7 +4,8 @@
 const cases = JSON.parse(document.getElementById("moves").textContent);
 const sections = cases.map((one) => document.getElementById(one.id));
 /** Which counterexample is shown, and how many of its steps have been taken. */
-let shown = Math.max(0, cases.findIndex((one) => one.featured));
+const first = Math.max(0, cases.findIndex((one) => one.featured));
+let shown = first;
 /** In a frame's `srcdoc`, a fragment would lead to the page around it. */
 const hasAddress = location.protocol !== "about:";
 const taken = cases.map((one) => one.shown);
@@ -121,6 +122,11 @@ function followAddress(hash) {
 }
 
 function followLink(hash) {
+  // An address without a fragment is the one with which the page has opened.
+  if (!hash && cases.length) {
+    shown = first;
+    show();
+  }
   if (followAddress(hash) && hash.includes("/")) {
     followStep(sections[shown]);
   }

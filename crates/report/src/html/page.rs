@@ -3,8 +3,9 @@
 //! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
-use fencepost_check::CheckResult;
 use fencepost_check::advice::compare::Comparison;
+use fencepost_check::{CheckResult, Conclusion};
+use fencepost_loader::Model;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
@@ -15,6 +16,7 @@ use crate::job::timeline::Timeline;
 use crate::{Invocation, Replayed};
 
 const TEMPLATE: &str = include_str!("page.html");
+const KEYS: &str = include_str!("keys.html");
 const STYLE: [&str; 3] = [
     include_str!("base.css"),
     panels::STYLE,
@@ -37,21 +39,24 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     };
     let answer = header::answer(checks);
     let mut cases = String::new();
-    // The accepted harms of jobs come after all failures.
+    // The accepted and expected harms of jobs come after all failures.
     let mut accepted = String::new();
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
         for row in check.rows_by_weight() {
             let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
+            let Some(case) = Replayed::of(check, row) else {
+                continue;
+            };
             if let Some(timeline) = Timeline::of(row) {
-                let list = if row.is_tolerated() {
+                let list = if row.is_tolerated() || check.conclusion() == Conclusion::Holds {
                     &mut accepted
                 } else {
                     &mut cases
                 };
-                *list += &case::of_jobs(&timeline, check, id, is_in_block);
-            } else if let Some(case) = Replayed::of(check, row) {
+                *list += &case::of_jobs(&case, &timeline, id, is_in_block);
+            } else {
                 let comparison = Comparison::of(check, row, &case.trace);
                 cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
                 moves.push(Moves::of(
@@ -78,6 +83,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
         [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
         _ => overview::configurations(checks, &ids),
     };
+    let has_steps = !moves.is_empty();
     let moves = serde_json::to_string(&{ moves })?;
     fencepost_memory::reserve(2 * (cases.len() + moves.len()));
     let moves = json_in_html(&{ moves });
@@ -89,7 +95,8 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
             ("opening", &opening),
             ("worlds", &String::from_iter(sections)),
             ("cases", &cases),
-            ("time", &time_glossary(checks)),
+            ("terms", &terms(checks)),
+            ("keys", if has_steps { KEYS } else { "" }),
             ("moves", &moves),
             ("script", &SCRIPT.concat()),
             ("version", env!("CARGO_PKG_VERSION")),
@@ -97,15 +104,25 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     ))
 }
 
-/// The glossary entries for the kinds of time that occur.
-fn time_glossary(checks: &[CheckResult]) -> String {
-    let is_timed = |check: &CheckResult| check.plan.model.program.timing.is_some();
+/// The glossary entries for the kinds of model and of time that occur.
+fn terms(checks: &[CheckResult]) -> String {
+    let (jobs, models): (Vec<_>, Vec<_>) = checks
+        .iter()
+        .map(|check| &check.plan.model)
+        .partition(|model| model.jobs.is_some());
+    let is_timed = |model: &&Model| model.program.timing.is_some();
     let mut html = String::new();
-    if !checks.iter().all(is_timed) {
+    if !jobs.is_empty() {
+        html += include_str!("job_terms.html");
+    }
+    if !models.iter().all(is_timed) {
         html += "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>";
     }
-    if checks.iter().any(is_timed) {
+    if models.iter().any(is_timed) {
         html += "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>";
+    }
+    if !models.is_empty() {
+        html += include_str!("model_terms.html");
     }
     html
 }
@@ -134,7 +151,7 @@ mod tests {
     fn inserted_text_is_not_expanded() {
         assert_eq!(
             TEMPLATE.matches("{{").count(),
-            10,
+            11,
             "the version stands in two places"
         );
         let page = fill(TEMPLATE, &[("title", "{{style}}"), ("style", "x")]);

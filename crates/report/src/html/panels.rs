@@ -5,17 +5,23 @@
 use std::fmt::Write as _;
 
 use fencepost_check::advice::compare::Comparison;
+use fencepost_check::verdict::story::playback;
+use fencepost_check::verdict::verdict_words::TOLERATED;
+use fencepost_job::Translation;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::rounded;
-use fencepost_trace::svg::Drawing;
+use fencepost_trace::svg::recorded::{Kind, Step};
+use fencepost_trace::svg::{Diagram, Drawing};
 
 use super::code;
 use super::figure::{Figure, Steps};
 use super::parts::prose;
+use crate::job::drawing;
+use crate::job::timeline::Timeline;
 
 /// The colours and fonts of all pages.
 pub const BASE_STYLE: &str = include_str!("base.css");
@@ -37,6 +43,8 @@ pub struct Panels<'a> {
     /// The property to which the trace is a counterexample.
     pub violated: Option<CheckId>,
     pub sources: &'a [Source],
+    /// If the model has jobs, their steps are drawn and listed in place of the model's.
+    pub jobs: Option<&'a Translation>,
     pub steps: Steps<'a>,
     pub comparison: Option<&'a Comparison>,
 }
@@ -72,13 +80,18 @@ impl Panels<'_> {
                  <label for=\"{id}.{name}\">{title}</label><div class=\"panel {name}\">{html}</div>"
             );
         }
+        let kind = if self.comparison.is_some_and(|comparison| comparison.is_fix) {
+            " with-fix"
+        } else {
+            ""
+        };
         let title = match self.violated {
             Some(it) if PropertyInfo::of(self.trace.program(), it).has_examples() => "The example",
             Some(_) => "The counterexample",
             None => "The path so far",
         };
         format!(
-            "<div class=\"panels\"><div class=\"own\"><p class=\"title\">{title}</p><div class=\"panel\">{}</div></div>\
+            "<div class=\"panels{kind}\"><div class=\"own\"><p class=\"title\">{title}</p><div class=\"panel\">{}</div></div>\
              <div class=\"tabs\">{tabs}</div></div>\n",
             own.html()
         )
@@ -90,24 +103,59 @@ impl Panels<'_> {
     }
 
     pub(super) fn own(&self, is_compared: bool) -> Figure<'_> {
-        let trace = rounded(self.trace);
-        let drawing = Drawing::new(&trace, self.violated, self.notes);
         let comparison = self.comparison.filter(|_| is_compared);
         let pointer = comparison.and_then(|it| Some((it.original_step?, pointer_label(it))));
-        Figure::new(&drawing, self.id, self.width, Some(&self.steps), pointer)
+        self.with_drawing((self.trace, self.jobs), self.violated, |draw| {
+            Figure::new(draw, self.id, self.width, Some(&self.steps), pointer)
+        })
+    }
+
+    /// Passes on the function that draws a trace, in the user's steps if it is one of these jobs.
+    fn with_drawing<'f>(
+        &self,
+        (trace, jobs): (&Trace, Option<&Translation>),
+        violated: Option<CheckId>,
+        figure: impl FnOnce(&dyn Fn(&str, f64) -> (Option<String>, Diagram)) -> Figure<'f>,
+    ) -> Figure<'f> {
+        let Some(jobs) = jobs else {
+            let trace = rounded(trace);
+            let drawing = Drawing::new(&trace, violated, self.notes);
+            return figure(&|id, width| (drawing.strip(id, width), drawing.diagram(id, width)));
+        };
+        let harm = violated
+            .map(|check| check.id(trace.program()))
+            .and_then(|id| {
+                let words = Timeline::of_path(jobs, trace, id.name())?
+                    .story
+                    .finding
+                    .words;
+                Some(if self.notes.contains(&id) {
+                    Step::new(Kind::Plain, format!("{TOLERATED}: {words}"))
+                } else {
+                    Step::new(Kind::Violation, words.to_owned())
+                })
+            });
+        let playback = playback(jobs, trace);
+        figure(&|_, width| (None, drawing::diagram(&playback, harm.as_ref(), width)))
     }
 
     pub fn code(&self) -> String {
+        if let Some(jobs) = self.jobs {
+            return code::of_jobs(&jobs.design.jobs);
+        }
         let listing = CodeListing::of(self.trace, self.violated, self.sources);
         code::html(&listing, &self.steps)
     }
 
     fn compared(&self, comparison: &Comparison) -> Tab {
         let name = format!("{}.compared", self.id);
-        let trace = rounded(&comparison.trace);
-        let drawing = Drawing::new(&trace, None, self.notes);
         let pointer = comparison.step.map(|it| (it, pointer_label(comparison)));
-        let figure = Figure::new(&drawing, &name, self.width, None, pointer)
+        let figure = self
+            .with_drawing(
+                (&comparison.trace, comparison.jobs.as_deref()),
+                None,
+                |draw| Figure::new(draw, &name, self.width, None, pointer),
+            )
             .with_label("Timeline of the replay");
         let kind = if comparison.is_fix { "the fix, " } else { "" };
         Tab {

@@ -6,13 +6,11 @@ use fencepost_semantics::property::PropertyId;
 use crate::closing::harm;
 use crate::output::colour::Tone;
 
-/// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock,
-/// and so is tolerated harm to the data.
+/// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock.
 pub fn notes(check: &CheckResult) -> Vec<PropertyId> {
     let is_harmless = |id| harm::found(check).all(|it| it.0 != id);
     let is_note = |row: &&PropertyResult| match row.status {
-        Status::Note => true,
-        Status::Finding => is_harmless(row.id),
+        Status::Note | Status::Finding => true,
         Status::Good | Status::Unknown => {
             row.model().is_note(row.id) && !row.is_defect() && is_harmless(row.id)
         }

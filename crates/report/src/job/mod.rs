@@ -2,6 +2,7 @@
 
 mod advice;
 pub(crate) mod closing;
+pub(crate) mod drawing;
 mod fix;
 pub(crate) mod json;
 mod lines;

@@ -15,7 +15,7 @@ use crate::tables::property_table;
 /// The lines of a report without `--verbose`, in a pipe. Commands and steps that do not bear on the harm are left out to keep it.
 const USUAL_LINES: usize = 40;
 
-/// Only beyond this many are other steps and words left out.
+/// Only beyond this many are words of the closing block left out.
 const MAX_LINES: usize = 52;
 
 /// The closing block is cut if it leaves the timeline fewer lines.
@@ -49,17 +49,17 @@ pub(crate) fn report(
             .map(|table| table.text())
             .unwrap_or_default()
     };
-    let timeline = |timeline: Timeline, [height, limit]: [usize; 2]| {
+    let timeline = |timeline: Timeline, height: usize| {
         format!(
             "{}\n{}\n",
             options.paint().bad(&ruled(&timeline.title())),
-            timeline.text(width(), height, limit)
+            timeline.text(width(), height)
         )
     };
     if verbose {
         let timelines = check.rows().filter_map(Timeline::of).map(|own| {
             let cause = wrapped(&own.story.cause(), "", "");
-            timeline(own, [usize::MAX; 2]) + &cause + "\n\n"
+            timeline(own, usize::MAX) + &cause + "\n\n"
         });
         let properties = property_table::render(check, options.paint(), false);
         return Parts {
@@ -79,8 +79,7 @@ pub(crate) fn report(
     let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
     let taken = height(&|| opening() + &closing()) + for_lock;
     // A narrow terminal gets the same steps in more rows.
-    let rows = [USUAL_LINES, MAX_LINES]
-        .map(|lines| lines.saturating_sub(taken + 2) * WIDTH.div_ceil(width()));
+    let rows = USUAL_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
     let first = check.job_failures().first().copied().and_then(Timeline::of);
     let middle = first.map(|own| timeline(own, rows)).unwrap_or_default();
     let ending = Block {

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 
 use fencepost_check::PropertyResult;
-use fencepost_check::verdict::story::{story, transition};
+use fencepost_check::verdict::story::story;
 use fencepost_document::wording::counted;
 use fencepost_job::{Harm, Line, LineKind, Story, Translation, worker_name};
-use fencepost_trace::escape::markup;
+use fencepost_trace::Trace;
 use fencepost_trace::svg::recorded::{Kind, Step};
-use fencepost_trace::{Trace, capital};
 
-use crate::html::parts::{cell, table};
+use super::drawing;
 
 /// Cells are never wrapped to less than this.
 const NARROWEST: usize = 12;
@@ -93,24 +92,16 @@ impl Timeline {
         Vec::from_iter(cells).join(", ")
     }
 
-    /// Beyond `height` rows, it leaves out the steps that do not bear on the harm. Beyond `limit`, the earliest too.
-    pub(crate) fn text(&self, width: usize, height: usize, limit: usize) -> String {
+    /// Beyond `height` rows, it leaves out the steps that do not bear on the harm. The cause needs all others.
+    pub(crate) fn text(&self, width: usize, height: usize) -> String {
         let all = Vec::from_iter(&self.story.lines);
         let relevant = Vec::from_iter(self.story.lines.iter().filter(|line| line.is_relevant));
-        let mut text = self.draw(&all, width);
-        let mut room = height;
-        for start in 0..relevant.len() {
-            let left_out = all.len() - relevant.len() + start;
-            if text.lines().count() > room && left_out > 0 {
-                let (steps, more) = (
-                    self.draw(&relevant[start..], width),
-                    counted(left_out, "more step"),
-                );
-                text = format!("{steps}(--verbose shows {more})\n");
-            }
-            room = limit;
+        let text = self.draw(&all, width);
+        if text.lines().count() <= height || relevant.len() == all.len() {
+            return text;
         }
-        text
+        let more = counted(all.len() - relevant.len(), "more step");
+        format!("{}(--verbose shows {more})\n", self.draw(&relevant, width))
     }
 
     fn draw(&self, lines: &[&Line], width: usize) -> String {
@@ -143,41 +134,10 @@ impl Timeline {
         }
     }
 
-    pub fn html(&self) -> String {
-        let grid = self.grid(&Vec::from_iter(&self.story.lines), false);
-        let rows = grid[1..].iter().zip(&self.story.lines).map(|(row, line)| {
-            let class = if line.kind == LineKind::Fault {
-                "fault"
-            } else {
-                ""
-            };
-            format!(
-                "<tr>{}</tr>",
-                String::from_iter(row.iter().map(|text| cell(text, class)))
-            )
-        });
-        // The style sheet cannot take the apostrophe of "A's record".
-        let headings = Vec::from_iter(grid[0].iter().map(|heading| heading.replace('\'', "’")));
-        format!(
-            "{}<p><strong class=\"mark violation\">{}</strong></p>",
-            table(
-                &Vec::from_iter(headings.iter().map(String::as_str)),
-                &Vec::from_iter(rows)
-            ),
-            markup(&capital(self.story.finding.words))
-        )
-    }
-
     /// The rows of a sequence diagram.
     pub(crate) fn steps(&self) -> Vec<Step> {
         let of_line = |line: &Line| {
-            let kind = match line.kind {
-                LineKind::Plain => Kind::Plain,
-                LineKind::Lock => Kind::Hold,
-                LineKind::Unlock => Kind::Drop,
-                LineKind::Refused => Kind::Refused,
-                LineKind::Fault => Kind::Fault,
-            };
+            let kind = drawing::kind(line.kind);
             let effects = Some(self.effects(line)).filter(|text| !text.is_empty());
             let effects = effects.map(|text| format!(" ({text})")).unwrap_or_default();
             let mut step = Step::new(kind, format!("{}{effects}", line.text));
@@ -190,11 +150,6 @@ impl Timeline {
         let harm = Step::new(Kind::Violation, self.story.finding.words.to_owned());
         self.story.lines.iter().map(of_line).chain([harm]).collect()
     }
-}
-
-/// One step of a trace in the user's words, if the model has jobs.
-pub fn describe(jobs: Option<&Translation>, trace: &Trace, position: usize) -> Option<String> {
-    jobs?.describe(&transition(trace, position)?)
 }
 
 /// The sentence for a violated property. That of jobs names the step or the row.

@@ -15,6 +15,8 @@ pub struct Suite {
     pub time: Duration,
     /// Its cases, in order.
     pub cases: Vec<Case>,
+    /// What belongs to no single case, such as a table of faults.
+    pub output: Option<String>,
 }
 
 /// One test case. CI systems identify it by its class and name.
@@ -65,6 +67,9 @@ pub fn xml(suites: &[Suite]) -> Result<String, SerializeError> {
     for suite in suites {
         let mut written = TestSuite::new(clean(&suite.name));
         written.set_time(suite.time);
+        if let Some(output) = &suite.output {
+            written.set_system_out(clean_lines(output));
+        }
         for case in &suite.cases {
             let identity = (clean(&case.class), clean(&case.name));
             let count = counts.entry(identity).or_default();

@@ -21,6 +21,9 @@ pub(crate) struct Assumptions {
     /// Whether some verdicts are about other numbers of clients.
     #[serde(skip)]
     clients_vary: bool,
+    /// Whether the clients are the workers of jobs.
+    #[serde(skip)]
+    has_workers: bool,
     pace: String,
     message_delays: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -46,6 +49,12 @@ impl Assumptions {
         if let Some(translation) = &check.plan.model.jobs {
             let design = &translation.design;
             (all.clients, all.pace) = (design.workers, "steps at any pace".to_owned());
+            all.message_delays = if design.faults.contains(&fencepost_job::Fault::LateRequest) {
+                "a request can be late for any time"
+            } else {
+                "no request is late"
+            }
+            .to_owned();
             (all.rules, all.faults_off) = (jobs::rules(design), jobs::faults_off(design));
         }
         all
@@ -62,6 +71,7 @@ impl Assumptions {
         Assumptions {
             clients: program.clients.len(),
             clients_vary: false,
+            has_workers: model.jobs.is_some(),
             pace: paces(program),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
@@ -125,7 +135,10 @@ impl fmt::Display for Assumptions {
         if self.clients == 0 {
             f.write_str("no clients")?;
         } else {
-            f.write_str(&counted(self.clients, "client"))?;
+            f.write_str(&counted(
+                self.clients,
+                if self.has_workers { "worker" } else { "client" },
+            ))?;
             if self.clients_vary {
                 f.write_str(" unless a verdict says otherwise")?;
             }
@@ -143,6 +156,9 @@ impl fmt::Display for Assumptions {
         }
         if !self.faults_off.is_empty() {
             write!(f, "; faults off: {}", self.faults_off.join(", "))?;
+        }
+        if self.has_workers {
+            return Ok(());
         }
         write!(f, "; fairness: {}", self.fairness)
     }

@@ -175,6 +175,43 @@ fn both_pages_call_tolerated_harm_tolerated() {
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
+fn a_job_is_shown_in_its_steps_beside_its_fix() {
+    let job = "on schedule: lock; skip if done; call mail; mark done; unlock";
+    let mut explore = std::process::Command::new(crate::BINARY);
+    explore.args([
+        "explore",
+        "--job",
+        job,
+        "--verbose",
+        "--addr",
+        "127.0.0.1:0",
+    ]);
+    let (server, chrome) = (Server::launch(explore), Chrome::start());
+    for (width, height) in [(390, 844), (1366, 768)] {
+        chrome.resize(width, height);
+        let link = format!("http://{}/stateright/path/duplicate-effect", server.addr);
+        chrome.visit(&link, IS_LOADED);
+        chrome.picture(&format!("job-{width}"));
+        assert!(text(&chrome, ".font-small").contains("mail: sent 2 times"));
+        assert!(text(&chrome, ".compared").contains("call mail with key"));
+        let entries = chrome.text("history.length");
+        (0..2).for_each(|_| step_back(&chrome));
+        chrome.picture(&format!("job-stepping-{width}"));
+        assert_eq!(chrome.text("history.length"), entries);
+        assert!(is_in_view(&chrome, ROW), "{width}");
+        let shown = chrome.text("document.body.innerText");
+        for generated in ["call-mail", "next[", "only server"] {
+            assert!(!shown.contains(generated), "{width}: {shown}");
+        }
+    }
+    chrome.click_on(
+        "[...document.links].find(link => link.text === 'Open the fix' && link.checkVisibility())",
+    );
+    chrome.wait_for("document.body?.innerText.includes('PASSED')");
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
 fn the_second_search_can_be_paused_and_continued() {
     let (_server, chrome) = open("etcd-mutex --variant defaults", "stale-overwrite");
     let button = select(".main-flex-left button");

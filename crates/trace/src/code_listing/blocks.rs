@@ -54,7 +54,7 @@ fn split_off_procedures(block: &mut CodeBlock, source: &Source) -> Option<CodeBl
     let is_appended = |start: usize| !source.place(&(start..start)).span().is_empty();
     let first = lines_with_offsets(source).position(|(start, _)| is_appended(start))?;
     let mut lines = block.lines.split_off(first);
-    let file = format!("built in, and called on line {}", lines[0].number);
+    let file = "built in".to_owned();
     for (number, line) in (1..).zip(&mut lines) {
         line.number = number;
     }

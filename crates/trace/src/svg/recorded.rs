@@ -12,6 +12,7 @@ use crate::timeline::cell::TextStyle;
 
 /// Real requests are longer than those of a model.
 const COLUMNS: usize = 72;
+const FEWEST_COLUMNS: usize = 20;
 
 /// One row of a diagram.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +23,8 @@ pub struct Step {
     pub client: Option<String>,
     /// The server at the other end of a message.
     pub server: Option<String>,
+    /// The other servers that it reaches in the same step.
+    pub further_servers: Vec<String>,
     /// What is drawn.
     pub kind: Kind,
     /// Whether it ends its client's bar, as [`Kind::Drop`] does, whatever its kind.
@@ -86,7 +89,21 @@ struct Scene<'a> {
 /// Draws the steps in their order, with a lane for each client and server that they name.
 #[must_use]
 pub fn diagram(steps: &[Step]) -> Diagram {
-    let scene = Scene::new(steps);
+    let servers = distinct(
+        steps
+            .iter()
+            .flat_map(|step| step.server.iter().chain(&step.further_servers)),
+    );
+    draw(&Scene::new(steps, servers, f64::INFINITY))
+}
+
+/// Likewise, with these servers in this order, and this many pixels wide if the lanes allow.
+#[must_use]
+pub fn diagram_within(steps: &[Step], servers: &[String], width: f64) -> Diagram {
+    draw(&Scene::new(steps, Vec::from_iter(servers), width))
+}
+
+fn draw(scene: &Scene<'_>) -> Diagram {
     Diagram {
         svg: scene.paint(),
         header: scene.lanes.header(scene.width),
@@ -101,9 +118,8 @@ fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> Vec<&'a String> {
 }
 
 impl<'a> Scene<'a> {
-    fn new(steps: &'a [Step]) -> Scene<'a> {
+    fn new(steps: &'a [Step], servers: Vec<&'a String>, width: f64) -> Scene<'a> {
         let clients = distinct(steps.iter().flat_map(|it| &it.client));
-        let servers = distinct(steps.iter().flat_map(|it| &it.server));
         // An actor only selects the colour here.
         let owners = clients.iter().zip((0..=u8::MAX).cycle().map(Actor::Client));
         let owners = owners.chain(servers.iter().map(|it| (it, Actor::Server(0, 0))));
@@ -112,13 +128,17 @@ impl<'a> Scene<'a> {
             owners.map(|(name, actor)| (name.to_string(), actor)),
             MARGIN + times.fold(0.0, f64::max),
         );
+        let width_with = |columns| lanes.right + length(columns) * CHARACTER + 2.0 * MARGIN;
+        let columns = (FEWEST_COLUMNS..=COLUMNS)
+            .rfind(|columns| width_with(*columns) <= width)
+            .unwrap_or(FEWEST_COLUMNS);
         let mut bottom = lanes.header_height;
         let bands = steps
             .iter()
-            .map(|it| Band::stacked(&mut bottom, &[it.paragraph()], COLUMNS));
+            .map(|it| Band::stacked(&mut bottom, &[it.paragraph()], columns));
         Scene {
             bands: bands.collect(),
-            width: lanes.right + length(COLUMNS) * CHARACTER + 2.0 * MARGIN,
+            width: width_with(columns),
             steps,
             clients,
             servers,
@@ -166,11 +186,8 @@ impl<'a> Scene<'a> {
             let range = (y, end.map_or(self.bottom, |it| it.1.marks()));
             canvas.bar(lane.x + 11.0, range, Condition::Holder(id, 0));
         }
-        if let Some(server) = self
-            .servers
-            .iter()
-            .position(|it| Some(*it) == step.server.as_ref())
-        {
+        let servers = step.server.iter().chain(&step.further_servers);
+        for server in servers.filter_map(|name| self.servers.iter().position(|own| *own == name)) {
             let server = &self.lanes.all[self.clients.len() + server];
             let mut arrow = |from, to, is_reply| {
                 canvas.arrow(

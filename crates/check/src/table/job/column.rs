@@ -199,11 +199,12 @@ impl Column<'_, '_> {
     }
 }
 
-fn plan(base: &CheckPlan, design: &Design) -> Option<CheckPlan> {
+/// `None` if the user's keys forbid the design.
+pub(crate) fn plan(base: &CheckPlan, design: &Design) -> Option<CheckPlan> {
     let settings = jobs::options(design).map(|option| option.argument());
     match base.with_settings(base.file.as_deref()?, &settings) {
         Ok(plan) => Some(plan),
-        // The user's keys can forbid an edit. But lines that are accepted must have a valid translation.
+        // Lines that are accepted must have a valid translation.
         Err(error) if !error.origin().is_some_and(origin::is_expansion) => None,
         Err(error) => panic!(
             "the model of {settings:?} does not load: {}",
