@@ -414,7 +414,7 @@ fn junit_has_the_table_of_faults() {
     shows(
         &check(OUTBOX, "--format junit"),
         1,
-        &["<system-out>", "No fault"],
+        &["<system-out>", "The lock holds"],
     );
 }
 

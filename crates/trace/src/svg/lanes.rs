@@ -161,10 +161,15 @@ impl Lanes {
         clients.chain(services).collect()
     }
 
-    /// One lane without bars for each name.
-    pub(super) fn named(owners: impl Iterator<Item = (String, Actor)>, left: f64) -> Lanes {
-        let lane = |actor| Lane::new(vec![actor], Vec::new());
-        Lanes::placed(owners.map(|it| (it.0, vec![lane(it.1)])).collect(), left)
+    /// One lane without bars for each name. They are compact if they would reach beyond `right`.
+    pub(super) fn named(owners: impl Iterator<Item = (String, Actor)>, left: f64, right: f64) -> Lanes {
+        let lane = |(name, actor)| (name, vec![Lane::new(vec![actor], Vec::new())]);
+        let owners = Owners::from_iter(owners.map(lane));
+        let lanes = Lanes::placed(owners.clone(), left);
+        if lanes.right > right {
+            return Lanes::compact(owners, left, right - left);
+        }
+        lanes
     }
 
     /// The lanes take this much `room`, unless their marks and bars need more.

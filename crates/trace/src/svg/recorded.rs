@@ -12,7 +12,7 @@ use crate::timeline::cell::TextStyle;
 
 /// Real requests are longer than those of a model.
 const COLUMNS: usize = 72;
-const FEWEST_COLUMNS: usize = 20;
+const FEWEST_COLUMNS: usize = 24;
 
 /// One row of a diagram.
 #[derive(Clone, Debug, Default)]
@@ -127,6 +127,7 @@ impl<'a> Scene<'a> {
         let lanes = Lanes::named(
             owners.map(|(name, actor)| (name.to_string(), actor)),
             MARGIN + times.fold(0.0, f64::max),
+            width - length(FEWEST_COLUMNS) * CHARACTER - 2.0 * MARGIN,
         );
         let width_with = |columns| lanes.right + length(columns) * CHARACTER + 2.0 * MARGIN;
         let columns = (FEWEST_COLUMNS..=COLUMNS)
