@@ -294,8 +294,11 @@ impl ModelFile {
             Some(it) => format!("or pass `--variant {}`, which has real durations", it.name),
             None => "or pass `--set time.step=10ms`".to_owned(),
         };
+        let of_storage = (needs_step(&errors) && self.is_valid_with_storage(overrides))
+            .then_some("or pass `--storage sql` or `--job`, without a variant, to check the client as it ships");
         let attributed = errors.iter().cloned().map(|error| {
-            let help = error.suggests(NEEDS_STEP).then_some(flag.as_str());
+            let ways = [flag.as_str()].into_iter().chain(of_storage);
+            let help = Vec::from_iter(ways.filter(|_| error.suggests(NEEDS_STEP)));
             // An error in jobs has its place in the option already.
             match cause.filter(|_| !self.has_jobs()) {
                 Some(change) => error.because_of(&overrides[change].entry().node.place),
@@ -304,6 +307,13 @@ impl ModelFile {
             .help(help)
         });
         attributed.collect()
+    }
+
+    /// Whether the overrides fit the client as it ships, which `--storage` and `--job` check.
+    fn is_valid_with_storage(&self, overrides: &[Override]) -> bool {
+        let storage = Override::new(STORAGE, storage::Storage::Sql.name());
+        self.changed(None, &[&[storage], overrides].concat())
+            .is_ok_and(|document| self.builder.model(&document).is_ok())
     }
 
     /// The program of a schedule: the model first, then what the schedule sets, then the overrides in
