@@ -18,5 +18,8 @@ export function element(tag, properties, ...children) {
   return made;
 }
 
+/** @param {(Node | string)[]} content */
+export const notify = (...content) => byId("notice").replaceChildren(...content);
+
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));

@@ -1,10 +1,13 @@
 // The fragment of a link: `1.`, then an `Input` as JSON, compressed with zlib and written in base64url.
 // The checksum of zlib detects damage. .github/run_links.py writes such links too.
+// For a job of the manual, it writes `run=` and the command, in percent-encoding.
 
-/** @import { Input } from "./protocol.mjs" */
+/** @import { Catalogue, Input } from "./protocol.mjs" */
+import { parseCommand } from "./command.mjs";
 import { isInput } from "./protocol.mjs";
 
 const FORMAT = 1;
+const COMMAND = "run=";
 const MAX_FRAGMENT_CHARS = 32 << 10;
 const MAX_JSON_BYTES = 256 << 10;
 
@@ -32,11 +35,19 @@ export async function encode(input) {
 /**
  * Rejects with a message for the user.
  * @param {string} fragment
+ * @param {Catalogue} catalogue
  * @returns {Promise<Input>}
  */
-export async function decode(fragment) {
+export async function decode(fragment, catalogue) {
   // This also bounds the decompression, to about 25 MB.
   if (fragment.length > MAX_FRAGMENT_CHARS) throw new Error(TOO_LARGE);
+  if (fragment.startsWith(COMMAND)) {
+    try {
+      return parseCommand(decodeURIComponent(fragment.slice(COMMAND.length)), catalogue);
+    } catch (cause) {
+      throw new Error(DAMAGED, { cause });
+    }
+  }
   const [, format, base64 = ""] = fragment.match(/^([1-9]\d?)\.(.*)$/) ?? [];
   if (Number(format) > FORMAT) {
     throw new Error(`This link has format ${format}, and this playground reads format ${FORMAT}. Open it in a newer release.`);

@@ -1,258 +1,219 @@
-// Holds the current input, and connects the editor, the controls, the storage and the result.
+// Turns the user's actions into changes of the session, and into checks.
 
-/** @import { Input, Model } from "./protocol.mjs" */
-import { call } from "./checker.mjs";
-import { JOBS, RULE, STORAGE, nameOf, showJobs, showModels, showReplaced, showSettings, showStorages, showVariants, typedJobs } from "./controls.mjs";
-import { byId, element, messageOf } from "./dom.mjs";
-import * as dropped from "./dropped.mjs";
-import { createEditor } from "./editor.mjs";
-import { decode, encode } from "./link.mjs";
+/** @import { Input } from "./protocol.mjs" */
+/** @import { Subject } from "./subjects.mjs" */
+import { catalogue } from "./catalogue.mjs";
+import { isCommand, parseCommand } from "./command.mjs";
+import { byId, messageOf, notify } from "./dom.mjs";
+import { decode } from "./link.mjs";
+import { nameOf } from "./menus.mjs";
 import * as result from "./result.mjs";
-import { drafts, remember, replaceDraft, restored } from "./storage.mjs";
+import * as session from "./session.mjs";
+import { LISTS, typedNames } from "./settings.mjs";
+import { download, downloadJobs, share } from "./sharing.mjs";
+import { drafts } from "./storage.mjs";
+import { JOBS, RULE, STORAGE, inputOf, jobsText, jobsValue, settingOf } from "./subjects.mjs";
+import { createView } from "./view.mjs";
 
 const TYPING_PAUSE_MS = 300;
 
-/** @param {(Node | string)[]} content */
-const notify = (...content) => byId("notice").replaceChildren(...content);
+/** Counts the checks that were asked for, so that one which waits for the model gives way to a later one. */
+let requests = 0;
 
-const catalogue = await call("catalogue", []).catch((error) => {
-  notify(`The checker did not load (${messageOf(error)}). Reload the page in a current browser.`);
-  byId("running").hidden = true;
-  throw error;
+const view = createView({
+  onModelEdit(text, isReplaced) {
+    const isAnotherModel = isReplaced && nameOf(text) !== nameOf(session.input().text);
+    change(() => (isAnotherModel ? session.replace(inputOf(text), true) : session.edit({ text })));
+    void view.describe(TYPING_PAUSE_MS);
+  },
+  onJobEdit(text) {
+    edit(withSetting(JOBS, jobsValue(text)));
+    void view.describe(TYPING_PAUSE_MS);
+  },
+  onJobPaste: (text) => isCommand(text) && takeCommand(text),
+  onVariantGone: () => edit({ variant: null }),
 });
-const { models, starter, idealLock, keywords } = catalogue;
-
-/** @type {Input} */
-const FIRST = { text: models[0].text, variant: "unfenced", set: [], property: [], accept: [], tryFaults: false };
-/** @type {Model} */
-const NO_MODEL = { variants: [], settings: [], storages: [], takesJobs: false, rules: [] };
-
-let input = FIRST;
-/** Of the last text without errors. */
-let model = NO_MODEL;
-/** Likewise, without the variant and the storage. */
-let written = NO_MODEL;
-let fileName = "model.toml";
-let isUnsaved = false;
-let describing = new AbortController();
-
-const editor = createEditor(keywords, (text, isReplaced) => {
-  const isAnotherModel = isReplaced && nameOf(text) !== nameOf(input.text);
-  change(isAnotherModel ? { ...FIRST, text, variant: null } : { text });
-  void describe(TYPING_PAUSE_MS);
-});
-
-const isBuiltIn = (text = input.text) => text === starter || text === idealLock || models.some((it) => it.text === text);
-
-function showControls() {
-  showModels(catalogue, drafts(), input.text);
-  showVariants(model, input, isBuiltIn());
-  showStorages(model, input);
-  showJobs(input);
-  showSettings(model, input);
-  showReplaced(written, model, input);
-}
 
 /**
- * Changes the input, and saves it at once.
- * @param {Partial<Input>} changes
+ * Every change of the session goes through here, except that of a link.
+ * @param {() => void} action
  */
-function change(changes) {
-  const before = input;
-  input = { ...input, ...changes };
-  dropped.compare(before, input);
-  const isEdited = input.text !== before.text;
+function change(action) {
+  const before = session.input();
+  action();
   // Otherwise a reload would open the link again.
-  if (location.hash && JSON.stringify(input) !== JSON.stringify(before)) forgetLink();
-  try {
-    remember(input);
-    if (isEdited || isUnsaved || drafts().some((it) => it.input.text === input.text)) {
-      replaceDraft(before.text, isBuiltIn() ? null : { input, time: Date.now() });
-    }
-    isUnsaved = false;
-  } catch {
-    isUnsaved ||= isEdited;
-    if (isUnsaved) notify("This browser's storage is full or disabled, so your edits are not saved. Download the model to keep them.");
-  }
-  result.compareWith(input);
-}
-
-function forgetLink() {
-  history.replaceState(null, "", location.pathname);
-  notify();
-}
-
-/** Updates the errors and the controls. Returns false if a later call has taken over. */
-async function describe(delay = 0) {
-  describing.abort();
-  const { signal } = (describing = new AbortController());
-  await new Promise((resolve) => setTimeout(resolve, delay));
-  try {
-    signal.throwIfAborted();
-    const plain = await call("describe", [{ ...input, variant: null, set: [] }], signal);
-    // A lock runs a job with the same values as it has with a storage.
-    const storage = new Map(input.set).has(JOBS) && plain.model?.storages[0];
-    const description = await call("describe", [storage ? { ...input, set: [[STORAGE, storage]] } : input], signal);
-    const hasVariant = () => model.variants.some((it) => it.name === input.variant);
-    const hadVariant = hasVariant();
-    [fileName, model, written] = [description.fileName, description.model ?? model, plain.model ?? written];
-    if (hadVariant && !hasVariant()) change({ variant: null });
-    editor.showErrors(description.errors);
-  } catch (error) {
-    if (signal.aborted) return false;
-    editor.showErrors([]);
-    notify(`The checker crashed while it read the model (${messageOf(error)}).`);
-  }
-  showControls();
-  return true;
-}
-
-/** @param {Partial<Input>} changes */
-function check(changes = {}) {
-  change(changes);
-  showControls();
-  void result.check(input, Number(byId("seconds").value), (fixed) => {
-    byId("state").focus(); // The button is about to be hidden.
-    check(fixed);
-    void describe();
-  });
-}
-
-/**
- * @param {Input} opened
- * @param {"check" | "check the first variant" | "wait"} next
- */
-async function open(opened, next) {
-  if (isUnsaved && !confirm("Your edits are not saved. Replace them?")) return showControls();
-  const [storage, jobs] = [byId("storage").value, typedJobs()];
-  dropped.compare(input, opened);
-  [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text, isBuiltIn(opened.text)) }, NO_MODEL, false];
-  byId("about").textContent = "";
-  if (next === "check") check();
-  else change({});
-  if (!(await describe()) || next !== "check the first variant") return;
-  if (!jobs || !model.takesJobs) return chooseStorage(model.storages.includes(storage) ? storage : "");
-  check({ set: [...new Map(input.set).set(JOBS, jobs)] });
-  void describe();
-}
-
-/**
- * Checks the client as it ships, or without a storage the first variant.
- * @param {string} storage
- */
-function chooseStorage(storage) {
-  if (!storage) return chooseVariant(model.variants[0]?.name ?? null);
-  const kept = input.set.filter(([key]) => ![STORAGE, RULE, JOBS].includes(key));
-  check({ variant: null, set: [[STORAGE, storage], ...kept], tryFaults: false });
-  void describe();
-}
-
-/**
- * Clears the settings, which would hide those of the variant.
- * @param {string | null} variant
- */
-function chooseVariant(variant) {
-  check({ ...FIRST, text: input.text, variant });
-  void describe();
-}
-
-/** Returns whether the address has a valid link. */
-async function openLink() {
-  try {
-    const linked = await decode(location.hash.slice(1));
+  if (location.hash && session.input() !== before) {
+    history.replaceState(null, "", location.pathname);
     notify();
-    void open(linked, "check");
-    return true;
-  } catch (error) {
-    result.clear();
-    notify(messageOf(error));
-    return false;
   }
+  if (session.isUnsaved) notify("This browser's storage is full or disabled, so your edits are not saved. Share or download them to keep them.");
+  result.compareWith(session.other() ? null : session.input());
+  view.showNotes();
 }
+
+/** @type {(changes: Partial<Input>) => void} */
+const edit = (changes) => change(() => session.edit(changes));
 
 /**
  * An empty value restores the model's own.
  * @param {string} key
  * @param {string} value
+ * @returns {Partial<Input>}
  */
-function set(key, value) {
-  change({ set: [...new Map(input.set).set(key, value)].filter((it) => it[1].trim()) });
-  dropped.dismiss([key]);
-  showReplaced(written, model, input);
+const withSetting = (key, value) => ({ set: [...new Map(session.input().set).set(key, value)].filter((setting) => setting[1].trim()) });
+
+/** Checks the input as it is shown. */
+function check() {
+  requests += 1;
+  takeOtherSetting();
+  view.show();
+  void result.check(session.input(), Number(byId("seconds").value), (fixed) => {
+    byId("state").focus(); // The button is about to be hidden.
+    apply(() => session.replace(fixed, fixed.text !== session.input().text));
+  });
 }
 
-/** Moves the text of `--set` to a field of its own. Returns false, with a message, if it is no setting. */
-function takeOtherSetting() {
-  const [, key, value] = byId("other").value.match(/^([^=]+)=(.*\S.*)$/) ?? [];
-  if (key) {
-    byId("other").value = "";
-    set(key.trim(), value.trim());
-    showControls();
+/**
+ * Checks the input once its model has been read.
+ * @param {() => Partial<Input>} complete The changes that depend on the model.
+ */
+async function readAndCheck(complete) {
+  const own = ++requests;
+  result.prepare();
+  view.show();
+  await view.describe();
+  if (own !== requests) return;
+  edit(complete());
+  check();
+}
+
+/**
+ * Changes the session, and checks the new input.
+ * @param {() => void} action
+ * @param {() => Partial<Input>} [complete] As for `readAndCheck`.
+ */
+function apply(action, complete) {
+  const [subject, { text }] = [session.subject(), session.input()];
+  change(action);
+  if (subject !== session.subject() || text !== session.input().text) view.forgetModel();
+  if (complete) return void readAndCheck(complete);
+  check();
+  void view.describe();
+}
+
+/**
+ * Returns false, with a message, if the playground cannot make the command's check.
+ * @param {string} command
+ */
+function takeCommand(command) {
+  try {
+    const parsed = parseCommand(command, catalogue, session.input());
+    notify();
+    apply(() => session.replace(parsed));
+    return true;
+  } catch (error) {
+    notify(`This command was not applied: ${messageOf(error)}.`);
+    return false;
   }
-  return /** @type {HTMLInputElement} */ (byId("other")).reportValidity();
+}
+
+/** Moves the text of `--set` to a field of its own, if it is a setting. */
+function takeOtherSetting() {
+  const [, key, value] = session.other().match(/^\s*([^=]*[^=\s])\s*=\s*(.*\S)\s*$/) ?? [];
+  if (!key) return;
+  change(() => {
+    const changes = withSetting(key, value);
+    session.editOther("");
+    if (settingOf(session.input(), key)) session.replace({ ...session.input(), ...changes });
+    else session.edit(changes);
+  });
+  view.show();
+}
+
+/** Takes what is typed but not yet part of the input. Returns false, with a message, if some of it is left. */
+function takeTyped() {
+  takeOtherSetting();
+  if (session.other()) {
+    byId("settings").toggleAttribute("open", true);
+    return /** @type {HTMLInputElement} */ (byId("other")).reportValidity();
+  }
+  const jobs = session.subject() === "job" ? jobsText(session.input()) : "";
+  return !isCommand(jobs) || takeCommand(jobs);
 }
 
 /** @param {boolean} tryFaults */
-async function submit(tryFaults) {
-  if (!takeOtherSetting()) return;
-  result.prepare();
+function submit(tryFaults) {
+  if (!takeTyped()) return;
+  // The last edit may have removed the variant.
+  void readAndCheck(() => ({ tryFaults }));
   byId("result").scrollIntoView({ block: "nearest" });
-  await describe(); // The last edit may have removed the variant.
-  if (typedJobs() && !model.takesJobs) await open({ ...FIRST, text: idealLock, variant: null, set: [[JOBS, typedJobs()]] }, "check");
-  else check({ tryFaults });
 }
 
+/** Returns whether the address has a valid link. */
+async function openLink() {
+  try {
+    session.open(await decode(location.hash.slice(1), catalogue));
+  } catch (error) {
+    requests += 1;
+    result.clear();
+    notify(messageOf(error));
+    return false;
+  }
+  notify();
+  view.forgetModel();
+  check();
+  void view.describe();
+  return true;
+}
+
+byId("subjects").onchange = ({ target }) => apply(() => session.choose(/** @type {Subject} */ (/** @type {HTMLInputElement} */ (target).value)));
 byId("model").onchange = () => {
   const text = byId("model").value;
-  const draft = drafts().find((it) => it.input.text === text);
-  forgetLink();
-  void (draft ? open(draft.input, "check") : open({ ...FIRST, text, variant: null }, "check the first variant"));
+  const draft = drafts().find(({ input }) => input.text === text);
+  if (draft) apply(() => session.replace(draft.input));
+  else apply(() => session.replace(inputOf(text)), () => ({ variant: view.model().variants[0]?.name ?? null }));
 };
-byId("variant").onchange = () => chooseVariant(byId("variant").value || null);
-byId("storage").onchange = () => chooseStorage(byId("storage").value);
-byId("rule").onchange = () => {
-  set(RULE, byId("rule").value);
-  check({ tryFaults: false });
+byId("lock").onchange = () => {
+  const earlier = session.input();
+  const set = earlier.set.filter(([key]) => key === JOBS || key === STORAGE);
+  // The new lock keeps the settings that it has too.
+  apply(() => session.replace({ ...earlier, text: byId("lock").value, variant: null, set, tryFaults: false }), () => {
+    const { settings, rules } = view.model();
+    const shared = earlier.set.filter(([key, value]) => (key === RULE ? rules.includes(value) : settings.some((setting) => setting.key === key)));
+    return { set: [...new Map([...set, ...shared, ...session.input().set])] };
+  });
 };
-byId("jobs").oninput = () => {
-  // A job takes the place of the storage, and a lock runs it as it ships.
-  if (!new Map(input.set).has(JOBS)) change({ variant: null, set: input.set.filter(([key]) => key !== STORAGE && key !== RULE) });
-  set(JOBS, typedJobs());
-  showControls();
-  void describe(TYPING_PAUSE_MS);
+byId("variant").onchange = () => {
+  const [input, variant] = [session.input(), byId("variant").value || null];
+  // The settings of a model would hide those of its variant.
+  apply(() => session.replace({ ...(session.subject() === "model" ? inputOf(input.text) : input), variant }));
 };
-byId("jobs").onkeydown = (event) => {
-  if (event.key !== "Enter" || event.shiftKey || event.ctrlKey || event.metaKey) return;
-  event.preventDefault();
-  void submit(false);
+byId("storage").onchange = () => {
+  const kept = session.input().set.filter(([key]) => key !== STORAGE && key !== RULE);
+  apply(() => session.edit({ set: [[STORAGE, byId("storage").value], ...kept], tryFaults: false }));
 };
+byId("rule").onchange = () => apply(() => session.edit({ ...withSetting(RULE, byId("rule").value), tryFaults: false }));
+for (const [id, step] of /** @type {const} */ ([["undo", -1], ["redo", 1]])) {
+  byId(id).onclick = () => {
+    apply(() => session.move(step));
+    if (byId(id).hidden) byId("check").focus();
+  };
+}
+byId("add-job").onclick = view.addJob;
+
 byId("settings").addEventListener("focusin", ({ target }) => {
   byId("about").textContent = target instanceof HTMLInputElement ? target.title : "";
 });
-byId("fields").oninput = ({ target }) => target instanceof HTMLInputElement && set(target.name, target.value);
-for (const option of ["property", "accept"]) {
-  byId(option).oninput = () => {
-    change({ [option]: byId(option).value.match(/[^\s,]+/g) ?? [] });
-    dropped.dismiss([`--${option}`]);
-  };
-}
-byId("apply-dropped").onclick = () => {
-  byId("state").focus(); // The button is about to be hidden.
-  check(dropped.addedTo(input));
-  dropped.dismiss();
-  void describe();
-};
-byId("dismiss-dropped").onclick = () => {
-  byId("check").focus();
-  dropped.dismiss();
-};
-byId("other").oninput = () => result.compareWith(byId("other").value ? null : input);
+byId("fields").oninput = ({ target }) => target instanceof HTMLInputElement && edit(withSetting(target.name, target.value));
+for (const option of LISTS) byId(option).oninput = () => edit({ [option]: typedNames(option) });
+byId("other").oninput = () => change(() => session.editOther(byId("other").value));
 byId("other").onchange = takeOtherSetting;
+
 byId("edit").onclick = () => byId("source").scrollIntoView();
 byId("check").onclick = () => submit(false);
 byId("check-edits").onclick = () => {
   byId("state").focus({ preventScroll: true });
-  void submit(false);
+  submit(false);
 };
 byId("try-faults").onclick = () => submit(true);
 byId("stop").onclick = () => {
@@ -261,37 +222,32 @@ byId("stop").onclick = () => {
 };
 addEventListener("keydown", ({ key, ctrlKey, metaKey, target }) => {
   const isInField = target instanceof HTMLInputElement && byId("settings").contains(target);
-  if (key === "Enter" && (ctrlKey || metaKey || isInField)) void submit(false);
+  if (key === "Enter" && (ctrlKey || metaKey || isInField)) submit(false);
 });
 
-byId("share").onclick = async () => {
-  if (!takeOtherSetting()) return;
-  try {
-    history.replaceState(null, "", `#${await encode(input)}`);
-  } catch (error) {
-    return notify(messageOf(error));
-  }
-  const field = element("input", { value: location.href, readOnly: true, ariaLabel: "Link" });
-  const isCopied = await navigator.clipboard?.writeText(field.value).then(() => true, () => false);
-  notify(`${isCopied ? "Copied a" : "Copy this"} link with the model and its settings:`, field);
-  field.select();
-};
+byId("share").onclick = () => takeTyped() && share(session.input());
 byId("download").onclick = async () => {
-  await describe();
-  element("a", { download: fileName, href: URL.createObjectURL(new Blob([input.text], { type: "application/toml" })) }).click();
+  if (!takeTyped()) return;
+  if (session.subject() === "job") return downloadJobs(session.input());
+  const { text } = session.input();
+  await view.describe();
+  download(view.fileName(), text);
 };
 byId("discard").onclick = () => {
-  if (!confirm(`Delete your edited ${fileName} from this browser?`)) return;
-  replaceDraft(input.text, null);
+  if (!confirm(`Delete your edited ${view.fileName()} from this browser?`)) return;
   byId("model").focus();
-  forgetLink();
-  void open(FIRST, "check");
+  apply(session.discard);
 };
 
-addEventListener("beforeunload", (event) => isUnsaved && event.preventDefault());
-addEventListener("storage", showControls);
+addEventListener("beforeunload", (event) => session.isUnsaved && event.preventDefault());
+addEventListener("storage", view.show);
 addEventListener("hashchange", () => location.hash && openLink());
-byId("bar").inert = false;
 
-// After a damaged link, the report of another model could be taken for the link's.
-if (!location.hash || !(await openLink())) void open(restored() ?? FIRST, location.hash ? "wait" : "check");
+session.restore();
+if (!location.hash) check();
+// After a damaged link, the report of another input could be taken for the link's, so nothing is checked.
+if (!location.hash || !(await openLink())) {
+  view.show();
+  void view.describe();
+}
+byId("bar").inert = byId("source").inert = false;

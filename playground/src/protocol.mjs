@@ -15,8 +15,8 @@
 /** @typedef {{ from: number, to: number, message: string }} ModelError */
 /** @typedef {{ key: string, value: string, about: string, choices: string[] }} Setting */
 /** @typedef {{ name: string, summary: string | null }} Variant */
-/** @typedef {{ variants: Variant[], settings: Setting[], storages: string[], takesJobs: boolean, rules: string[] }} Model */
-/** @typedef {{ fileName: string, model: Model | null, errors: ModelError[] }} Description */
+/** @typedef {{ variants: Variant[], settings: Setting[], storages: string[], hasJobs: boolean, rules: string[] }} Model */
+/** @typedef {{ fileName: string, model: Model | null, errors: ModelError[], jobErrors: ModelError[] }} Description */
 /** @typedef {{ html: string, text: string, exitCode: number, reachedLimit: boolean, fixed: Input | null } | { error: string }} Reports */
 
 /**
@@ -24,6 +24,7 @@
  * @typedef {object} Calls
  * @property {() => Catalogue} catalogue
  * @property {(input: Input) => Description} describe
+ * @property {(input: Input) => { text: string } | { error: string }} jobFile
  * @property {(input: Input, seconds: number, mebibytes: number) => Reports} check
  */
 

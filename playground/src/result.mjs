@@ -3,6 +3,7 @@
 /** @import { Input, Progress } from "./protocol.mjs" */
 import { call } from "./checker.mjs";
 import { byId, element, messageOf } from "./dom.mjs";
+import { linkManual, markCarets } from "./markup.mjs";
 
 const MEBIBYTES = 1024;
 
@@ -40,7 +41,6 @@ export function prepare() {
 export function compareWith(input) {
   const isOutdated = checked !== "" && checked !== JSON.stringify(input);
   byId("outdated").hidden = !isOutdated;
-  byId("fix").disabled = isOutdated;
 }
 
 /**
@@ -90,7 +90,7 @@ export async function check(input, seconds, applyFix) {
     if (running !== own) return;
     const reason = own.signal.aborted ? messageOf(error) : `The checker crashed, perhaps for lack of memory (${messageOf(error)}).`;
     const result = known.verdicts ? "The verdicts below stand, but fixes and further faults are unknown." : "The result is unknown.";
-    const next = known.command ? `To check on your machine, ${howToRun(known.command)}` : "Download the model, and run `fencepost check` on it.";
+    const next = known.command ? `To check on your machine, ${howToRun(known.command)}` : "Run `fencepost check` on your machine.";
     show({ status: `${reason} ${result} ${next}`, command: known.command, text: known.verdicts });
   } finally {
     clearInterval(ticker);
@@ -110,7 +110,7 @@ const howToRun = (command = "") => (/^fencepost check \S+\.toml\b/.test(command)
 function setBusy(isBusy) {
   byId("result").ariaBusy = String(isBusy);
   byId("running").hidden = !isBusy;
-  byId("stop").disabled = !isBusy || !running;
+  byId("stop").hidden = !isBusy || !running;
 }
 
 /** @param {{ status: string, command?: string, text?: string, fixed?: Input | null }} parts */
@@ -118,7 +118,9 @@ function show({ status, command = "", text = "", fixed }) {
   byId("fix").hidden = !fixed;
   byId("status").textContent = status;
   byId("command").textContent = command;
-  byId("text").textContent = text;
+  byId("text").replaceChildren(...markCarets(text));
+  byId("text").classList.toggle("error", text.startsWith("error"));
+  linkManual(byId("text"));
   byId("view").hidden = byId("report").hidden = byId("undrawn").hidden = true;
 }
 
@@ -139,7 +141,7 @@ function draw(frame, html) {
  */
 function newFrame() {
   const frame = element("iframe", { title: "Report", src: "report.html" });
-  frame.sandbox.add("allow-scripts", "allow-downloads");
+  frame.sandbox.add("allow-scripts", "allow-downloads", "allow-top-navigation-by-user-activation");
   byId("report").replaceChildren(frame);
   return new Promise((resolve) => {
     window.onmessage = ({ source }) => source && source === frame.contentWindow && resolve(source);

@@ -1,10 +1,22 @@
-// Keeps edits in the browser. A tab remembers its input for a reload, and all tabs share the list of drafts.
+// Keeps edits in the browser. A tab remembers its session for a reload, and all tabs share the drafts of models.
 // A draft is identified by its text, so two tabs that edit one draft make two.
 
 /** @import { Input } from "./protocol.mjs" */
+/** @import { Subject } from "./subjects.mjs" */
 import { isInput } from "./protocol.mjs";
+import { SUBJECTS } from "./subjects.mjs";
 
 /** @typedef {{ input: Input, time: number }} Draft */
+
+/**
+ * What a subject keeps.
+ * @typedef {object} Work
+ * @property {Input[]} inputs Those that Undo and Redo lead to.
+ * @property {number} index That of the current input.
+ * @property {string} other The text in the field `--set`.
+ */
+
+/** @typedef {{ subject: Subject } & Record<Subject, Work>} Session */
 
 const CURRENT = "fencepost-input";
 const DRAFTS = "fencepost-drafts";
@@ -28,18 +40,28 @@ export function drafts() {
   return Array.isArray(stored) ? stored.filter((it) => isInput(it?.input)) : [];
 }
 
-/** What this tab had before a reload. */
+/**
+ * @param {any} data
+ * @returns {data is Session}
+ */
+function isSession(data) {
+  /** @type {(work: any) => boolean} */
+  const isWork = (work) => Array.isArray(work?.inputs) && work.inputs.every(isInput) && isInput(work.inputs[work.index]) && typeof work.other === "string";
+  return SUBJECTS.includes(data?.subject) && SUBJECTS.every((subject) => isWork(data[subject]));
+}
+
+/** What this tab had before a reload. An earlier release stored only one input. */
 export function restored() {
   const stored = read("sessionStorage", CURRENT);
-  return isInput(stored) ? stored : null;
+  return isSession(stored) || isInput(stored) ? stored : null;
 }
 
 /**
  * Throws if the storage is forbidden or full, as does `replaceDraft`.
- * @param {Input} input
+ * @param {Session} session
  */
-export function remember(input) {
-  sessionStorage.setItem(CURRENT, JSON.stringify(input));
+export function remember(session) {
+  sessionStorage.setItem(CURRENT, JSON.stringify(session));
 }
 
 /**

@@ -5,8 +5,10 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterEach, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { SITE } from "../site.mjs";
+import { parseCommand } from "../src/command.mjs";
 import { decode } from "../src/link.mjs";
-import { builtIn, directory, instance, models, ofText, run } from "./support.mjs";
+import { locksOf } from "../src/subjects.mjs";
+import { builtIn, catalogue, directory, instance, models, ofText, run, withoutTimes } from "./support.mjs";
 
 /** A variant is small if all its searches together need no more states or zones. */
 const SMALL = 3500;
@@ -15,7 +17,6 @@ const SMALL = 3500;
 afterEach(() => setTimeout(1));
 
 const module = await instance();
-const withoutTimes = (report) => report.replace(/\b\d+\.\d\d\ss(?=\.|<)/g, "TIME");
 
 /** Runs the command that the module names. */
 function assertSameAsCommand(input) {
@@ -72,16 +73,89 @@ for (const [engine, input] of [
   }
 }
 
+const read = (root, extension) =>
+  readdirSync(root, { recursive: true }).filter((it) => it.endsWith(extension)).map((it) => readFileSync(`${root}/${it}`, "utf8"));
+const found = (pages, pattern) => pages.flatMap((it) => [...it.matchAll(pattern)].map((match) => match[1]));
+const fragments = found(read(SITE, ".html"), /playground\/index\.html#([^"]+)/g);
+
 test("each whole model of the manual and the catalogue has a link on the site, and each link loads", async () => {
-  const read = (root, extension) =>
-    readdirSync(root, { recursive: true }).filter((it) => it.endsWith(extension)).map((it) => readFileSync(`${root}/${it}`, "utf8"));
-  const found = (pages, pattern) => pages.flatMap((it) => [...it.matchAll(pattern)].map((match) => match[1]));
-  const inputs = await Promise.all(found(read(SITE, ".html"), /playground\/index\.html#([^"]+)/g).map(decode));
+  const inputs = await Promise.all(fragments.map((fragment) => decode(fragment, catalogue)));
   const linked = new Set(inputs.map((it) => it.text));
   const blocks = found(read("../docs", ".md"), /```toml\n(.*?)```/gs);
   const wanted = [...models.map((it) => it.text), ...blocks, ...read("../docs/examples", ".toml")];
   assert.deepEqual(wanted.filter((it) => !linked.has(it)).map((it) => it.slice(0, 80)), []);
   assert.deepEqual([...linked].flatMap((it) => module.describe(ofText(it)).errors), []);
+});
+
+test("each job of the manual has a link on the site, which gets the report of its command", async () => {
+  const commands = new Set(found(read("../docs", ".md"), /^\$ (fencepost .*--job .*)$/gm));
+  assert.ok(commands.size >= 20, "too few commands were found");
+  for (const command of commands) {
+    const fragment = fragments.find((linked) => decodeURIComponent(linked) === `run=$ ${command}`);
+    assert.ok(fragment, command);
+    const { text } = module.check(await decode(fragment, catalogue));
+    assert.equal(withoutTimes(text), withoutTimes(run(`${command} --timeout 600 --format human --format html --out report.html`).stdout));
+  }
+});
+
+const JOB = "on schedule: lock; skip if done; call mail; mark done; unlock";
+
+test("a pasted command means what it means to a shell", () => {
+  for (const [pasted, options] of [
+    [`cargo run --release -- check --job="${JOB}"`, `--job '${JOB}'`],
+    [`Fix     --job '${JOB}'\n        --job 'on request: call sms'`, `--job '${JOB}' --job 'on request: call sms'`],
+    [`$ fencepost explore \\\r\n --clients 3 --job on\\ request:' call sms' --accept=lost-work`, "--job 'on request: call sms' --clients 3 --accept lost-work"],
+  ]) {
+    assert.equal(module.check(parseCommand(pasted, catalogue)).command, `fencepost check ${options}`);
+  }
+});
+
+test("a command is refused if the playground would check something else", () => {
+  for (const [options, message] of [
+    ["--deny-warnings", /no `--deny-warnings`/],
+    ["mine.toml", /`mine.toml` is no built-in lock/],
+    ["--job 'call sms'", /one trigger/],
+    ["--set jobs=x", /any key but/],
+    ["--set ttl", /KEY=VALUE/],
+    ["--accept", /no value/],
+    ["--job 'on request", /quote/],
+  ]) {
+    assert.throws(() => parseCommand(`fencepost check --job '${JOB}' ${options}`, catalogue), message);
+  }
+});
+
+test("the file of a job gets the verdict and the table of its command", () => {
+  for (const options of [
+    "",
+    "--clients 3 --set only-fault=none",
+    "--accept duplicate-effect",
+    "lease --set ttl=30s --set work=45s --set only-fault=lost-lock,crash",
+    `redis-single --variant defaults --set 'adversary.pauses={count=1,length="2s"}'`,
+  ]) {
+    const command = `fencepost check --job '${JOB}' ${options}`;
+    writeFileSync(`${directory}/job.toml`, module.jobFile(parseCommand(command, catalogue)).text);
+    const [ofFile, ofCommand] = ["fencepost check job.toml", command].map(run);
+    const withoutAdvice = ({ stdout }) => stdout.split(/^(?=\S)/m).filter((field) => !/^(Fix|Or|Next) /.test(field));
+    assert.deepEqual(withoutAdvice(ofFile), withoutAdvice(ofCommand));
+    assert.equal(ofFile.status, ofCommand.status);
+  }
+});
+
+test("the fix of a file of jobs is written where the checked jobs are", () => {
+  const file = (own, ofVariant) => `name = "mine" # é\njobs = ["${own}"] # kept\n[[variant]]\nname = "other"\nset = { jobs = ["${ofVariant}"] }\n`;
+  const fixed = JOB.replace("mail", "mail with key");
+  assert.equal(module.check(ofText(file(JOB, JOB), "other")).fixed.text, file(JOB, fixed));
+  assert.equal(module.check(ofText(file(JOB, JOB), null, { "client.count": "2" })).fixed.text, file(fixed, JOB));
+});
+
+test("the menu of locks has exactly the models that take a storage", () => {
+  const locks = models.filter(({ text }) => module.describe(ofText(text)).model.storages.length);
+  assert.deepEqual(locksOf(catalogue).map(({ name }) => name), locks.map(({ name }) => name));
+});
+
+test("an error for a duration names a storage and a job, if those take it", () => {
+  assert.match(module.check(builtIn("redis-single", "as-documented", { ttl: "30s" })).error, /`--storage sql` or `--job`/);
+  assert.match(module.check(builtIn("study-guide", null, { "lock.ttl": "30s" })).error, /`--set time.step=10ms`$/);
 });
 
 test("small variants of the catalogue get the command's reports", async (context) => {

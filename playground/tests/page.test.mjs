@@ -1,96 +1,23 @@
-// Drives the page in Chromium. SCREENSHOTS names a directory for pictures.
+// Drives the page in Chromium, with a model as its subject.
 
-/** @import { Page } from "playwright-core" */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { deflateSync } from "node:zlib";
-import axe from "axe-core";
-import { serve } from "../site.mjs";
 import { encode } from "../src/link.mjs";
-import { builtIn, launch, ofText, starter } from "./support.mjs";
+import {
+  DESKTOP, PHONE, assertReportOfCommand, browser, choose, flowTest, focused, open, pageTest, prepend, replaceAll, replaceLine, report, sees, shows, start, url, violations,
+} from "./browser.mjs";
+import { builtIn, ofText, starter } from "./support.mjs";
 
-const [browser, { url, close }] = await Promise.all([launch(), serve()]);
-after(() => Promise.all([browser.close(), close()]));
-
-const [DESKTOP, PHONE] = [{ width: 1440, height: 900 }, { width: 390, height: 844 }];
 const LONG_SEARCH = builtIn("zookeeper", "defaults", { "client.count": "6" });
-
-/** A test in a new profile. It also fails on an error of a script, and on any request but one for the playground's files. */
-function pageTest(name, body, viewport = DESKTOP) {
-  test(name, async () => {
-    const context = await browser.newContext({ viewport });
-    context.setDefaultTimeout(120_000);
-    const problems = [];
-    context.on("weberror", (it) => problems.push(it.error().stack));
-    context.on("request", (it) => (it.method() === "GET" && /^([\w.]*$|blob:)/.test(it.url().replace(url, ""))) || problems.push(it.url()));
-    const page = await context.newPage();
-    try {
-      await body(page);
-      assert.deepEqual(problems, []);
-    } finally {
-      if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name.replace(/\W+/g, "-")}.png` });
-      await context.close();
-    }
-  });
-}
-
-const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
-const open = async (page, input) => page.goto(`${url}#${await encode(input)}`);
-
-/** @type {(page: Page) => Promise<string>} */
-const focused = (page) => page.evaluate("document.activeElement.id");
-
-/** Waits for the end of the check, and returns its text report. */
-async function report(page) {
-  await page.waitForSelector("#result[aria-busy=false]");
-  return page.textContent("#text");
-}
-
-async function prepend(page, text) {
-  await page.click(".cm-content");
-  await page.keyboard.press("Control+Home");
-  await page.keyboard.insertText(text);
-}
-
-/** @type {(page: Page, text: string) => Promise<void>} */
-async function replaceAll(page, text) {
-  await page.click(".cm-content");
-  await page.keyboard.press("Control+A");
-  await page.keyboard.insertText(text);
-}
-
-async function replaceLine(page, hasText, text) {
-  await page.locator(".cm-line", { hasText }).first().click();
-  await page.keyboard.press("End");
-  await page.keyboard.press("Shift+Home");
-  await page.keyboard.insertText(text);
-}
-
-pageTest("a typed job is checked, fixed and kept for a named lock", async (page) => {
-  await page.goto(url);
-  await report(page);
-  await page.fill("#jobs", "on schedule: lock; skip if done;\ncall mail; mark done; unlock");
-  await page.press("#jobs", "Enter");
-  await shows(page, "#text", "job: FAILED (safe only while nothing fails)");
-  await shows(page, "#command", "fencepost check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'");
-  await page.frameLocator("#report iframe").locator("td", { hasText: "sent again" }).waitFor();
-  await page.click("#fix");
-  await shows(page, "#text", "job: passed (safe under all these faults)");
-  assert.match(await page.inputValue("#jobs"), /call mail with key/);
-  await page.selectOption("#model", { label: "lease" });
-  await shows(page, "#text", "lease is lost if the holder pauses");
-  await page.fill("#jobs", "on request: lock; write row if unchanged");
-  await page.press("#jobs", "Enter");
-  await shows(page, "#text", "`if unchanged` needs a read of `row`");
-});
 
 pageTest("it opens on the counterexample beside its fix", async (page) => {
   await page.goto(url);
   assert.match(await report(page), /^FAILED +The lock works, but the data is not safe/m);
   const drawings = page.frameLocator("iframe").locator(".strip:visible");
   const [bug, fix] = [await drawings.nth(0).boundingBox(), await drawings.nth(1).boundingBox()];
-  assert.ok(bug.x + bug.width <= fix.x && fix.y < 900, JSON.stringify([bug, fix]));
+  assert.ok(bug.x + bug.width <= fix.x && fix.y < DESKTOP.height, JSON.stringify([bug, fix]));
 }, { ...DESKTOP, width: 1280 });
 
 pageTest("a link within the report stays in the report", async (page) => {
@@ -100,79 +27,32 @@ pageTest("a link within the report stays in the report", async (page) => {
   assert.equal(await page.frames()[1].evaluate("origin"), "null");
 });
 
-pageTest("menus choose the lock, the storage and the rule", async (page) => {
-  await open(page, builtIn("redisson", "defaults"));
-  await page.selectOption("#storage", "api");
-  await shows(page, "#text", /^FAILED +The lock works .* The data is not safe: duplicate effects/m);
-  await page.selectOption("#rule", "idempotency-key");
-  await shows(page, "#text", /^PASSED +The lock works .* The data is safe whatever the lock/m);
-  await page.selectOption("#model", { label: "redis-single" });
-  await shows(page, "#text", /^redis-single, storage api: FAILED/);
-  await page.focus("[name=ttl][placeholder='30s']");
-  await shows(page, "#about", "PX of SET");
-});
-
-/** @type {(page: Page, text: string | RegExp) => Promise<void>} */
-const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
-
-pageTest("choosing a storage keeps what is typed", async (page) => {
-  await open(page, builtIn("redis-single", "defaults"));
-  await page.fill("[name=ttl]", "30s");
-  await page.fill("#other", "work=45s");
-  await page.fill("#property", "lost-update");
-  await page.selectOption("#storage", "sql");
-  await sees(page, "fencepost check redis-single --storage sql --set 'ttl=30s' --set 'work=45s' --property lost-update");
-  assert.equal(await page.inputValue("[name=work]"), "45s");
-  assert.ok(await page.isHidden("#dropped"));
-  await page.fill("#property", "");
-  await page.click("#check");
-  assert.match(await report(page), /^No fault +loses an update/m);
-  assert.ok(await page.isHidden("#dropped"), "emptying a field needs no notice");
-});
-
-pageTest("another lock names the settings that it drops, and can take them", async (page) => {
-  await open(page, builtIn("redis-single", null, { "resource.storage": "sql" }));
-  await page.fill("[name=work]", "45s");
-  await page.fill("#accept", "stale-overwrite");
-  await page.selectOption("#model", { label: "redisson" });
-  await sees(page, /fencepost check redisson --storage sql$/);
-  await sees(page, "not applied: work=45s, --accept=stale-overwrite");
-  await page.click("#apply-dropped");
-  await sees(page, "fencepost check redisson --storage sql --set 'work=45s' --accept stale-overwrite");
-  assert.ok(await page.isHidden("#dropped"));
-});
-
 for (const [action, act] of Object.entries({
   "a variant": (page) => page.selectOption("#variant", "fenced"),
   "a pasted model": (page) => replaceAll(page, starter),
   "a link": (page) => open(page, builtIn("no-expiry", "unfenced")),
-  "a job": async (page) => {
-    await page.fill("#jobs", "on schedule: lock; call mail; unlock");
-    await page.press("#jobs", "Enter");
-  },
 })) {
   pageTest(`${action} names the settings that it drops`, async (page) => {
-    await page.goto(url);
+    await start(page);
     await page.fill("[name='lock.ttl']", "7");
     await act(page);
     await sees(page, "not applied: lock.ttl=7");
-    await page.click("#dismiss-dropped");
+    await page.click("#undo");
+    await sees(page, "fencepost check --set 'lock.ttl=7' --variant unfenced");
     assert.ok(await page.isHidden("#dropped"));
   });
 }
 
-pageTest("it names the values of the editor that a storage or a job replaces", async (page) => {
+pageTest("an edited lock takes a storage as a setting, and the values that this replaces are named", async (page) => {
   await open(page, builtIn("redis-single", "as-documented"));
   await page.waitForSelector("[name=ttl][placeholder='8']");
   assert.ok(await page.isHidden("#replaced"));
-  await page.fill("#jobs", "on schedule: lock; call mail; unlock");
-  await sees(page, "replaces values of the editor: ttl 8 → 30s");
-  await page.selectOption("#storage", "sql");
-  await sees(page, "not applied: the job");
   await replaceLine(page, "PX of SET", "ttl = 9");
+  await page.selectOption("#variant", "");
+  await page.fill("[name='resource.storage']", "sql");
+  await page.click("#check");
   await sees(page, "replaces values of the editor: ttl 9 → 30s");
-  await page.click("#apply-dropped");
-  await sees(page, "fencepost check redis-single.toml --job 'on schedule: lock; call mail; unlock'");
+  assert.equal(await assertReportOfCommand(page), "fencepost check redis-single.toml --storage sql");
 });
 
 pageTest("the last row of the settings is in view", async (page) => {
@@ -205,18 +85,6 @@ test("a worker's script that does not load is named, and the model is not blamed
   await page.close();
 });
 
-test("the site's search finds the manual, and Getting started runs its model", async () => {
-  const page = await browser.newPage();
-  await page.goto(`${url}../index.html?search=fencing`);
-  await page.waitForSelector("#mdbook-searchresults a");
-  const hits = await page.$$eval("#mdbook-searchresults a", (links) => links.map((link) => link.pathname));
-  assert.deepEqual(hits.filter((path) => /^\/(repository|internals)\//.test(path)), []);
-  await page.goto(`${url}../start/start.html`);
-  await page.click("pre:has-text('[adversary]') + p a:has-text('Run')");
-  assert.match(await report(page), /^lock: passed/);
-  await page.close();
-});
-
 pageTest("the meaning of a field is in view among many fields", async (page) => {
   await open(page, builtIn("kubernetes-lease", "as-documented"));
   await page.focus("[name=speed]");
@@ -230,7 +98,7 @@ pageTest("it fits a phone", async (page) => {
   await shows(page.frameLocator("iframe"), "body", "Cause");
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
   assert.equal(await page.evaluate("scrollY"), 0);
-  const small = await page.$$eval("button, select, textarea, #settings input, a", (all) =>
+  const small = await page.$$eval("button, select, #subjects label, #settings input, a", (all) =>
     all.filter((control) => control.checkVisibility() && control.offsetHeight < 40).map((control) => control.outerHTML));
   assert.deepEqual(small, []);
 }, PHONE);
@@ -260,22 +128,22 @@ for (const viewport of [DESKTOP, PHONE]) {
       const { x, y } = document.querySelector("#editor").getBoundingClientRect();
       return document.elementFromPoint(x + 100, y + 12).closest(".cm-line")?.textContent.startsWith("format");
     });
-    assert.equal(await page.$eval(".cm-scroller", (scroller) => scroller.scrollWidth - scroller.clientWidth), 0);
-  }, viewport);
-
-  pageTest(`at ${viewport.width} px, axe-core finds nothing in the page or the report`, async (page) => {
-    await page.goto(url);
-    await shows(page.frameLocator("iframe"), "body", "Cause");
-    for (const frame of page.frames()) {
-      await frame.evaluate(axe.source);
-      const { violations } = await frame.evaluate("axe.run({ iframes: false })");
-      assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target}`)), []);
-    }
+    assert.equal(await page.$eval("#editor .cm-scroller", (scroller) => scroller.scrollWidth - scroller.clientWidth), 0);
   }, viewport);
 }
 
-pageTest("the menu begins with a starter, whose edits can be discarded", async (page) => {
+flowTest("axe-core finds nothing in the report, or in the page of any subject", async (page) => {
   await page.goto(url);
+  await shows(page.frameLocator("iframe"), "body", "Cause");
+  for (const frame of page.frames()) assert.deepEqual(await violations(frame), []);
+  for (const subject of ["job", "storage"]) {
+    await choose(page, subject);
+    assert.deepEqual(await violations(page), []);
+  }
+});
+
+pageTest("the menu begins with a starter, whose edits can be discarded", async (page) => {
+  await start(page);
   await page.selectOption("#model", { index: 0 });
   await shows(page, "#state", "download the model and run: fencepost check my-lock.toml --variant fenced");
   assert.match(await report(page), /^PASSED/m);
@@ -304,7 +172,7 @@ pageTest("an applied fix keeps the focus, and lasts until another model is paste
 });
 
 pageTest("an error is shown at its line, and its correction passes", async (page) => {
-  await page.goto(url);
+  await start(page);
   const line = builtIn("study-guide").text.split("\n").indexOf('fencing = "off"') + 1;
   await replaceLine(page, 'fencing = "off"', 'fencing = "raeds"');
   await shows(page, "#errors", new RegExp(`Line ${line}: .*reads`, "s"));
@@ -333,7 +201,7 @@ pageTest("a pasted model is checked without the variant of the previous one", as
 });
 
 pageTest("menus and fields choose the configuration", async (page) => {
-  await page.goto(url);
+  await start(page);
   await page.selectOption("#model", { label: "redis-single" });
   await shows(page, "#command", "redis-single --variant as-documented");
   await page.selectOption("#variant", "no-pauses");
@@ -341,7 +209,7 @@ pageTest("menus and fields choose the configuration", async (page) => {
   await page.click("#try-faults");
   assert.match(await report(page), /^PASSED/m);
   assert.equal(await page.textContent("#command"), "fencepost check redis-single --set 'ttl=9' --variant no-pauses --try-faults");
-  assert.ok((await page.frameLocator("iframe").getByText("breaks").first().boundingBox()).y < 900);
+  assert.ok((await page.frameLocator("iframe").getByText("breaks").first().boundingBox()).y < DESKTOP.height);
   await page.fill("#other", "adversary.pauses=any");
   assert.ok(await page.isVisible("#outdated"));
   await page.keyboard.press("Enter");
@@ -383,7 +251,7 @@ pageTest("a crash of the worker gives unknown, and loses no edit", async (page) 
     }; }`;
     await route.fulfill({ contentType: "text/javascript", body: (await (await route.fetch()).text()) + crash });
   });
-  await page.goto(url);
+  await start(page);
   await prepend(page, "# mine\n");
   await page.click("#try-faults");
   await shows(page, "#state", /crashed.*unknown.*download the model.*fencepost check study-guide.toml/);
@@ -393,13 +261,13 @@ pageTest("a crash of the worker gives unknown, and loses no edit", async (page) 
 });
 
 pageTest("an edit survives a link, the edit of another model and a new tab", async (page) => {
-  await page.goto(url);
+  await start(page);
   await prepend(page, "# first\n");
   await open(page, builtIn("no-expiry", "unfenced"));
   await shows(page, "#command", "no-expiry");
   await prepend(page, "# second\n");
   const tab = await page.context().newPage();
-  await tab.goto(url);
+  await start(tab);
   for (const [index, text] of ["# second", "# first"].entries()) {
     await tab.selectOption("#model", { index });
     await shows(tab, ".cm-line", text);
@@ -408,13 +276,13 @@ pageTest("an edit survives a link, the edit of another model and a new tab", asy
 
 pageTest("an edit that cannot be saved gets a warning", async (page) => {
   await page.addInitScript("Storage.prototype.setItem = () => { throw new Error('full'); }");
-  await page.goto(url);
+  await start(page);
   await prepend(page, "# mine\n");
   await shows(page, "#notice", "not saved");
 });
 
 pageTest("a shared link opens in another browser", async (page) => {
-  await page.goto(url);
+  await start(page);
   await prepend(page, "# é🔒\n");
   await page.fill("#other", "resource.fencing=reads");
   await page.click("#share");
@@ -453,6 +321,7 @@ pageTest("a bad link gets a message and no verdict", async (page) => {
     [packed({ ...ofText(""), set: [1] }), "damaged"],
     [`2${good.slice(1)}`, "newer release"],
     ["%", "damaged"],
+    ["run=fencepost%20check%20--job%20'on%20request", "damaged"],
   ]) {
     await page.goto(`${url}#${fragment}`);
     await shows(page, "#notice", message);

@@ -19,6 +19,7 @@ export async function instance() {
   return {
     catalogue: () => JSON.parse(module.catalogue()),
     describe: (input) => JSON.parse(module.describe(JSON.stringify(input))),
+    jobFile: (input) => JSON.parse(module.jobFile(JSON.stringify(input))),
     check(input, seconds = 600, mebibytes = 1024) {
       let command;
       globalThis.fencepostHost = { started: (it) => (command = it), progress() {}, decided() {}, panicked: console.error };
@@ -27,10 +28,13 @@ export async function instance() {
   };
 }
 
-export const { models, starter } = (await instance()).catalogue();
+export const catalogue = (await instance()).catalogue();
+export const { models, starter } = catalogue;
 
 export const ofText = (text, variant = null, set = {}) => ({ text, variant, set: Object.entries(set), property: [], accept: [], tryFaults: false });
 export const builtIn = (name, ...rest) => ofText(models.find((it) => it.name === name).text, ...rest);
+
+export const withoutTimes = (report) => report.replace(/\b\d+\.\d\d\ss(?=\.|<)/g, "TIME");
 
 /** Runs a command line that begins with `fencepost`, on one thread. */
 export function run(command) {
@@ -40,4 +44,4 @@ export function run(command) {
   return result;
 }
 
-export const launch = () => chromium.launch({ executablePath: process.env.CHROME ?? "/usr/bin/chromium" });
+export const launch = (...args) => chromium.launch({ executablePath: process.env.CHROME ?? "/usr/bin/chromium", args });

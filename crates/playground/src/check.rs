@@ -61,7 +61,7 @@ fn fixed(input: &Input, check: &CheckResult) -> Option<Input> {
         return Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan));
     };
     let fix = answer.fix.as_ref().filter(|fix| fix.remaining.is_none())?;
-    Some(input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string))))
+    input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string)))
 }
 
 fn rendered(error: impl Into<PlanError>) -> Sanitised {

@@ -3,7 +3,7 @@
 use fencepost_document::SpecError;
 use fencepost_document::harmless;
 use fencepost_loader::{
-    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, Storage, draft,
+    CLIENT_COUNT, Change, Described, ModelFile, Override, STORAGE, Settings, Storage, draft, jobs,
 };
 use serde_json::{Value, json};
 
@@ -11,31 +11,86 @@ use crate::input::Input;
 
 pub(crate) fn describe(input: &Input) -> Value {
     let (model, errors) = match input.file() {
-        Ok(file) => {
-            let variants = file
-                .variants
-                .iter()
-                .map(|it| json!({ "name": it.name, "summary": it.summary }));
-            let (variant, storage) = (input.variant.as_deref(), input.storage());
-            let parameters = file.described(variant, &storage);
-            let settings = settings(&file, variant, &storage, &parameters);
-            let storages = Storage::ALL.map(Storage::name);
-            let rule = parameters.iter().find(|parameter| parameter.is_rule);
-            (
-                json!({
-                    "variants": Vec::from_iter(variants),
-                    "settings": settings,
-                    "storages": if file.takes_storage() { &storages[..] } else { &[] },
-                    "takesJobs": file.takes_storage() || file.has_jobs(),
-                    "rules": rule.map_or(&[][..], |rule| &rule.choices),
-                }),
-                Vec::new(),
-            )
-        }
+        Ok(file) => (model(&file, input), Vec::new()),
         Err(errors) => (Value::Null, errors),
     };
-    let errors = Vec::from_iter(errors.iter().map(|it| diagnostic(it, &input.text)));
-    json!({ "fileName": input.file_name(), "model": model, "errors": errors })
+    let text = std::slice::from_ref(&input.text);
+    let lines = input.job_lines().unwrap_or_default();
+    let job_error = (!lines.is_empty())
+        .then(|| jobs::read_jobs(&jobs::option(&lines).entry().node).err())
+        .flatten();
+    json!({
+        "fileName": input.file_name(),
+        "model": model,
+        "errors": Vec::from_iter(errors.iter().map(|error| diagnostic(error, text))),
+        "jobErrors": Vec::from_iter(job_error.map(|error| diagnostic(&error, &lines))),
+    })
+}
+
+fn model(file: &ModelFile, input: &Input) -> Value {
+    let variants = file
+        .variants
+        .iter()
+        .map(|variant| json!({ "name": variant.name, "summary": variant.summary }));
+    let variant = input.variant.as_deref();
+    let has_jobs = file.has_jobs() || input.setting(jobs::JOBS).is_some();
+    // A lock runs a job with the same values as it has with a storage.
+    let storage = if has_jobs {
+        Some(Storage::Sql.name())
+    } else {
+        input.setting(STORAGE)
+    };
+    let storage = Vec::from_iter(storage.map(|name| Override::new(STORAGE, name)));
+    let parameters = file.described(variant, &storage);
+    let mut fields = settings(file, variant, &storage, &parameters);
+    if has_jobs {
+        let is_of_lock = |key: &str| !jobs::is_key(key) && !key.starts_with("resource.");
+        fields.retain(|field| field["key"].as_str().is_some_and(is_of_lock));
+        fields.splice(..0, job_settings(file, input).into_iter().flatten());
+    }
+    let storages = Storage::ALL.map(Storage::name);
+    let rule = parameters.iter().find(|parameter| parameter.is_rule);
+    json!({
+        "variants": Vec::from_iter(variants),
+        "settings": fields,
+        "storages": if file.takes_storage() && !has_jobs { &storages[..] } else { &[] },
+        "hasJobs": has_jobs,
+        "rules": rule.map_or(&[][..], |rule| &rule.choices),
+    })
+}
+
+/// The fields of the jobs themselves. While the typed jobs have an error, their values are those of the file.
+fn job_settings(file: &ModelFile, input: &Input) -> Option<[Value; 2]> {
+    let ideal_lock = ModelFile::ideal_lock().ok()?;
+    let (file, variant) = if file.has_jobs() {
+        (file, input.variant.as_deref())
+    } else {
+        (&ideal_lock, None)
+    };
+    let typed = Vec::from_iter(input.job_lines().map(|lines| jobs::option(&lines)));
+    let model = file
+        .model(variant, &typed)
+        .or_else(|_| file.model(variant, &[]));
+    let translation = model.ok()?.jobs?;
+    let design = &translation.design;
+    let single = design
+        .faults
+        .iter()
+        .map(|fault| jobs::only_fault(&[*fault]));
+    Some([
+        json!({
+            "key": "only-fault",
+            "value": jobs::only_fault(&design.faults),
+            "about": "The faults that can happen, separated by commas",
+            "choices": Vec::from_iter([jobs::only_fault(&[])].into_iter().chain(single)),
+        }),
+        json!({
+            "key": CLIENT_COUNT,
+            "value": design.workers.to_string(),
+            "about": "The number of workers",
+            "choices": [],
+        }),
+    ])
 }
 
 /// The keys that get a field, with their values in the variant: parameters, the number of clients, time and faults.
@@ -92,11 +147,19 @@ fn about(parameter: &Described) -> String {
     parameter.summary.clone() + &String::from_iter(instructions)
 }
 
-/// Offsets count UTF-16 code units. An error without a place in the text is at its start.
-fn diagnostic(error: &SpecError, text: &str) -> Value {
+/// Offsets count UTF-16 code units in the editor, which has a line break between the texts.
+/// An error without a place in them is at the start.
+fn diagnostic(error: &SpecError, texts: &[String]) -> Value {
     let mut places = error.primary().into_iter().chain(error.secondary());
-    let place = places.find(|(it, _)| it.text().content == text);
-    let (span, label) = place.map_or((0..0, ""), |(it, label)| (it.span(), label));
+    let place = places.find_map(|(place, label)| {
+        let index = texts
+            .iter()
+            .position(|text| *text == place.text().content)?;
+        let start: usize = texts[..index].iter().map(|text| text.len() + 1).sum();
+        Some((start + place.span().start..start + place.span().end, label))
+    });
+    let (span, label) = place.unwrap_or((0..0, ""));
+    let text = texts.join("\n");
     let offset = |byte| {
         let before = text.char_indices().take_while(|(at, _)| *at < byte);
         before.map(|(_, it)| it.len_utf16()).sum::<usize>()

@@ -2,9 +2,10 @@
 
 use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_document::SpecError;
+use fencepost_document::node::Node;
 use fencepost_document::wording::for_a_shell;
 use fencepost_document::{SourceText, toml};
-use fencepost_loader::{ModelFile, Override, STORAGE, jobs};
+use fencepost_loader::{ModelFile, Override, jobs};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
@@ -48,12 +49,15 @@ impl Input {
         }
     }
 
-    /// The setting of `--storage`, if there is one.
-    pub(crate) fn storage(&self) -> Vec<Override> {
-        let chosen = self.set.iter().filter(|(key, _)| key == STORAGE);
-        chosen
-            .map(|(key, value)| Override::new(key, value))
-            .collect()
+    /// The value of one `--set`.
+    pub(crate) fn setting(&self, key: &str) -> Option<&str> {
+        let found = self.set.iter().find(|(other, _)| other == key);
+        found.map(|(_, value)| value.as_str())
+    }
+
+    /// The text of each `--job`.
+    pub(crate) fn job_lines(&self) -> Option<Vec<String>> {
+        serde_json::from_str(self.setting(jobs::JOBS)?).ok()
     }
 
     pub(crate) fn options(&self) -> Result<Options, SpecError> {
@@ -62,14 +66,11 @@ impl Input {
                 "--accept cannot be used with --property; leave one of the two out",
             ));
         }
-        let set =
-            self.set.iter().map(
-                |(key, value)| match serde_json::from_str::<Vec<String>>(value) {
-                    // An error then points into the line, and not into the list.
-                    Ok(lines) if key == jobs::JOBS => Ok(jobs::option(&lines)),
-                    _ => Override::parse(&format!("{key}={value}")),
-                },
-            );
+        let set = self.set.iter().map(|(key, value)| match self.job_lines() {
+            // An error then points into the line, and not into the list.
+            Some(lines) if key == jobs::JOBS => Ok(jobs::option(&lines)),
+            _ => Override::parse(&format!("{key}={value}")),
+        });
         let ids = |names: &[String]| names.iter().map(|it| PropertyId::from_name(it)).collect();
         Ok(Options {
             variant: self.variant.clone(),
@@ -102,15 +103,22 @@ impl Input {
         command
     }
 
-    /// The same input with other jobs.
-    pub(crate) fn with_jobs(&self, lines: &[String]) -> Input {
+    /// The same input with other jobs, written where the checked ones are: in a setting, the variant or the file.
+    pub(crate) fn with_jobs(&self, lines: &[String]) -> Option<Input> {
         let mut fixed = self.clone();
-        fixed.set.retain(|(key, _)| key != jobs::JOBS);
-        fixed.set.insert(
-            0,
-            (jobs::JOBS.to_owned(), serde_json::json!(lines).to_string()),
-        );
-        fixed
+        if let Some((_, value)) = fixed.set.iter_mut().find(|(key, _)| key == jobs::JOBS) {
+            *value = serde_json::json!(lines).to_string();
+            return Some(fixed);
+        }
+        let root = toml::parse_recovering(&SourceText::file("", &*self.text)).root;
+        let is_chosen =
+            |variant: &&Node| variant.get("name").and_then(Node::text) == self.variant.as_deref();
+        let variant = root.items_of("variant").iter().find(is_chosen);
+        let of_variant = variant.and_then(|variant| variant.get("set")?.get(jobs::JOBS));
+        let checked = of_variant.or(root.get(jobs::JOBS))?;
+        let list = jobs::option(lines).entry().node.value.written();
+        fixed.text.replace_range(checked.place.span(), &list);
+        Some(fixed)
     }
 
     /// The same model, with the settings of a fix.

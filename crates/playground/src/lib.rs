@@ -5,6 +5,7 @@ mod check;
 mod describe;
 mod host;
 mod input;
+mod job_file;
 
 use fencepost_language::syntax::tokens::keywords;
 use serde_json::json;
@@ -37,6 +38,16 @@ pub fn catalogue() -> String {
 #[wasm_bindgen]
 pub fn describe(input: &str) -> Result<String, JsError> {
     Ok(describe::describe(&serde_json::from_str(input)?).to_string())
+}
+
+/// The jobs of an input as a file of their own, or the error of a setting.
+#[wasm_bindgen(js_name = jobFile)]
+pub fn job_file(input: &str) -> Result<String, JsError> {
+    let result = match job_file::text(&serde_json::from_str(input)?) {
+        Ok(text) => json!({ "text": text }),
+        Err(error) => json!({ "error": error.title() }),
+    };
+    Ok(result.to_string())
 }
 
 /// The reports of `fencepost check` with `--timeout` and `--max-memory`, or its error.
