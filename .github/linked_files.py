@@ -4,6 +4,7 @@ import json
 import posixpath
 import re
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -51,10 +52,17 @@ def chapter(name: str, text: str, path: str | None, children: list[Any]) -> dict
     return {"Chapter": {**fields, "number": None, "source_path": None, "parent_names": []}}
 
 
+def pages(items: list[Any]) -> Iterator[dict[str, Any]]:
+    """The chapters at every depth."""
+    for page in (item["Chapter"] for item in items if "Chapter" in item):
+        yield page
+        yield from pages(page["sub_items"])
+
+
 def main() -> None:
     _, book = json.load(sys.stdin)
     outside: list[str] = []
-    for page in (it["Chapter"] for it in book["items"] if "Chapter" in it):
+    for page in pages(book["items"]):
         file = DOCS + page["source_path"]
         page["content"] = relinked(with_run_links(page["content"], file, chapter_path(file)), file, outside)
     texts = {}
