@@ -3,6 +3,7 @@
 // After each, the report is that of the command above it, and every subject still shows what was typed into it.
 
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import {
   DESKTOP, PHONE, SUBJECTS, assertReportOfCommand, button, choose, download, fill, jobs, pageTest, paste, prepend, report, start, typeJobs,
 } from "./browser.mjs";
@@ -77,7 +78,7 @@ function actions(page, pick, inputs) {
     await act(before);
     await report(page);
     const after = await shown(page);
-    if (JSON.stringify(after) === JSON.stringify(before)) return after;
+    if (isDeepStrictEqual(after, before)) return after;
     await button(page, "Undo").click();
     assert.deepEqual(await shown(page), before);
     if (pick([true, false])) return before;
