@@ -241,6 +241,8 @@ byId("discard").onclick = () => {
 
 addEventListener("beforeunload", (event) => session.isUnsaved && event.preventDefault());
 addEventListener("storage", view.show);
+// Back can revive this page after a later one in the same tab has stored other inputs.
+addEventListener("pageshow", ({ persisted }) => persisted && !session.isUnsaved && apply(session.restore));
 addEventListener("hashchange", () => location.hash && openLink());
 
 session.restore();

@@ -190,3 +190,14 @@ pageTest("a reload after Share stays with the model, although its link opens as 
   await sees(page, "fencepost check lease --storage s3");
   assert.ok(await page.getByRole("radio", { name: "A model" }).isChecked());
 });
+
+pageTest("a page that Back revives shows the job that a later page of the tab has stored", async (page) => {
+  await start(page, "job");
+  // Playwright turns off the cache that revives pages, so the test plays the later page and the browser.
+  await page.evaluate(([older, newer]) => {
+    sessionStorage.setItem("fencepost-input", sessionStorage.getItem("fencepost-input").replace(older, newer));
+    dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true }));
+  }, [JOB, MINE]);
+  assert.equal(await jobs(page), MINE);
+  assert.equal(await assertReportOfCommand(page), `fencepost check --job '${MINE}'`);
+});
