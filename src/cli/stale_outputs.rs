@@ -2,17 +2,19 @@
 //!
 //! The outputs are read from the words of the command line, so that this works for every command, and after a usage error too.
 
+use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use clap::Subcommand;
 use fencepost_check::Conclusion;
 use fencepost_loader::Override;
 use fencepost_report::formats::files::PAGE;
 
 use super::output::emit_stderr;
 use super::overwrite::Inputs;
-use super::{CliError, CliResult, report_directory, trace_args, write};
+use super::{Action, CliError, CliResult, report_directory, trace_args, write};
 use crate::resolve::file_kind::{FileKind, HISTORY};
 use crate::resolve::{self, Skipped};
 
@@ -36,6 +38,20 @@ impl Output {
             path,
             purpose,
             modified,
+        }
+    }
+
+    /// No command reads these formats, except for JSON.
+    fn is_report(&self) -> bool {
+        let has_version = || {
+            let content = fs::read(&self.path).unwrap_or_default();
+            let json = serde_json::from_slice::<serde_json::Value>(&content);
+            json.is_ok_and(|json| json["fencepost"].is_string())
+        };
+        match self.path.extension().and_then(OsStr::to_str) {
+            Some("html" | "md" | "png" | "svg" | "xml") => true,
+            Some("json") => self.modified.is_some() && has_version(),
+            _ => false,
         }
     }
 
@@ -63,14 +79,19 @@ pub(super) struct EarlierOutputs {
 impl EarlierOutputs {
     pub(super) fn find() -> EarlierOutputs {
         let arguments = std::env::args_os().skip(1);
-        let mut words = arguments.map(|word| word.to_string_lossy().into_owned());
-        let (command, mut found) = (words.next().unwrap_or_default(), EarlierOutputs::default());
-        let mut words = words.flat_map(|word| match word.split_once('=') {
-            Some((option, value)) if option.starts_with("--") => {
-                vec![option.to_owned(), value.to_owned()]
-            }
-            _ => vec![word],
-        });
+        let words = Vec::from_iter(arguments.map(|word| word.to_string_lossy().into_owned()));
+        // A mistyped command is taken for `check`.
+        let command = words.iter().find(|word| Action::has_subcommand(word));
+        let command = command.map_or("check".to_owned(), String::clone);
+        let mut found = EarlierOutputs::default();
+        let mut words = words
+            .into_iter()
+            .flat_map(|word| match word.split_once('=') {
+                Some((option, value)) if option.starts_with("--") => {
+                    vec![option.to_owned(), value.to_owned()]
+                }
+                _ => vec![word],
+            });
         while let Some(word) = words.next() {
             let is_output = match (&command[..], &word[..]) {
                 ("check" | "test" | "audit" | "sweep" | "margin" | "run" | "export", "--out")
@@ -118,8 +139,14 @@ impl EarlierOutputs {
         result
     }
 
+    /// After a usage error, the word behind `--out` may be an input, as in `test --out worker.py`. So only reports are removed.
+    pub(super) fn clear_reports(mut self, error: &str) {
+        self.files.retain(Output::is_report);
+        self.clear(error);
+    }
+
     /// The page of a report's directory then shows the `error`.
-    pub(super) fn clear(self, error: &str) {
+    fn clear(self, error: &str) {
         if self
             .files
             .iter()

@@ -13,6 +13,8 @@ fn a_report_shows_the_error_instead_of_an_earlier_pass() {
         "check broken.toml --report out",
         "check --job lcok --report=out",
         "check m.toml --report out --no-such-option",
+        "--verbose check m.toml --report out",
+        "chek m.toml --report out",
     ] {
         let directory = directory_with(&[("m.toml", MODEL), ("broken.toml", "name = ")]);
         let page = || fs::read_to_string(directory.path().join("out/index.html")).unwrap();
@@ -58,15 +60,32 @@ fn a_file_shows_the_error_or_is_removed() {
 }
 
 #[test]
+fn a_usage_error_removes_an_earlier_report() {
+    let directory = directory_with(&[("m.toml", MODEL)]);
+    let command = "check m.toml --format json --out r.json --format junit --out r.xml";
+    for (mistake, code) in [("", 0), (" --no-such-option", 2)] {
+        let output = run_in(&directory, &format!("{command}{mistake}"));
+        assert_eq!(outcome(&output).0, code);
+        for file in ["r.json", "r.xml"] {
+            assert_eq!(directory.path().join(file).exists(), code == 0, "{file}");
+        }
+    }
+}
+
+#[test]
 fn an_error_removes_no_input() {
     let directory = directory_with(&[
         ("m.toml", MODEL),
         ("h.jsonl", HISTORY),
         ("m.txt", "name = "),
+        ("worker.py", "import fencepost"),
+        ("pod.json", "{\"message\": \"became leader\"}"),
     ]);
     for (file, command) in [
         ("m.toml", "check missing.toml --format json --out m.toml"),
         ("m.txt", "check m.txt --format json --out m.txt"),
+        ("worker.py", "test --format json --out worker.py"),
+        ("pod.json", "audit --format json --out pod.json"),
         ("h.jsonl", "check --no-such-option --out h.jsonl"),
     ] {
         assert_eq!(outcome(&run_in(&directory, command)).0, 2, "{command}");
