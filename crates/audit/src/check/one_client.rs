@@ -1,6 +1,7 @@
 //! Some rules compare only different clients, so a history with one name cannot pass them.
 
 use super::collector::{Collector, Evidence};
+use crate::event::Op;
 use crate::history::History;
 use crate::property::Property;
 use crate::report::Verdict;
@@ -41,7 +42,12 @@ pub(super) fn find(found: &mut Collector<'_>) {
 }
 
 fn has_one_client(history: &History) -> bool {
-    let of_events = history.records.iter().map(|record| &record.client);
+    // A client that only reads is no rival.
+    let rivals = history
+        .records
+        .iter()
+        .filter(|record| record.op != Op::Read);
+    let of_events = rivals.map(|record| &record.client);
     let mut clients = (history.clients_of_logs.iter().chain(of_events))
         .filter(|client| !history.further_threads.contains(client));
     let first = clients.next();

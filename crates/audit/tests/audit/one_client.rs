@@ -88,6 +88,7 @@ release,ok,a,2007,2008,,a";
         verdicts(&format!("{log}\nacquire,refused,b,6,7")),
         [NotSeen; 5]
     );
+    assert_eq!(verdicts(&format!("{log}\nread,ok,b,6,7"))[3], Possible);
     assert_eq!(
         verdicts("op=read result=ok client=a start=1 end=2"),
         [NotAsked; 5]

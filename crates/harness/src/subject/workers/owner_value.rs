@@ -40,7 +40,8 @@ pub(super) fn stored_word(
     entry.or_else(longest).map(str::to_owned)
 }
 
-/// Whether the first holder sends the value of its key again after its `drop`. One digit may be any argument.
+/// Whether the first holder sends the value of its key again after its `drop`.
+/// One digit may be a script's number of keys, so it counts only at the end of a request.
 pub(super) fn releases_with_owner_value(record: &Record) -> bool {
     record.holds.first().is_some_and(|hold| {
         let value = hold
@@ -50,8 +51,13 @@ pub(super) fn releases_with_owner_value(record: &Record) -> bool {
         let mut later =
             contacts.filter(|contact| hold.until.is_some_and(|dropped| dropped < **contact));
         value.is_some_and(|value| {
-            !matches!(value.as_bytes(), [b'0'..=b'9'])
-                && later.any(|contact| has_word(&record.steps[contact.step - 1], value))
+            later.any(|contact| {
+                let step = &record.steps[contact.step - 1];
+                match value.as_bytes() {
+                    [b'0'..=b'9'] => words(step).last() == Some(value),
+                    _ => has_word(step, value),
+                }
+            })
         })
     })
 }
