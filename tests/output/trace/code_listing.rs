@@ -46,9 +46,9 @@ impl Files {
         let trace = Trace::replay(&product, &path_of(&product, &[0; 4]), None).unwrap();
         let listing = CodeListing::of(&trace, None, &model.sources);
         for (index, block) in listing.blocks.iter().enumerate() {
-            if let Some(call) = block.file.strip_prefix("built in, and called on line ") {
-                let call = self.line(&listing.blocks[index - 1].file, call.parse().unwrap());
-                assert!(call.contains("work-on-storage"), "{call}");
+            if block.file == "built in" {
+                let mut callers = listing.blocks[index - 1].lines.iter();
+                assert!(callers.any(|line| line.text.contains("work-on-storage")));
                 assert!((1..).zip(&block.lines).all(|(at, line)| line.number == at));
                 continue;
             }
@@ -84,7 +84,7 @@ fn the_procedures_of_a_storage_have_their_own_numbers() {
     for storage in ["sql", "api"] {
         let model = file.model(None, &[Override::new("resource.storage", storage)]);
         let files = Files::default().check(&model.unwrap());
-        let built_in = files.iter().filter(|file| file.starts_with("built in, "));
+        let built_in = files.iter().filter(|file| *file == "built in");
         assert_eq!(built_in.count(), 1, "{files:?}");
     }
 }

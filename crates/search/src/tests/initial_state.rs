@@ -116,5 +116,5 @@ fn a_leftover_lock_file_violates_stuck_lock() {
         .keys()
         .map(|it| it.built_in().unwrap())
         .collect();
-    assert_eq!(violated, [Property::StuckLock, Property::WorkDone]);
+    assert_eq!(violated, [Property::StuckLock]);
 }

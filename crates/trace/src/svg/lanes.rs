@@ -162,7 +162,11 @@ impl Lanes {
     }
 
     /// One lane without bars for each name. They are compact if they would reach beyond `right`.
-    pub(super) fn named(owners: impl Iterator<Item = (String, Actor)>, left: f64, right: f64) -> Lanes {
+    pub(super) fn named(
+        owners: impl Iterator<Item = (String, Actor)>,
+        left: f64,
+        right: f64,
+    ) -> Lanes {
         let lane = |(name, actor)| (name, vec![Lane::new(vec![actor], Vec::new())]);
         let owners = Owners::from_iter(owners.map(lane));
         let lanes = Lanes::placed(owners.clone(), left);
