@@ -204,6 +204,7 @@ fn a_job_is_shown_in_its_steps_beside_its_fix() {
             assert!(!shown.contains(generated), "{width}: {shown}");
         }
     }
+    chrome.text("scrollTo(0, 0)");
     chrome.click_on(
         "[...document.links].find(link => link.text.startsWith('Open the fix') && link.checkVisibility())",
     );
