@@ -132,7 +132,7 @@ impl EarlierOutputs {
         match &result {
             Err(error) => self.clear(error.message().as_str()),
             Ok(code) if *code == Conclusion::Unknown.exit_code() => {
-                self.clear("The run was stopped before its report.")
+                self.clear("The run was stopped before its report.");
             }
             Ok(_) => {}
         }
