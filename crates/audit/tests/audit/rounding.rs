@@ -139,6 +139,8 @@ proptest! {
         events in (turns(&[RELEASE]), any::<[bool; 2]>()).prop_map(|it| history(&it.0, it.1)).prop_shuffle(),
         precision in precisions(),
     ) {
+        // With one client name, an overlap is always possible.
+        prop_assume!(events.iter().any(|event| event.client != events[0].client));
         let (report, text) = rounded(&events, precision, 0, false);
         for property in [Property::GrantOverlap, Property::BeliefOverlap, Property::TokenOrder] {
             prop_assert!(report.property(property).verdict >= Verdict::NotSeen, "{:?}\n{}", report.property(property), text);

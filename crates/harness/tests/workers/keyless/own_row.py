@@ -14,7 +14,8 @@ job = Job()
 cursor = psycopg2.connect(host=HOST, port=job.ports[0], user="postgres", sslmode="disable").cursor()
 cursor.connection.autocommit = True
 cursor.execute("""SELECT pg_advisory_xact_lock(1);
-    CREATE TABLE IF NOT EXISTS scheduler_leases (name text PRIMARY KEY, holder text, taken_at timestamptz, ends_at timestamptz);
+    CREATE TABLE IF NOT EXISTS scheduler_leases
+        (name text PRIMARY KEY, holder text, taken_at timestamptz, ends_at timestamptz);
     INSERT INTO scheduler_leases VALUES ('job', '', now(), now()) ON CONFLICT DO NOTHING""")
 owner = {"setting": "app-1", "wall": str(time.time_ns()), "random": uuid.uuid4().hex}[sys.argv[1]]
 
