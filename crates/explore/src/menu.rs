@@ -58,9 +58,12 @@ impl Menu {
             .or(unchecked)
             .map(|(candidate, verb)| link(&candidate.plan, verb, &candidate.arguments()));
         let of_jobs = || {
-            check
-                .job_fix()
-                .map(|(plan, options)| link(&plan, "Open the fix", &options.join(" ")))
+            let (plan, options) = check.job_fix()?;
+            let verb = match check.job_answer.as_ref()?.fix.as_ref()?.remaining {
+                Some(_) => "Open an edit that helps, but is no fix",
+                None => "Open the fix",
+            };
+            Some(link(&plan, verb, &options))
         };
         let variants = check
             .plan

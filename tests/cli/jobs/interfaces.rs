@@ -431,3 +431,30 @@ fn a_short_timeline_has_the_steps_of_its_cause() {
         "{text}"
     );
 }
+
+#[test]
+fn a_replay_names_a_step_that_differs() {
+    let page = check(
+        "on request: insert orders; publish created",
+        "--format html",
+    );
+    shows(&page, 1, &["With the fix, step 2 (", "insert outbox"]);
+}
+
+#[test]
+fn the_explorer_calls_a_partial_edit_no_fix() {
+    let server = Server::launch(command(&[
+        "explore",
+        "--job",
+        "on request: read price from replica; fill cache",
+        "--job",
+        "on request: write price; delete cache",
+        "--addr",
+        "127.0.0.1:0",
+    ]));
+    let page = request(server.addr, "GET", "/stateright/");
+    assert!(
+        page.contains("an edit that helps") && !page.contains("Open the fix"),
+        "{page}"
+    );
+}

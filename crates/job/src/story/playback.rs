@@ -192,7 +192,7 @@ impl History<'_> {
         }
     }
 
-    /// "next: write row; has read row v0".
+    /// "next: write row; knows row v0".
     fn progress_of(&self, attempt: &Attempt<'_>) -> String {
         let mut parts = vec![match attempt.job.steps.get(attempt.step) {
             _ if !attempt.is_running => "not running".to_owned(),
@@ -203,7 +203,7 @@ impl History<'_> {
             attempt
                 .reads
                 .iter()
-                .map(|(row, version)| format!("has read {row} {}", value(*version))),
+                .map(|(row, version)| format!("knows {row} {}", value(*version))),
         );
         let late = self.late.get(&attempt.worker);
         parts.extend(late.map(|late| format!("under way: {}", late.job.steps[late.step])));

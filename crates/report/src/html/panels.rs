@@ -130,7 +130,7 @@ impl Panels<'_> {
                     .finding
                     .words;
                 Some(if self.notes.contains(&id) {
-                    Step::new(Kind::Plain, format!("{TOLERATED}: {words}"))
+                    Step::new(Kind::Tolerated, format!("{TOLERATED}: {words}"))
                 } else {
                     Step::new(Kind::Violation, words.to_owned())
                 })

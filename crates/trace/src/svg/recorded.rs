@@ -53,6 +53,8 @@ pub enum Kind {
     Drop,
     /// The steps before violate a property.
     Violation,
+    /// Likewise, but that is no failure.
+    Tolerated,
 }
 
 impl Step {
@@ -69,6 +71,7 @@ impl Step {
     fn paragraph(&self) -> Text {
         match (&self.client, self.kind) {
             (_, Kind::Violation) => Text::new(self.text.clone(), TextStyle::Violation),
+            (_, Kind::Tolerated) => Text::new(self.text.clone(), TextStyle::Note),
             (Some(client), _) => Text::about(client, &self.text),
             (None, _) => Text::new(self.text.clone(), TextStyle::Idle),
         }

@@ -1,6 +1,7 @@
 //! The comparison of a counterexample of jobs with their corrected lines.
 
-use fencepost_job::{Counterpart, Transition};
+use fencepost_job::{Counterpart, Frame, Job, Transition};
+use fencepost_loader::jobs;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::Trace;
@@ -12,26 +13,32 @@ use crate::verdict::verdict_words;
 use crate::{CheckPlan, CheckResult, PropertyResult};
 
 impl CheckResult {
-    /// The check of the corrected lines, and each of them as an option.
-    pub fn job_fix(&self) -> Option<(CheckPlan, Vec<String>)> {
-        let jobs = &self.job_answer.as_ref()?.fix.as_ref()?.jobs;
-        let design = self.plan.model.jobs.as_ref()?.design.with_jobs(jobs);
-        let options = Vec::from_iter(jobs.iter().map(|job| format!("--job '{job}'")));
-        Some((column::plan(&self.plan, &design)?, options))
+    /// The check of the edited lines, as if the user had typed them, and those options.
+    pub fn job_fix(&self) -> Option<(CheckPlan, String)> {
+        let edited = &self.job_answer.as_ref()?.fix.as_ref()?.jobs;
+        let lines = Vec::from_iter(edited.iter().map(Job::to_string));
+        let settings = [jobs::option(&lines).argument()];
+        let plan = self
+            .plan
+            .with_settings(self.plan.file.as_deref()?, &settings);
+        Some((plan.ok()?, options(edited)))
     }
 }
 
+fn options(jobs: &[Job]) -> String {
+    Vec::from_iter(jobs.iter().map(|job| format!("--job '{job}'"))).join(" ")
+}
+
 impl Comparison {
-    /// `None` unless the check has corrected lines, and they are proved not to have the row's harm.
+    /// `None` unless the check has a whole fix, which is proved not to have the row's harm.
     pub fn of_jobs(check: &CheckResult, row: &PropertyResult, trace: &Trace) -> Option<Comparison> {
-        let cells = &check.job_answer.as_ref()?.fix.as_ref()?.rows;
-        if cells
-            .iter()
-            .any(|cell| cell.is_undecided || cell.has(row.name()))
-        {
+        let fix = check.job_answer.as_ref()?.fix.as_ref()?;
+        let mut cells = fix.rows.iter();
+        if fix.remaining.is_some() || cells.any(|cell| cell.is_undecided || cell.has(row.name())) {
             return None;
         }
-        let (plan, options) = check.job_fix()?;
+        let design = check.plan.model.jobs.as_ref()?.design.with_jobs(&fix.jobs);
+        let plan = column::plan(&check.plan, &design)?;
         let (original, fixed) = (check.plan.model.jobs.as_ref()?, plan.model.jobs.clone()?);
         let product = Product::new(&plan.model.program, CheckSet::EMPTY);
         let (mut state, mut events) = (product.initial(), Vec::new());
@@ -52,33 +59,18 @@ impl Comparison {
         let counterparts = fixed.rerun(original, &path.collect::<Option<Vec<_>>>()?, &mut execute);
         let rerun = Trace::replay(&product, &events, None).ok()?;
 
-        // If every step ends alike, the last one differs in its effect.
-        let differs = |counterpart: &Counterpart| {
-            matches!(
-                counterpart,
-                Counterpart::Changed(_) | Counterpart::Impossible
-            )
-        };
-        let position = counterparts
-            .iter()
-            .position(differs)
-            .or(counterparts.len().checked_sub(1))?;
-        let before = &playback(original, trace).frames[position];
-        let name = format!(
-            "step {} (`{}: {}`)",
-            position + 1,
-            before.worker.as_ref()?,
-            before.text
+        let (before, after) = (
+            playback(original, trace).frames,
+            playback(&fixed, &rerun).frames,
         );
-        let (clause, step) = match counterparts[position] {
-            Counterpart::Same(step) | Counterpart::Changed(step) => {
-                let after = playback(&fixed, &rerun).frames[step].label();
-                if after == before.label() {
-                    ("the schedule ends without that harm".to_owned(), Some(step))
-                } else {
-                    (format!("{name} becomes `{after}`"), Some(step))
-                }
-            }
+        let (position, counterpart) = difference(&counterparts, &before, &after)?;
+        let Frame { worker, text, .. } = &before[position];
+        let name = format!("step {} (`{}: {text}`)", position + 1, worker.as_ref()?);
+        let (clause, step) = match counterpart {
+            Counterpart::Same(step) | Counterpart::Changed(step) => (
+                format!("{name} becomes `{}`", after[step].label()),
+                Some(step),
+            ),
             Counterpart::Moved => (
                 format!("{name} is no longer at that place of the job"),
                 None,
@@ -86,7 +78,7 @@ impl Comparison {
             Counterpart::Impossible => (format!("{name} cannot happen at that point"), None),
         };
         Some(Comparison {
-            options: options.join(" "),
+            options: options(&fix.jobs),
             is_fix: true,
             trace: rerun,
             jobs: Some(fixed),
@@ -98,5 +90,28 @@ impl Comparison {
                 verdict_words::claim(row.id, &row.model().program)
             ),
         })
+    }
+}
+
+/// The first step that ends otherwise. If all end alike, it is the last, unless that is the same too: then it is the first row that differs.
+fn difference(
+    counterparts: &[Counterpart],
+    before: &[Frame],
+    after: &[Frame],
+) -> Option<(usize, Counterpart)> {
+    let steps = || counterparts.iter().copied().enumerate();
+    let is_same = |position: usize, step: usize| before[position].label() == after[step].label();
+    let decisive = steps().find(|(_, counterpart)| {
+        matches!(
+            counterpart,
+            Counterpart::Changed(_) | Counterpart::Impossible
+        )
+    });
+    match decisive.or(steps().next_back())? {
+        (position, Counterpart::Same(step)) if is_same(position, step) => {
+            let row = (0..before.len().min(after.len())).find(|row| !is_same(*row, *row))?;
+            Some((row, Counterpart::Changed(row)))
+        }
+        found => Some(found),
     }
 }
