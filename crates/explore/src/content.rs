@@ -10,7 +10,7 @@ use std::sync::Arc;
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::verdict::story::playback;
 use fencepost_check::verdict::verdict_words::label;
-use fencepost_check::{CheckResult, PropertyResult, Search};
+use fencepost_check::{CheckResult, PropertyResult, Search, is_harm};
 use fencepost_document::collections::OrderBy;
 use fencepost_job::Translation;
 use fencepost_loader::Source;
@@ -83,6 +83,8 @@ pub(super) struct Entry {
     pub label: &'static str,
     /// Whether a violation is no failure.
     pub is_note: bool,
+    #[serde(skip)]
+    is_harm: bool,
     pub is_vacuous: bool,
     pub meaning: String,
     violation: String,
@@ -232,6 +234,7 @@ impl Content {
                 });
                 entry.rank = rank;
                 entry.is_note = notes.contains(&row.id);
+                entry.is_harm = is_harm(row.id);
                 entry.label = row.label();
                 if let Some(story) = row.story() {
                     entry.violation.clone_from(&story.finding.possibility);
@@ -293,12 +296,12 @@ impl Content {
             .any(|it| it.verdict == "proved within bounds")
     }
 
-    /// The weightiest violation that is no note.
+    /// The weightiest violation that is a failure or harms the data.
     pub(super) fn first_failure(&self) -> Option<&Entry> {
         let failures = self
             .findings
             .iter()
-            .filter(|it| it.verdict == "violated" && !it.is_note);
+            .filter(|it| it.verdict == "violated" && (it.is_harm || !it.is_note));
         failures.min_by_key(|it| it.rank)
     }
 
@@ -449,6 +452,7 @@ impl Entry {
                 info.word(finding.verdict.word()),
             ),
             is_note: false,
+            is_harm: false,
             is_vacuous: false,
             meaning,
             violation: info.meaning(true),

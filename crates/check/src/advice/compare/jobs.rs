@@ -93,7 +93,7 @@ impl Comparison {
     }
 }
 
-/// The first step that ends otherwise. If all end alike, it is the last, unless that is the same too: then it is the first row that differs.
+/// The first step that ends otherwise. If all end alike, it is the last, unless that is the same too: then it is the first request that differs.
 fn difference(
     counterparts: &[Counterpart],
     before: &[Frame],
@@ -109,7 +109,8 @@ fn difference(
     });
     match decisive.or(steps().next_back())? {
         (position, Counterpart::Same(step)) if is_same(position, step) => {
-            let row = (0..before.len().min(after.len())).find(|row| !is_same(*row, *row))?;
+            let row = (0..before.len().min(after.len()))
+                .find(|row| !before[*row].touched.is_empty() && !is_same(*row, *row))?;
             Some((row, Counterpart::Changed(row)))
         }
         found => Some(found),
