@@ -1,12 +1,10 @@
 //! A verdict does not rest on a guessed unit, basis, field or zone.
 
 use fencepost_audit::Verdict::{self, NotAsked, NotSeen, Possible, Violated};
-use fencepost_audit::{
-    Dialect, Error, History, Options, Property, Reader, Unit, check_in_likely_units,
-};
+use fencepost_audit::{Dialect, Error, History, Property, Reader, Unit};
 
 use crate::profiles::{ACQUIRED, ATTEMPT, FAILED, klog, verdict};
-use crate::{MS, audit, read, read_mapped, report};
+use crate::{MS, audit, read, read_mapped, report, strongest_in_likely_units};
 
 /// Audits calls of the form `OP CLIENT SECOND [TTL]`. A verdict that is only possible must name the option.
 fn strongest(calls: &str, units: [Option<Unit>; 2], ttl: Option<&str>) -> Verdict {
@@ -22,25 +20,14 @@ fn strongest(calls: &str, units: [Option<Unit>; 2], ttl: Option<&str>) -> Verdic
         )
     }));
     let [unit, ttl_unit] = units;
-    let mut reader = Reader::new(
+    let reader = Reader::new(
         unit,
         Dialect {
             ttl_unit,
             ..Dialect::default()
         },
     );
-    reader.read("log", log.as_bytes()).unwrap();
-    let history = reader.finish().unwrap();
-    let options = Options {
-        ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
-        ..Options::default()
-    };
-    let results = check_in_likely_units(&history, &options, ttl)
-        .unwrap()
-        .properties;
-    let result = results.iter().min_by_key(|result| result.verdict).unwrap();
-    assert!(result.verdict != Possible || result.findings[0].message.contains("--ttl-unit"));
-    result.verdict
+    strongest_in_likely_units(reader, &log, ttl, "--ttl-unit")
 }
 
 #[test]

@@ -28,7 +28,9 @@ mod templates;
 mod unix_times;
 mod zones;
 
-use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};
+use fencepost_audit::{
+    Dialect, Error, History, Nanos, Options, Reader, Report, Verdict, check, check_in_likely_units,
+};
 
 const MS: Nanos = 1_000_000;
 
@@ -60,4 +62,25 @@ fn audit(text: &str) -> Report {
 
 fn report(history: &History) -> Report {
     check(history, &Options::default()).unwrap()
+}
+
+/// The strongest verdict. If that is only possible, its finding must name the `option` that decides it.
+fn strongest_in_likely_units(
+    mut reader: Reader,
+    log: &str,
+    ttl: Option<&str>,
+    option: &str,
+) -> Verdict {
+    reader.read("log", log.as_bytes()).unwrap();
+    let history = reader.finish().unwrap();
+    let options = Options {
+        ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
+        ..Options::default()
+    };
+    let results = check_in_likely_units(&history, &options, ttl)
+        .unwrap()
+        .properties;
+    let result = results.iter().min_by_key(|result| result.verdict).unwrap();
+    assert!(result.verdict != Verdict::Possible || result.findings[0].message.contains(option));
+    result.verdict
 }

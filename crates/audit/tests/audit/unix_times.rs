@@ -2,9 +2,9 @@
 
 use fencepost_audit::Unit::{Microseconds, Milliseconds, Nanoseconds, Seconds};
 use fencepost_audit::Verdict::{self, NotSeen, Possible, Violated};
-use fencepost_audit::{Dialect, Options, Profile, Reader, Unit, check_in_likely_units};
+use fencepost_audit::{Dialect, Profile, Reader, Unit};
 
-use crate::{MS, read};
+use crate::{MS, read, strongest_in_likely_units};
 
 /// An event, its client and its millisecond. Each story has a lease of 30 s.
 type Story = &'static [(&'static str, char, i64)];
@@ -57,19 +57,8 @@ fn since(origin: i64, unit: Unit) -> impl Fn(char, i64) -> String + Copy {
 
 /// The strongest verdict. If that is only possible, its finding must name an option that decides it.
 fn strongest(log: &str, unit: Option<Unit>, dialect: Dialect, ttl: Option<&str>) -> Verdict {
-    let mut reader = Reader::new(unit, dialect);
-    reader.read("log", log.as_bytes()).unwrap();
-    let history = reader.finish().unwrap();
-    let options = Options {
-        ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
-        ..Options::default()
-    };
-    let results = check_in_likely_units(&history, &options, ttl)
-        .unwrap()
-        .properties;
-    let result = results.iter().min_by_key(|result| result.verdict).unwrap();
-    assert!(result.verdict != Possible || result.findings[0].message.contains("-unit`"));
-    result.verdict
+    let reader = Reader::new(unit, dialect);
+    strongest_in_likely_units(reader, log, ttl, "-unit`")
 }
 
 fn verdicts(log: impl Fn(Story) -> String) -> [Verdict; 3] {
