@@ -121,13 +121,13 @@ fn precision(text: &str) -> Result<Nanos, &'static str> {
 
 impl Audit {
     pub(super) fn run(self) -> CliResult {
-        let inputs = Inputs::default().with(&self.files).with(&self.profile);
-        self.outputs.check_files(&inputs)?;
         let invalid = |error: Error| {
             let message = format!("error: {}\n", printable(&error.to_string()));
             self.reported(&error, message)
         };
+        let profile = self.profile.as_deref().map(Profile::load);
         let mut dialect = Dialect {
+            profile: profile.clone().and_then(Result::ok),
             aliases: self.map.clone(),
             ttl_unit: self.ttl_unit,
             restarts: self.restart.clone(),
@@ -135,11 +135,14 @@ impl Audit {
             max_memory: (self.max_memory).map(|mib| mib.get().saturating_mul(1 << 20)),
             ..Dialect::default()
         };
+        // First, because any later error is written to the outputs.
+        let inputs = Inputs::in_dialect(&dialect).with(&self.files);
+        self.outputs.check_files(&inputs.with(&self.profile))?;
         self.set_zones(&mut dialect)
             .map_err(|why| invalid(Error::new(why)))?;
-        let profile = self.profile.as_deref().map(Profile::load).transpose();
-        dialect.profile =
-            profile.map_err(|error| self.reported(&error.clone().into(), format!("{error}\n")))?;
+        if let Some(Err(error)) = profile {
+            return Err(self.reported(&error.clone().into(), format!("{error}\n")));
+        }
         let request = Request {
             files: self.files.clone(),
             unit: self.time_unit,

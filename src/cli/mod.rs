@@ -119,7 +119,7 @@ pub fn run_command_line() -> ExitCode {
         Ok(cli) => cli.subcommand,
         Err(error) => {
             if error.use_stderr() {
-                earlier.clear_reports(&error.to_string());
+                earlier.clear(&error.to_string());
             }
             return output::print_clap_error(&error);
         }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use fencepost_audit::Dialect;
 use fencepost_loader::Override;
 use fencepost_report::formats::files::place;
 
@@ -10,7 +11,11 @@ use crate::resolve::file_kind::{EXPECTATIONS, FileKind, SCHEDULE, has_extension}
 
 /// The files that a command reads. They can have any name and any content.
 #[derive(Default)]
-pub(super) struct Inputs(Vec<PathBuf>);
+pub(super) struct Inputs {
+    paths: Vec<PathBuf>,
+    /// What `audit` is told about its logs. In `--out *.log`, the first of them is not among the `paths`.
+    dialect: Option<Dialect>,
+}
 
 impl Inputs {
     /// The models and the code files that they include.
@@ -22,9 +27,16 @@ impl Inputs {
         Inputs::default().with(models).with(code)
     }
 
+    pub(super) fn in_dialect(dialect: &Dialect) -> Inputs {
+        Inputs {
+            paths: Vec::new(),
+            dialect: Some(dialect.clone()),
+        }
+    }
+
     pub(super) fn with(mut self, files: impl IntoIterator<Item = impl AsRef<Path>>) -> Inputs {
-        let Inputs(paths) = &mut self;
-        paths.extend(files.into_iter().map(|file| file.as_ref().to_path_buf()));
+        self.paths
+            .extend(files.into_iter().map(|file| file.as_ref().to_path_buf()));
         self
     }
 
@@ -61,7 +73,6 @@ impl Inputs {
 
     /// Why an output must not take the place of this file.
     pub(super) fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
-        let Inputs(inputs) = self;
         // Opening a pipe would block. The comparison also sees through hard links and letter case.
         let is_output = |input: &PathBuf| {
             input.is_file() && same_file::is_same_file(input, output).unwrap_or(false)
@@ -69,11 +80,11 @@ impl Inputs {
         // Under these names, a report would be taken for a broken input from then on.
         let is_reserved = has_extension(output, "lock")
             || has_extension(output, "toml") && !matches!(purpose, Some(SCHEDULE | EXPECTATIONS));
-        match FileKind::of_existing(output) {
+        match FileKind::of_existing(output, self.dialect.as_ref()) {
             Some(kind) if Some(kind) != purpose => {
                 Some(format!("that would overwrite {}", kind.with_article()))
             }
-            _ if output.is_file() && inputs.iter().any(is_output) => {
+            _ if output.is_file() && self.paths.iter().any(is_output) => {
                 Some("that would overwrite an input of this command".to_owned())
             }
             _ if is_reserved => Some("names in .toml and .lock are kept for inputs".to_owned()),

@@ -2,7 +2,6 @@
 //!
 //! The outputs are read from the words of the command line, so that this works for every command, and after a usage error too.
 
-use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -23,12 +22,39 @@ struct Output {
     path: PathBuf,
     /// The kind of input that its option is meant to write.
     purpose: Option<FileKind>,
+    /// Whether its command reads files of no known kind. In `test --out worker.py`, the option has taken one for its value.
+    may_be_input: bool,
     modified: Option<SystemTime>,
+}
+
+/// A mistyped command is `None`.
+fn names_output(command: Option<&str>, option: &str) -> bool {
+    matches!(
+        (command, option),
+        (
+            None | Some("check" | "test" | "audit" | "sweep" | "margin" | "run" | "export"),
+            "--out"
+        ) | (None | Some("check"), "--report" | "--trace-out")
+            | (Some("test"), "--history")
+            | (Some("sweep"), "--svg" | "--png" | "--csv" | "--json")
+    )
 }
 
 fn modified(file: &Path) -> Option<SystemTime> {
     let metadata = fs::metadata(file).ok().filter(fs::Metadata::is_file)?;
     metadata.modified().ok()
+}
+
+/// Whether a file is a report of `audit` or `test`, in any format.
+fn is_report(file: &Path) -> bool {
+    const STARTS: [&str; 3] = ["::", "<!doctype html>", "<?xml"];
+    const CLOSING_LINES: [&str; 3] = ["\nPASSED  ", "\nFAILED  ", "\nUNKNOWN "];
+    let text = file.is_file().then(|| fs::read_to_string(file).ok());
+    let text = text.flatten().unwrap_or_default();
+    let json = || serde_json::from_str::<serde_json::Value>(&text);
+    STARTS.iter().any(|start| text.starts_with(start))
+        || CLOSING_LINES.iter().any(|line| text.contains(line))
+        || json().is_ok_and(|json| json["fencepost"].is_string())
 }
 
 impl Output {
@@ -37,21 +63,8 @@ impl Output {
         Output {
             path,
             purpose,
+            may_be_input: false,
             modified,
-        }
-    }
-
-    /// No command reads these formats, except for JSON.
-    fn is_report(&self) -> bool {
-        let has_version = || {
-            let content = fs::read(&self.path).unwrap_or_default();
-            let json = serde_json::from_slice::<serde_json::Value>(&content);
-            json.is_ok_and(|json| json["fencepost"].is_string())
-        };
-        match self.path.extension().and_then(OsStr::to_str) {
-            Some("html" | "md" | "png" | "svg" | "xml") => true,
-            Some("json") => self.modified.is_some() && has_version(),
-            _ => false,
         }
     }
 
@@ -62,6 +75,8 @@ impl Output {
             && !["/dev", "/proc"]
                 .iter()
                 .any(|root| self.path.starts_with(root))
+            && FileKind::of_existing(&self.path, None) == self.purpose
+            && (!self.may_be_input || is_report(&self.path))
             && inputs.conflict(&self.path, self.purpose).is_none()
             && write::check_editable(&self.path).is_ok()
     }
@@ -80,9 +95,10 @@ impl EarlierOutputs {
     pub(super) fn find() -> EarlierOutputs {
         let arguments = std::env::args_os().skip(1);
         let words = Vec::from_iter(arguments.map(|word| word.to_string_lossy().into_owned()));
-        // A mistyped command is taken for `check`.
-        let command = words.iter().find(|word| Action::has_subcommand(word));
-        let command = command.map_or("check".to_owned(), String::clone);
+        let command = words
+            .iter()
+            .find(|word| Action::has_subcommand(word))
+            .cloned();
         let mut found = EarlierOutputs::default();
         let mut words = words
             .into_iter()
@@ -93,37 +109,34 @@ impl EarlierOutputs {
                 _ => vec![word],
             });
         while let Some(word) = words.next() {
-            let is_output = match (&command[..], &word[..]) {
-                ("check" | "test" | "audit" | "sweep" | "margin" | "run" | "export", "--out")
-                | ("check", "--report" | "--trace-out")
-                | ("test", "--history")
-                | ("sweep", "--svg" | "--png" | "--csv" | "--json") => true,
-                (_, "--") => break,
-                _ => false,
-            };
-            if !is_output {
+            if word == "--" {
+                break;
+            } else if !names_output(command.as_deref(), &word) {
                 found.other_words.push(word);
             } else if let Some(path) = words.next().filter(|value| !value.starts_with('-')) {
-                found.add(&word, path.into());
+                found.add(command.as_deref(), &word, path.into());
             }
         }
         found.other_words.extend(words);
         found
     }
 
-    fn add(&mut self, option: &str, path: PathBuf) {
-        if option == "--report" {
-            return self.pages.push(Output::new(path.join(PAGE), None));
+    fn add(&mut self, command: Option<&str>, option: &str, path: PathBuf) {
+        match option {
+            "--report" => self.pages.push(Output::new(path.join(PAGE), None)),
+            "--history" => self.files.push(Output::new(path, Some(HISTORY))),
+            "--trace-out" => {
+                let traces = trace_args::earlier_counterexamples(&path)
+                    .into_iter()
+                    .chain([path]);
+                self.files
+                    .extend(traces.map(|trace| Output::new(trace, None)));
+            }
+            _ => self.files.push(Output {
+                may_be_input: matches!(command, None | Some("audit" | "test")),
+                ..Output::new(path, None)
+            }),
         }
-        if option == "--trace-out" {
-            let traces = trace_args::earlier_counterexamples(&path).into_iter();
-            self.files
-                .extend(traces.map(|trace| Output::new(trace, None)));
-        }
-        self.files.push(Output::new(
-            path,
-            (option == "--history").then_some(HISTORY),
-        ));
     }
 
     /// Runs a command. After an error or a stop, it removes the outputs that the command has not written.
@@ -139,14 +152,8 @@ impl EarlierOutputs {
         result
     }
 
-    /// After a usage error, the word behind `--out` may be an input, as in `test --out worker.py`. So only reports are removed.
-    pub(super) fn clear_reports(mut self, error: &str) {
-        self.files.retain(Output::is_report);
-        self.clear(error);
-    }
-
     /// The page of a report's directory then shows the `error`.
-    fn clear(self, error: &str) {
+    pub(super) fn clear(self, error: &str) {
         if self
             .files
             .iter()

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::BufReader;
 use std::path::Path;
 
-use fencepost_audit::Content;
+use fencepost_audit::{Content, Dialect};
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::{SourceText, read, toml};
 use fencepost_harness::is_expectations;
@@ -61,7 +61,8 @@ impl FileKind {
     }
 
     /// For a file with any name. `None` if it is missing, empty or a pipe, or if Fencepost reads no such file.
-    pub(crate) fn of_existing(path: &Path) -> Option<FileKind> {
+    /// A log counts if the built-in profiles or the `dialect` can read it.
+    pub(crate) fn of_existing(path: &Path, dialect: Option<&Dialect>) -> Option<FileKind> {
         (path.metadata().ok()).filter(|file| file.is_file() && file.len() > 0)?;
         if has_extension(path, "lock") {
             return Some(FileKind::Other("`.lock` file"));
@@ -72,24 +73,27 @@ impl FileKind {
         let text = read::text(path, "the file").unwrap_or_default();
         match toml::parse(&SourceText::file("", text)) {
             Ok(root) if !root.entries().is_empty() => match FileKind::of_document(&root) {
-                FileKind::Unrelated => FileKind::of_events(path),
+                FileKind::Unrelated => FileKind::of_events(path, dialect),
                 kind => Some(kind),
             },
-            _ => FileKind::of_events(path),
+            _ => FileKind::of_events(path, dialect),
         }
     }
 
-    fn of_events(path: &Path) -> Option<FileKind> {
+    fn of_events(path: &Path, dialect: Option<&Dialect>) -> Option<FileKind> {
         let open = || File::open(path).map(BufReader::new).ok();
         // `audit` would read the events that a JSON report quotes.
         if serde_json::from_reader::<_, JsonReport>(open()?).is_ok() {
             return None;
         }
-        Some(match Content::of(open()?)? {
-            Content::Events => HISTORY,
-            Content::Jepsen => FileKind::Other("Jepsen history"),
-            Content::Log => FileKind::Other("log"),
-        })
+        let content = |dialect: &Dialect| Content::of(open()?, dialect);
+        Some(
+            match content(&Dialect::default()).or_else(|| content(dialect?))? {
+                Content::Events => HISTORY,
+                Content::Jepsen => FileKind::Other("Jepsen history"),
+                Content::Log => FileKind::Other("log"),
+            },
+        )
     }
 
     pub(crate) fn with_article(self) -> String {

@@ -270,3 +270,29 @@ fn a_test_may_replace_expectations_and_a_history() {
         shows(&run_in(&directory, line), 2, &[error]);
     }
 }
+
+#[test]
+fn a_log_that_only_the_commands_options_can_read_is_kept() {
+    let profile = "[[rule]]\nmatch = 'became leader'\nop = 'hold'\n[[rule]]\nmatch = 'stepped down'\nop = 'drop'";
+    let text = "2026-03-04T10:00:00Z became leader\n2026-03-04T10:00:09Z stepped down\n";
+    let table = "action,pod,at\nhold,a,1\ndrop,a,9\nhold,b,2\ndrop,b,8\n";
+    for (content, options) in [
+        (text, "--profile p.toml"),
+        (table, "--map op=action,client=pod,start=at"),
+    ] {
+        let directory = directory_with(&[("p.toml", profile), ("a", content), ("b", content)]);
+        for format in ["human", "markdown", "json", "junit", "html", "github"] {
+            let audit = format!("audit {options} --format {format} --out");
+            assert_refused(
+                &directory,
+                &format!("{audit} a b"),
+                "a",
+                "that would overwrite a",
+            );
+            for _ in 0..2 {
+                let (code, text) = outcome(&run_in(&directory, &format!("{audit} report a b")));
+                assert_ne!(code, 2, "{audit}: {text}");
+            }
+        }
+    }
+}

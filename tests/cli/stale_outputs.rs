@@ -45,6 +45,9 @@ fn a_file_shows_the_error_or_is_removed() {
         ("m.toml", "check input --format junit --out old"),
         ("m.toml", "check input --format html --out old"),
         ("h.jsonl", "audit input --format json --out old"),
+        ("h.jsonl", "audit input --format human --out old"),
+        ("h.jsonl", "audit input --format markdown --out old"),
+        ("h.jsonl", "audit input --format html --out old"),
     ] {
         let directory = directory_with(&[("m.toml", MODEL), ("h.jsonl", HISTORY)]);
         let (command, output) = (
@@ -62,11 +65,12 @@ fn a_file_shows_the_error_or_is_removed() {
 #[test]
 fn a_usage_error_removes_an_earlier_report() {
     let directory = directory_with(&[("m.toml", MODEL)]);
-    let command = "check m.toml --format json --out r.json --format junit --out r.xml";
+    let command =
+        "check m.toml --format json --out r.json --format junit --out r.xml --format human --out r";
     for (mistake, code) in [("", 0), (" --no-such-option", 2)] {
         let output = run_in(&directory, &format!("{command}{mistake}"));
         assert_eq!(outcome(&output).0, code);
-        for file in ["r.json", "r.xml"] {
+        for file in ["r.json", "r.xml", "r"] {
             assert_eq!(directory.path().join(file).exists(), code == 0, "{file}");
         }
     }
@@ -85,6 +89,12 @@ fn an_error_removes_no_input() {
         ("m.toml", "check missing.toml --format json --out m.toml"),
         ("m.txt", "check m.txt --format json --out m.txt"),
         ("worker.py", "test --format json --out worker.py"),
+        ("worker.py", "test --history worker.py"),
+        ("worker.py", "tset --format json --out worker.py"),
+        (
+            "pod.json",
+            "audit --format json --out pod.json missing.json",
+        ),
         ("pod.json", "audit --format json --out pod.json"),
         ("h.jsonl", "check --no-such-option --out h.jsonl"),
     ] {

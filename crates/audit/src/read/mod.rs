@@ -62,15 +62,16 @@ pub enum Content {
     Events,
     /// The operations of a Jepsen test.
     Jepsen,
-    /// Lines that a built-in profile reads.
+    /// Lines that a profile reads.
     Log,
 }
 
 impl Content {
     /// `None` if no line is about a lock. Indented lines and markup do not count, because reports quote logs in them.
-    pub fn of(input: impl BufRead) -> Option<Content> {
+    pub fn of(input: impl BufRead, dialect: &Dialect) -> Option<Content> {
         let mut reader = Reader {
             is_probing: true,
+            dialect: dialect.clone(),
             ..Reader::default()
         };
         let input = input::text(input).ok()?;
