@@ -4,6 +4,8 @@ use std::ffi::OsStr;
 
 use clap::builder::{NonEmptyStringValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Command};
+use fencepost_job::Harm;
+use indexmap::IndexSet;
 
 use crate::PropertyId;
 
@@ -25,8 +27,12 @@ impl TypedValueParser for PropertyName {
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        let of_jobs = Harm::ALL.map(Harm::name).into_iter();
+        let names = PropertyId::predefined().map(|id| id.name()).chain(of_jobs);
         Some(Box::new(
-            PropertyId::predefined().map(|id| id.name().into()),
+            IndexSet::<_>::from_iter(names)
+                .into_iter()
+                .map(PossibleValue::from),
         ))
     }
 }

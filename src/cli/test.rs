@@ -44,7 +44,7 @@ const DETAILS: &str = "A worker:
   does that FENCEPOST_ROUNDS times, with a sleep of FENCEPOST_REST_MS in between;
   sleeps for FENCEPOST_LINGER_MS, and exits.
 
-Exit codes: 0 nothing but notes was found, or just what was accepted or expected; 1 a property is violated or an \
+Exit codes: 0 every finding is tolerated, accepted or expected; 1 a property is violated or an \
 expectation is not met; 2 invalid arguments, a missing server, a worker that breaks its contract, or a check that cannot run; 3 unknown, \
 because the search was stopped or a violation did not replay.";
 

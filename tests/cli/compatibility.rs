@@ -230,10 +230,14 @@ fn small_released_models_pass_without_warnings() {
 
 #[test]
 fn released_schedules_of_jobs_show_their_harm() {
-    for (name, harm) in [("job-line", "lost-update"), ("mailer", "duplicate-effect")] {
+    // The mailer accepts its harm.
+    for (name, harm, word) in [
+        ("job-line", "lost-update", "violated"),
+        ("mailer", "duplicate-effect", "tolerated"),
+    ] {
         let path = released(&format!("0.12.0/schedules/{name}.toml"));
         let text = stdout(&fencepost(&["run", &path]));
-        let is_violation = |line: &str| line.contains(harm) && line.contains("violated");
+        let is_violation = |line: &str| line.split_whitespace().take(2).eq([harm, word]);
         assert!(text.lines().any(is_violation), "{text}");
     }
 }

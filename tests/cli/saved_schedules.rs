@@ -68,8 +68,9 @@ pub(super) fn round_trip(arguments: &[&str]) -> usize {
         );
         let report = stdout(&fencepost(&["run", text(path)]));
         let words: Vec<_> = report.split_whitespace().collect();
-        let is_verdict =
-            |it: &[&str]| it[0] == found["property"] && ["violated,", "reached,"].contains(&it[1]);
+        let is_verdict = |it: &[&str]| {
+            it[0] == found["property"] && ["violated,", "tolerated,", "reached,"].contains(&it[1])
+        };
         assert!(
             words.windows(2).any(is_verdict),
             "{}\n{report}",

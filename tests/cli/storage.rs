@@ -518,3 +518,15 @@ path = [
         &["service again", "<-- duplicate effect"],
     );
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_rule_that_the_table_has_checked_is_not_called_unchecked() {
+    let line = "check redis-single --storage sql --set ttl=90s --set work=45s --set only-fault=lost-answer --format html";
+    let page = shows(
+        &crate::process::run(line),
+        1,
+        &["checked for each single fault"],
+    );
+    assert!(!page.contains("Not checked within the limits"));
+}

@@ -31,7 +31,7 @@ fn reasons_for_skipping_a_property_need_verbose() {
     };
     let (short, verbose) = (check(&[]), check(&["--verbose"]));
     assert!(
-        short.starts_with("t: passed (tolerated violations: belief-overlap)\n"),
+        short.starts_with("t: passed (tolerated violations: belief-overlap, unlocked-write)\n"),
         "{short}"
     );
     assert!(

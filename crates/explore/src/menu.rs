@@ -107,7 +107,7 @@ impl Menu {
             html += &link(mount.with_fixes(mount.fixes + 1), "class=\"fix\"", text);
         }
         if let Some(fixes) = mount.fixes.checked_sub(1) {
-            html += &link(mount.with_fixes(fixes), "class=\"back\"", "Without the fix");
+            html += &link(mount.with_fixes(fixes), "class=\"back\"", "Undo the change");
         } else if mount.variant.is_some() {
             let text = format!("Back to {}", markup(&first.own.name));
             html += &link(Mount::default(), "class=\"back\"", &text);

@@ -458,3 +458,21 @@ fn the_explorer_calls_a_partial_edit_no_fix() {
         "{page}"
     );
 }
+
+#[test]
+fn a_drawing_ends_with_what_does_not_happen() {
+    let lost = check(
+        "on request: insert orders; publish created",
+        "--format html",
+    );
+    shows(&lost, 1, &["never: publish created"]);
+    let deadlock = fencepost(&[
+        "check",
+        "--job",
+        "on request: lock a; lock b; increment row",
+        "--job",
+        "on request: lock b; lock a; increment row",
+        "--format=html",
+    ]);
+    shows(&deadlock, 1, &["waits for lock a", "waits for lock b"]);
+}

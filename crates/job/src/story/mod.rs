@@ -46,7 +46,7 @@ pub struct Finding {
     /// The steps that touch one of these bear on the harm.
     things: Vec<Thing>,
     /// They show what does not happen.
-    last_lines: Vec<Line>,
+    pub last_lines: Vec<Line>,
 }
 
 /// An action or fault of the translation, as a path has it.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use fencepost_check::verdict::story::playback;
+use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_document::SpecError;
 use fencepost_job::Frame;
 use fencepost_language::settings::Override;
@@ -170,33 +171,26 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
         };
         return verdict_columns(info.name(), word, |it| paint.good(it), "");
     };
+    let decides = execution.deciding_violations().contains(property);
+    let word = if decides || info.is_goal() {
+        info.word("violated")
+    } else {
+        TOLERATED
+    };
     let story = (execution.model.jobs.as_ref())
         .and_then(|jobs| Timeline::of_path(jobs, &execution.trace, info.name()));
     let (word, meaning) = match story {
-        Some(timeline) => (
-            info.word("violated").to_owned(),
-            timeline.story.finding.possibility,
-        ),
+        Some(timeline) => (word.to_owned(), timeline.story.finding.possibility),
         None => (
-            format!(
-                "{}, {}",
-                info.word("violated"),
-                time::instant(&execution.model.program, tick)
-            ),
+            format!("{word}, {}", time::instant(&execution.model.program, tick)),
             info.meaning(true),
         ),
-    };
-    let decides = execution.deciding_violations().contains(property);
-    let beyond = if decides || info.is_goal() || execution.model.is_note(info.id) {
-        ""
-    } else {
-        " (beyond what this rule promises)"
     };
     let style = |word: &str| match decides {
         true => paint.bad(word),
         false => paint.note(word),
     };
-    verdict_columns(info.name(), &word, style, &(meaning + beyond))
+    verdict_columns(info.name(), &word, style, &meaning)
 }
 
 /// One explanation per tick in which a property is first violated.

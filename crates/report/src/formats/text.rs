@@ -224,9 +224,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
         _ if verdict::is_among_stopped(check, row) => None,
 
         _ if row.is_skipped() && check.storage_answer.is_some() => None,
-        (Status::Finding | Status::Note, Verdict::Violated(_)) => {
-            has_passed.then_some("tolerated violations")
-        }
+        _ if row.is_tolerated() => has_passed.then_some("tolerated violations"),
         (_, Verdict::Violated(_) | Verdict::Unknown(_)) => Some(row.word()),
         (Status::Note, _) if row.verdict.is_proof() => has_passed.then_some(row.predicate()),
         (status, _) if status.is_failure() => Some(row.predicate()),

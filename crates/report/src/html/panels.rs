@@ -6,7 +6,6 @@ use std::fmt::Write as _;
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::verdict::story::playback;
-use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_job::Translation;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
@@ -14,7 +13,6 @@ use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::rounded;
-use fencepost_trace::svg::recorded::{Kind, Step};
 use fencepost_trace::svg::{Diagram, Drawing};
 
 use super::code;
@@ -122,21 +120,12 @@ impl Panels<'_> {
             let drawing = Drawing::new(&trace, violated, self.notes);
             return figure(&|id, width| (drawing.strip(id, width), drawing.diagram(id, width)));
         };
-        let harm = violated
-            .map(|check| check.id(trace.program()))
-            .and_then(|id| {
-                let words = Timeline::of_path(jobs, trace, id.name())?
-                    .story
-                    .finding
-                    .words;
-                Some(if self.notes.contains(&id) {
-                    Step::new(Kind::Tolerated, format!("{TOLERATED}: {words}"))
-                } else {
-                    Step::new(Kind::Violation, words.to_owned())
-                })
-            });
-        let playback = playback(jobs, trace);
-        figure(&|_, width| (None, drawing::diagram(&playback, harm.as_ref(), width)))
+        let ending = violated.and_then(|check| {
+            let id = check.id(trace.program());
+            Some(Timeline::of_path(jobs, trace, id.name())?.ending(self.notes.contains(&id)))
+        });
+        let (playback, ending) = (playback(jobs, trace), ending.unwrap_or_default());
+        figure(&|_, width| (None, drawing::diagram(&playback, &ending, width)))
     }
 
     pub fn code(&self) -> String {

@@ -15,7 +15,7 @@ pub(super) fn kind(kind: LineKind) -> Kind {
 }
 
 /// One numbered row for each frame, and then the `ending`.
-pub(crate) fn diagram(playback: &Playback, ending: Option<&Step>, width: f64) -> Diagram {
+pub(crate) fn diagram(playback: &Playback, ending: &[Step], width: f64) -> Diagram {
     let row = |(number, frame): (usize, &Frame)| {
         // A fault changes the lock without a request.
         let touched = frame
@@ -32,6 +32,9 @@ pub(crate) fn diagram(playback: &Playback, ending: Option<&Step>, width: f64) ->
             ..Step::new(kind(frame.kind), frame.with_effects())
         }
     };
-    let rows = (1..).zip(&playback.frames).map(row).chain(ending.cloned());
+    let rows = (1..)
+        .zip(&playback.frames)
+        .map(row)
+        .chain(ending.iter().cloned());
     diagram_within(&Vec::from_iter(rows), &playback.things, width)
 }

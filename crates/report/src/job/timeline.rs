@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use fencepost_check::PropertyResult;
 use fencepost_check::verdict::story::story;
+use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_document::wording::counted;
-use fencepost_job::{Harm, Line, LineKind, Story, Translation, worker_name};
+use fencepost_job::{Finding, Harm, Line, LineKind, Story, Translation, worker_name};
 use fencepost_trace::Trace;
 use fencepost_trace::svg::recorded::{Kind, Step};
 
@@ -149,6 +150,23 @@ impl Timeline {
         };
         let harm = Step::new(Kind::Violation, self.story.finding.words.to_owned());
         self.story.lines.iter().map(of_line).chain([harm]).collect()
+    }
+
+    /// The rows below a drawn path: what does not happen, and the harm.
+    pub(crate) fn ending(&self, is_tolerated: bool) -> Vec<Step> {
+        let Finding {
+            words, last_lines, ..
+        } = &self.story.finding;
+        let of_line = |line: &Line| Step {
+            client: Some(worker_name(line.worker)),
+            ..Step::new(Kind::Plain, line.text.clone())
+        };
+        let harm = if is_tolerated {
+            Step::new(Kind::Tolerated, format!("{TOLERATED}: {words}"))
+        } else {
+            Step::new(Kind::Violation, (*words).to_owned())
+        };
+        last_lines.iter().map(of_line).chain([harm]).collect()
     }
 }
 

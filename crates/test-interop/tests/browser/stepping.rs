@@ -213,6 +213,48 @@ fn a_job_is_shown_in_its_steps_beside_its_fix() {
 
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
+fn the_timeline_page_of_a_job_names_its_columns_and_shows_a_linked_step() {
+    let job = "on schedule: lock; skip if done; call mail; mark done; unlock";
+    let mut explore = std::process::Command::new(crate::BINARY);
+    explore.args([
+        "explore",
+        "--job",
+        job,
+        "--verbose",
+        "--addr",
+        "127.0.0.1:0",
+    ]);
+    let (server, chrome) = (Server::launch(explore), Chrome::start());
+    for (width, height) in [(390, 844), (1366, 768)] {
+        chrome.resize(width, height);
+        for page in ["/stateright/", "/"] {
+            chrome.visit(
+                &format!("http://{}{page}#/steps/0", server.addr),
+                "document.querySelector('.harms')",
+            );
+            chrome.picture(&format!("job-table-{width}"));
+            let table = chrome.text("document.querySelector('.harms').innerText");
+            assert!(
+                table.contains("As it is") && table.contains("With the fix"),
+                "{width} {page}: {table}"
+            );
+        }
+        chrome.visit(
+            &format!("http://{}/path/duplicate-effect", server.addr),
+            IS_LOADED,
+        );
+        let last = chrome.text("`${location.href}?at=${location.hash.split('/').length - 3}`");
+        chrome.visit("about:blank", "document.body");
+        chrome.visit(&last, IS_LOADED);
+        assert!(is_in_view(&chrome, ROW), "{width}");
+        chrome.text("location.hash = '#/steps/0/99'");
+        chrome.wait_for("document.body.innerText.includes('leads nowhere')");
+        assert!(!chrome.holds("document.querySelector('.cause')?.checkVisibility()"));
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
 fn the_second_search_can_be_paused_and_continued() {
     let (_server, chrome) = open("etcd-mutex --variant defaults", "stale-overwrite");
     let button = select(".main-flex-left button");

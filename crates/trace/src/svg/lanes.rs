@@ -194,7 +194,10 @@ impl Lanes {
                     .take()
                     .into_iter()
                     .chain(std::mem::take(&mut lane.numbers));
-                let name = parts.fold(truncated(&owner, WORD), |name, it| format!("{name} {it}"));
+                let name = match Vec::from_iter(parts).join(" ") {
+                    parts if parts.is_empty() => owner.clone(),
+                    parts => format!("{} {parts}", truncated(&owner, WORD)),
+                };
                 flags.extend(lane.has_lifeline.then(|| Flag {
                     name: truncated(&name, COMPACT_NAME),
                     x: lane.x,
