@@ -9,6 +9,9 @@ const WORD = new RegExp(`(?:${PART_OF_WORD.source})+`, "gs");
 /** @type {(text: string) => boolean} */
 export const isCommand = (text) => /(^|\s)--job[\s=]/.test(text);
 
+/** @type {(text: string) => boolean} No part of a job begins with an option. */
+export const isOptions = (text) => /^\s*--[a-z]/.test(text);
+
 /**
  * Splits a line as a shell does, without expanding anything.
  * @param {string} command
@@ -36,17 +39,24 @@ export function parseCommand(command, catalogue, current) {
   const set = new Map([[JOBS, ""], ...input.set]);
   /** @type {string[]} */
   const jobs = [];
+  const given = new Set();
+  /** @type {(key: string, value: string) => void} */
+  const setOnce = (key, value) => {
+    if (given.has(key)) throw new Error(`\`${key}\` is set twice`);
+    given.add(key);
+    set.set(key, value);
+  };
   /** @type {Map<string, (value: string) => unknown>} */
   const options = new Map(Object.entries({
     "--job": (job) => jobs.push(job),
-    "--clients": (count) => set.set("client.count", count),
+    "--clients": (count) => setOnce("client.count", count),
     "--variant": (name) => (input.variant = name),
     "--property": (name) => input.property.push(name),
     "--accept": (name) => input.accept.push(name),
     "--set": (setting) => {
       const [, key, value] = setting.match(/^([^=]+)=(.+)$/s) ?? [];
       if (!key || key.trim() === JOBS) throw new Error("`--set` takes KEY=VALUE, for any key but `jobs`");
-      set.set(key.trim(), value);
+      setOnce(key.trim(), value);
     },
   }));
   const locks = [{ name: "ideal-lock", text: catalogue.idealLock }, ...locksOf(catalogue)];
@@ -63,9 +73,12 @@ export function parseCommand(command, catalogue, current) {
       input.text = lock.text;
     }
   }
-  if (!jobs.length) throw new Error("it has no `--job`");
-  const value = jobsValue(jobs.join("\n"));
-  // The editor would join a job without a trigger to the one before it.
-  if (JSON.parse(value).length !== jobs.length) throw new Error("each `--job` needs one trigger, such as `on request:`");
-  return { ...input, set: [...set.set(JOBS, value)], tryFaults: false };
+  if (jobs.length) {
+    const value = jobsValue(jobs.join("\n"));
+    // The editor would join a job without a trigger to the one before it.
+    if (JSON.parse(value).length !== jobs.length) throw new Error("each `--job` needs one trigger, such as `on request:`");
+    set.set(JOBS, value);
+  }
+  if (!set.get(JOBS)) throw new Error("it has no `--job`");
+  return { ...input, set: [...set], tryFaults: false };
 }

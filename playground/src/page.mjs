@@ -3,7 +3,7 @@
 /** @import { Input } from "./protocol.mjs" */
 /** @import { Subject } from "./subjects.mjs" */
 import { catalogue } from "./catalogue.mjs";
-import { isCommand, parseCommand } from "./command.mjs";
+import { isCommand, isOptions, parseCommand } from "./command.mjs";
 import { byId, messageOf, notify } from "./dom.mjs";
 import { decode } from "./link.mjs";
 import { nameOf } from "./menus.mjs";
@@ -30,7 +30,12 @@ const view = createView({
     edit(withSetting(JOBS, jobsValue(text)));
     void view.describe(TYPING_PAUSE_MS);
   },
-  onJobPaste: (text) => isCommand(text) && takeCommand(text),
+  onJobPaste(text) {
+    // A refused command must not replace the job either.
+    const isTaken = isCommand(text) || isOptions(text);
+    if (isTaken) takeCommand(text);
+    return isTaken;
+  },
   onVariantGone: () => edit({ variant: null }),
 });
 
@@ -41,9 +46,9 @@ const view = createView({
 function change(action) {
   const before = session.input();
   action();
-  // Otherwise a reload would open the link again.
-  if (location.hash && session.input() !== before) {
-    history.replaceState(null, "", location.pathname);
+  if (session.input() !== before) {
+    // Otherwise a reload would open the link again.
+    if (location.hash) history.replaceState(null, "", location.pathname);
     notify();
   }
   if (session.isUnsaved) notify("This browser's storage is full or disabled, so your edits are not saved. Share or download them to keep them.");

@@ -124,6 +124,25 @@ flowTest("a pasted command replaces the job, and its options alone keep the sett
   assert.equal(await jobs(page), MINE);
 });
 
+pageTest("a refused paste keeps the job, and an option needs no --job", async (page) => {
+  await start(page, "job");
+  await typeJobs(page, MINE);
+  for (const [options, reason] of [
+    ["--verbose", "the playground takes no `--verbose`"],
+    ["--set only-fault=crash --set only-fault=none", "`only-fault` is set twice"],
+    ["--clients 3 --set client.count=2", "`client.count` is set twice"],
+  ]) {
+    await paste(page, `fencepost check --job '${JOB}' ${options}`);
+    await sees(page, `not applied: ${reason}`);
+    assert.equal(await jobs(page), MINE);
+  }
+  await typeJobs(page, JOB);
+  assert.ok(await page.isHidden("#notice"));
+  await paste(page, "--accept duplicate-effect");
+  await sees(page, `fencepost check --job '${JOB}' --accept duplicate-effect`);
+  assert.equal(await jobs(page), JOB);
+});
+
 pageTest("a typed command is applied by Check, unless it has an option that the page lacks", async (page) => {
   await start(page, "job");
   await typeJobs(page, `fencepost check --job '${MINE}' --deny-warnings`);
