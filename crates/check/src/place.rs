@@ -17,7 +17,7 @@ pub fn place(source: &Source, span: &Span) -> String {
 
 /// The location and the text of the source line of an instruction.
 pub fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
-    let code = &model.program.codes[usize::from(code)];
+    let code = &model.program.codes[code];
     let Some(source) = model.sources.get(usize::from(code.source)) else {
         return (code.name.clone(), String::new());
     };

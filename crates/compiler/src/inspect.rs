@@ -24,7 +24,7 @@ pub(crate) fn client_lines(
 }
 
 pub(crate) fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {
-    program.codes[usize::from(code)].lines.iter()
+    program.codes[code].lines.iter()
 }
 
 /// Whether a line of server code has an effect outside its server.

@@ -157,5 +157,5 @@ fn is_replicable(program: &Program, code: CodeId) -> bool {
     };
     !code_has_expr(program, code, varies)
         && !lines(program, code).any(is_visible)
-        && !can_execute_twice(&program.codes[usize::from(code)], changes_lock)
+        && !can_execute_twice(&program.codes[code], changes_lock)
 }

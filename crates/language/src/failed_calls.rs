@@ -48,7 +48,7 @@ pub fn writing_operations(
 ) -> BTreeMap<(ServiceId, u8), FailedWrite> {
     let failure = |(service, operation): (ServiceId, u8)| {
         let code = program.services[usize::from(service)].operations[usize::from(operation)].code;
-        let lines = &program.codes[usize::from(code)].lines;
+        let lines = &program.codes[code].lines;
         let writes = |at: usize| match &lines[at] {
             Instruction::Write(place, _) => {
                 let written = place.values(&program.data);
@@ -62,7 +62,7 @@ pub fn writing_operations(
         });
         let sends = |line: &Instruction| matches!(line, Instruction::Send(call) if program.callee(call).code == code);
         let codes = program.kinds.iter().flat_map(ClientKind::codes);
-        let mut of_clients = codes.flat_map(|code| &program.codes[usize::from(code)].lines);
+        let mut of_clients = codes.flat_map(|code| &program.codes[code].lines);
         if !can_skip {
             FailedWrite::AnyCall
         } else if of_clients.any(sends) {
@@ -88,7 +88,7 @@ pub fn counts_refused_reads(program: &Program) -> bool {
         .flat_map(|service| &service.operations);
     let refuses = |line: &Instruction| matches!(line, Instruction::Refuse | Instruction::NoAnswer);
     operations.any(|operation| {
-        let lines = &program.codes[usize::from(operation.code)].lines;
+        let lines = &program.codes[operation.code].lines;
         !operation.can_read.is_empty() && lines.iter().any(refuses)
     })
 }
@@ -96,7 +96,7 @@ pub fn counts_refused_reads(program: &Program) -> bool {
 /// Whether a thread's call can be lost, and the search then chooses when it fails.
 #[must_use]
 pub fn fails_at_any_time(program: &Program, call: &Call) -> bool {
-    let lines = &program.codes[usize::from(program.callee(call).code)].lines;
+    let lines = &program.codes[program.callee(call).code].lines;
     (call.within.is_some() || program.network.delay(call.service).is_some())
         && (can_lose_reply(program, call) || lines.contains(&Instruction::NoAnswer))
 }
@@ -107,7 +107,7 @@ pub fn fails_at_any_time(program: &Program, call: &Call) -> bool {
 pub fn forgets_timeout(program: &Program, call: &Call) -> bool {
     let (callee, adversary) = (program.callee(call), &program.adversary);
     let needs_a_loss = || {
-        let lines = &program.codes[usize::from(callee.code)].lines;
+        let lines = &program.codes[callee.code].lines;
         adversary.crashes.is_empty()
             && !program.can_be_cut_off(call.service)
             && !lines.contains(&Instruction::NoAnswer)
@@ -137,7 +137,7 @@ pub fn timeout_in_handler(program: &Program) -> Option<(&Code, usize)> {
     };
     let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
     handlers.find_map(|handler| {
-        let code = &program.codes[usize::from(handler.code)];
+        let code = &program.codes[handler.code];
         Some((code, code.lines.iter().position(can_wait)?))
     })
 }

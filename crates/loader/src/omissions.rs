@@ -28,7 +28,7 @@ impl Model {
     /// A mark names its lock if its client can hold several.
     fn unnamed_lock(&self) -> Option<SpecError> {
         let (code, pc, lock) = self.program.unnamed_mark()?;
-        let code = &self.program.codes[usize::from(code)];
+        let code = &self.program.codes[code];
         let error = SpecError::at(
             &self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]),
             "which lock may it keep `indefinitely`?",
@@ -63,7 +63,7 @@ impl Model {
                     return false;
                 };
                 let callee = program.callee(call);
-                let source = program.codes[usize::from(callee.code)].source;
+                let source = program.codes[callee.code].source;
                 callee.name == "call"
                     && self.sources[usize::from(source)].code() == library::API.code
                     && call.args.first().is_some_and(is_token)

@@ -50,9 +50,9 @@ pub(crate) fn worded(
 
 /// An omission for each annotation that may hide a defect.
 pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<SpecError> {
-    let name = |code: CodeId| quoted(&program.codes[usize::from(code)].name);
+    let name = |code: CodeId| quoted(&program.codes[code].name);
     let place = |(code, pc, _): Site, span: Option<Span>| {
-        let code = &program.codes[usize::from(code)];
+        let code = &program.codes[code];
         sources[usize::from(code.source)]
             .place(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]))
     };

@@ -26,7 +26,7 @@ fn shared_holds(program: &Program) -> Vec<Site> {
     let mut sites = Vec::new();
     for (&(code, lock), contender) in &program.annotations.contenders {
         let lines = lines(program, code);
-        let wants = program.codes[usize::from(code)].inner_wants(lock);
+        let wants = program.codes[code].inner_wants(lock);
         sites.extend(wants.into_iter().map(|pc| (code, pc + 1, lock)));
         if contender.has_rivals {
             let is_idle = reach_from(lines, vec![0], &|it| lines[it] == Instruction::Want(lock));
@@ -59,5 +59,5 @@ fn decisions(program: &Program, code: CodeId) -> Vec<Pc> {
 }
 
 fn lines(program: &Program, code: CodeId) -> &[Instruction] {
-    &program.codes[usize::from(code)].lines
+    &program.codes[code].lines
 }

@@ -42,7 +42,7 @@ impl Declaration {
             .iter()
             .flat_map(|it| it.threads.iter().enumerate());
         let (number, thread) = threads.find(|(_, it)| it.code == code)?;
-        let source = usize::from(program.codes[usize::from(code)].source);
+        let source = usize::from(program.codes[code].source);
         let text = sources.get(source)?.code();
         let items = fencepost_language::parse(text).0.items.into_iter();
         let item = items

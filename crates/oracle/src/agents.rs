@@ -241,6 +241,6 @@ pub(super) fn has_hold(history: &History<'_>, client: ClientId, lock: LockId) ->
     let program = history.program;
     let mut lines = program
         .codes_of(client)
-        .flat_map(|it| &program.codes[usize::from(it)].lines);
+        .flat_map(|it| &program.codes[it].lines);
     lines.any(|it| matches!(it, Instruction::Hold { lock: held, .. } if *held == lock))
 }

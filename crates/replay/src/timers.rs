@@ -63,7 +63,7 @@ fn all(program: &Program, state: &State) -> Timers {
         );
     }
     for ((id, thread), state) in (0..).zip(&program.threads).zip(&state.threads) {
-        let code = &program.codes[usize::from(thread.code)];
+        let code = &program.codes[thread.code];
         let left = match code.lines.get(usize::from(state.pc)) {
             Some(Instruction::Call(_)) => state.left,
             _ => 0,

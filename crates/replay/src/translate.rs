@@ -201,7 +201,7 @@ impl<'a> Translator<'a> {
         call: &Pending,
         is_match: fn(&Instruction) -> bool,
     ) -> bool {
-        let lines = &self.program.codes[usize::from(call.operation.code)].lines;
+        let lines = &self.program.codes[call.operation.code].lines;
         step.lines
             .iter()
             .any(|(code, pc)| *code == call.operation.code && is_match(&lines[usize::from(*pc)]))
@@ -255,7 +255,7 @@ impl<'a> Translator<'a> {
                 ..
             } => {
                 let call = self.request(thread, (service, server), operation, args)?;
-                let lines = &program.codes[usize::from(call.operation.code)].lines;
+                let lines = &program.codes[call.operation.code].lines;
                 if lines
                     .iter()
                     .any(|it| matches!(it, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
@@ -349,7 +349,7 @@ impl<'a> Translator<'a> {
             )));
         }
         let client = self.program.client_of(thread);
-        let locals = &self.program.codes[usize::from(operation.code)].locals;
+        let locals = &self.program.codes[operation.code].locals;
         let request = Request {
             client: self.name(client),
             operation: operation.name.clone(),

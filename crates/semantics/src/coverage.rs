@@ -138,10 +138,16 @@ fn triggers(line: &Instruction) -> &'static [Trigger] {
     }
 }
 
+/// Serialises a [`CodeId`], whose crate does not wait for serde to be built.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "CodeId")]
+struct CodeNumber(u16);
+
 /// A piece of uncovered code.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Uncovered {
     /// The code that it belongs to.
+    #[serde(with = "CodeNumber")]
     pub code: CodeId,
     /// Its first instruction.
     pub pc: Pc,
@@ -176,7 +182,7 @@ impl Coverage {
         let mut never = Vec::new();
         let mut occurred = BTreeSet::new();
 
-        for (code, it) in (0..).zip(&program.codes) {
+        for (code, it) in program.codes.iter_enumerated() {
             if program.is_condition(code) {
                 continue;
             }
@@ -248,8 +254,8 @@ impl Coverage {
     #[must_use]
     pub fn pruned(&self, program: &Program) -> Program {
         let mut pruned = program.clone();
-        for (code, it) in (0..).zip(&mut pruned.codes) {
-            for (pc, line) in (0..).zip(&mut it.lines) {
+        for (code, routine) in pruned.codes.iter_mut_enumerated() {
+            for (pc, line) in (0..).zip(&mut routine.lines) {
                 let (Instruction::Branch(_, otherwise), Some(here)) =
                     (&*line, place(program, code, pc))
                 else {
@@ -275,8 +281,7 @@ impl Coverage {
         let mut executed = self.pruned(program);
         for gap in &self.never {
             if matches!(gap.what, UncoveredKind::Code | UncoveredKind::Line) {
-                executed.codes[usize::from(gap.code)].lines[usize::from(gap.pc)] =
-                    Instruction::Stop;
+                executed.codes[gap.code].lines[usize::from(gap.pc)] = Instruction::Stop;
             }
         }
         executed
@@ -297,7 +302,7 @@ type Place = (u16, usize, usize);
 
 /// The source location of an instruction; `None` if it is generated.
 fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
-    let code = &program.codes[usize::from(code)];
+    let code = &program.codes[code];
     let span = code.spans.get(usize::from(pc))?;
     (!span.is_empty()).then_some((code.source, span.start, span.end))
 }
@@ -309,7 +314,7 @@ struct SourceCoverage(HashMap<(Place, Discriminant<Instruction>), (bool, bool, b
 impl SourceCoverage {
     fn of(program: &Program, was: &impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> SourceCoverage {
         let mut all = HashMap::new();
-        for (code, it) in (0..).zip(&program.codes) {
+        for (code, it) in program.codes.iter_enumerated() {
             for (pc, line) in (0..).zip(&it.lines) {
                 if let Some(place) = place(program, code, pc) {
                     let known: &mut (bool, bool, bool) =
@@ -323,7 +328,7 @@ impl SourceCoverage {
     }
 
     fn was(&self, program: &Program, code: CodeId, pc: Pc) -> Option<(bool, bool, bool)> {
-        let line = &program.codes[usize::from(code)].lines[usize::from(pc)];
+        let line = &program.codes[code].lines[usize::from(pc)];
         let place = place(program, code, pc)?;
         self.0.get(&(place, discriminant(line))).copied()
     }

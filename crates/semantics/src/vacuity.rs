@@ -7,8 +7,9 @@ use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 /// executed, or else the sentence is true. A trigger's instruction counts as executed where it holds.
 pub fn requirement(program: &Program) -> Option<(Vec<(CodeId, Pc)>, &'static str)> {
     let lines = |test: &dyn Fn(CodeId, Pc, &Instruction) -> bool| {
-        let all = (0..)
-            .zip(&program.codes)
+        let all = program
+            .codes
+            .iter_enumerated()
             .flat_map(|(id, code)| (0..).zip(&code.lines).map(move |(pc, line)| (id, pc, line)));
         all.filter(|(code, pc, line)| test(*code, *pc, line))
             .map(|(code, pc, _)| (code, pc))

@@ -56,7 +56,7 @@ impl Call {
         &'a self,
         program: &'a Program,
     ) -> impl Iterator<Item = (&'a Variable, &'a Value)> {
-        let code = &program.codes[usize::from(self.callee(program).code)];
+        let code = &program.codes[self.callee(program).code];
         code.locals.iter().zip(&self.arguments)
     }
 

@@ -99,7 +99,7 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
             continue;
         }
         let (name, ty) = part(program, &location);
-        let lines = &program.codes[usize::from(code)].lines;
+        let lines = &program.codes[code].lines;
         let before = trace.before(position);
         let describe = |value| variables::describe(trace, before, ty, value, 0);
         let old = match stores.iter().position(|it| it.location == location) {
@@ -175,7 +175,7 @@ pub(crate) fn declaration<'a>(program: &'a Program, location: &Location) -> &'a 
     let variables = match location.scope {
         Scope::State(owner) => program.variables_of(owner),
         Scope::Thread(thread) => &program.thread_code(thread).locals,
-        Scope::Routine(code) => &program.codes[usize::from(code)].locals,
+        Scope::Routine(code) => &program.codes[code].locals,
     };
     &variables[usize::from(location.variable)]
 }

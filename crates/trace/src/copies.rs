@@ -25,9 +25,7 @@ pub(crate) fn source_of_write(
         .chain([(before.len(), lines)])
         .flat_map(|(position, lines)| lines.iter().map(move |&(code, pc)| (position, code, pc)))
         .filter_map(|(position, code, pc)| {
-            let line = program.codes[usize::from(code)]
-                .lines
-                .get(usize::from(pc))?;
+            let line = program.codes[code].lines.get(usize::from(pc))?;
             is_own(code).then_some((position, code, line))
         })
         .rev();

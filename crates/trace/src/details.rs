@@ -113,7 +113,7 @@ impl Trace {
     fn executed(&self, position: usize) -> impl Iterator<Item = (CodeId, Pc)> {
         let lines = &self.steps[position].lines;
         let written = lines.iter().enumerate().filter(move |&(at, &(code, pc))| {
-            let code = &self.program().codes[usize::from(code)];
+            let code = &self.program().codes[code];
             let is_executed = match code.lines.get(usize::from(pc)) {
                 Some(Instruction::Step) => at + 1 < lines.len(),
                 None | Some(Instruction::Jump(_) | Instruction::End) => false,
@@ -132,7 +132,7 @@ impl Trace {
         let step = &self.steps[position];
         let is_client = matches!(step.event, Event::Act { .. } | Event::Handle { .. });
         let rank = |at: &(CodeId, Pc)| {
-            match self.program().codes[usize::from(at.0)].lines[usize::from(at.1)] {
+            match self.program().codes[at.0].lines[usize::from(at.1)] {
                 // The step takes the answer of this call.
                 Call(_) if step.thread().is_some() && step.lines.first() == Some(at) => 2,
                 Call(_) | Send(_) if is_client => 0,
@@ -151,11 +151,11 @@ impl Trace {
     pub(crate) fn header(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
         let program = self.program();
         let Rule { code, span, .. } = Rule::of(program, &self.steps[position].event)?;
-        source_line(sources, program.codes[usize::from(code)].source, span)
+        source_line(sources, program.codes[code].source, span)
     }
 
     fn instruction_line(&self, code: CodeId, pc: Pc, sources: &[Source]) -> Option<SourceLine> {
-        let code = &self.program().codes[usize::from(code)];
+        let code = &self.program().codes[code];
         source_line(sources, code.source, &code.spans[usize::from(pc)])
     }
 

@@ -300,7 +300,7 @@ pub(crate) fn own_variable(
 ) -> Option<String> {
     let node = program.clients[usize::from(client)].node;
     let (variables, index) = match base {
-        Base::Local(index) => (&program.codes[usize::from(code)].locals[..], index),
+        Base::Local(index) => (&program.codes[code].locals[..], index),
         Base::Client(index) => (program.variables_of(VariableOwner::Client(client)), index),
         Base::Node(index) => (program.variables_of(VariableOwner::Node(node)), index),
         Base::Server(_) | Base::Shared(_) => return None,

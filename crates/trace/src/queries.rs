@@ -72,7 +72,7 @@ impl Step {
         // The step ends before its last instruction, if that is a label.
         let lines = self.lines.split_last().map_or(&[][..], |it| it.1);
         lines.iter().filter_map(|&(code, pc)| {
-            let code = &program.codes[usize::from(code)];
+            let code = &program.codes[code];
             let is_label = code.lines.get(usize::from(pc)) == Some(&Instruction::Step);
             code.label_of_step(pc).filter(|_| is_label)
         })
@@ -103,7 +103,7 @@ impl Trace {
     }
 
     pub(crate) fn instruction(&self, (code, pc): (CodeId, Pc)) -> Option<&Instruction> {
-        let code = &self.program().codes[usize::from(code)];
+        let code = &self.program().codes[code];
         code.lines.get(usize::from(pc))
     }
 

@@ -64,7 +64,7 @@ impl<'a> Rule<'a> {
                     Domain::Choice(_) => Value::Choice(index),
                     Domain::YesNo => Value::YesNo(index == 1),
                 });
-            let locals = &program.codes[usize::from(code)].locals;
+            let locals = &program.codes[code].locals;
             locals.iter().zip(values).collect()
         };
         Some(if let Event::Serve { .. } = event {

@@ -25,7 +25,7 @@ impl InFlight<'_> {
         let describe = |(ty, value): (_, &Value)| variables::describe(trace, now, ty, value, 0);
         match &self.message.way {
             DeliveryStage::Asks { locals, .. } => {
-                let declared = &program.codes[usize::from(operation.code)].locals;
+                let declared = &program.codes[operation.code].locals;
                 let arguments = declared.iter().map(|it| &it.ty).zip(locals);
                 let arguments = arguments.take(operation.arguments.into());
                 let arguments: Vec<_> = arguments.map(describe).collect();

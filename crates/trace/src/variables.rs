@@ -489,7 +489,7 @@ fn is_used(program: &Program, service: usize, variable: &Variable) -> bool {
         _ => false,
     };
     it.operations.iter().any(|operation| {
-        let lines = &program.codes[usize::from(operation.code)].lines;
+        let lines = &program.codes[operation.code].lines;
         lines.iter().any(
             |line| matches!(line, Instruction::Branch(condition, _) if mentions(condition, &is_it)),
         )

@@ -131,7 +131,7 @@ pub fn describe_path(trace: &Trace) -> Vec<String> {
 
 fn diagnostic(found: &ModelError, model: &Model) -> SpecError {
     let source = found.at.and_then(|(code, _)| {
-        let code = &model.program.codes[usize::from(code)];
+        let code = &model.program.codes[code];
         model.sources.get(usize::from(code.source))
     });
     let error = match (source, found.span(&model.program)) {
@@ -163,7 +163,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
         } => {
             let service = &program.services[usize::from(rule.service)];
             let rule = &service.acts[usize::from(rule.number)];
-            program.codes[usize::from(rule.code)].name.clone()
+            program.codes[rule.code].name.clone()
         }
         Event::Fault {
             instance: ref fault,

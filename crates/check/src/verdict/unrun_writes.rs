@@ -44,7 +44,7 @@ impl Search {
         let mut unrun = enabled_accesses(program);
         // A procedure has a copy of its statements in each operation that uses it.
         let statement = |access: &Access| {
-            let code = &program.codes[usize::from(access.code)];
+            let code = &program.codes[access.code];
             (code.source, code.spans[usize::from(access.pc)].start)
         };
         let gaps = Vec::from_iter(self.found.coverage.iter().flat_map(|it| &it.never));

@@ -128,7 +128,7 @@ impl Allocator<'_> {
             if !can_wait || self.program.network.delay(call.service).is_some() {
                 continue;
             }
-            let callee = &self.program.codes[usize::from(operation.code)];
+            let callee = &self.program.codes[operation.code];
             let waiting = status::WAITING..status::WAITING + to_u16(callee.rests.len());
             for server in 0..service.servers {
                 let name = format!(

@@ -60,7 +60,7 @@ impl Allocator<'_> {
         for operation in requested_operations(program, link) {
             let declared =
                 &program.services[usize::from(link.service)].operations[usize::from(operation)];
-            let code = &program.codes[usize::from(declared.code)];
+            let code = &program.codes[declared.code];
             let waiting = stages + 1..stages + 1 + to_u16(code.rests.len());
             (stages, longest) = (waiting.end, longest.max(max_wait(program, code)?));
             requests.push((operation, declared, code, waiting));
@@ -145,7 +145,7 @@ fn requested_operations(program: &Program, link: &Link) -> BTreeSet<u8> {
     if let Some((service, _)) = link.from.server {
         let operations = program.services[usize::from(service)].operations.iter();
         return operations
-            .flat_map(|it| &program.codes[usize::from(it.code)].lines)
+            .flat_map(|it| &program.codes[it.code].lines)
             .filter_map(requested)
             .into_set();
     }

@@ -49,10 +49,7 @@ impl<'a> Builder<'a> {
         args: &[Option<i32>],
         allocate: impl Fn(&mut Self, usize, Vec<Expr>) -> Cells,
     ) -> Scope {
-        let locals = self.program.codes[usize::from(code)]
-            .locals
-            .iter()
-            .enumerate();
+        let locals = self.program.codes[code].locals.iter().enumerate();
         let locals = locals.map(|(index, variable)| {
             if let Some(storage) = self.persistent_local(actor, index) {
                 return Address::of(storage);

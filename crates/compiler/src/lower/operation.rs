@@ -55,8 +55,7 @@ impl<'a> Builder<'a> {
         index: usize,
         value: &Value,
     ) -> Option<i32> {
-        let Shape::Scalar(scalar) =
-            self.local_shape(&self.program.codes[usize::from(code)].locals[index])
+        let Shape::Scalar(scalar) = self.local_shape(&self.program.codes[code].locals[index])
         else {
             return None;
         };
@@ -77,7 +76,7 @@ impl<'a> Builder<'a> {
         args: &[Value],
         may_fold: impl Fn(usize) -> bool,
     ) -> Reply {
-        let source = &self.program.codes[usize::from(code)];
+        let source = &self.program.codes[code];
         let (mut constants, mut cells) = (Vec::new(), Vec::new());
         for (index, (value, variable)) in args.iter().zip(&source.locals).enumerate() {
             if let Some(storage) = self.persistent_local(actor, index) {
@@ -102,7 +101,7 @@ impl<'a> Builder<'a> {
         state: &Continuation,
         mut finish: impl FnMut(&mut Self, Reply),
     ) {
-        let locations = &self.program.codes[usize::from(state.code)].rests;
+        let locations = &self.program.codes[state.code].rests;
         self.switch(
             self.get(state.stage).minus(state.waiting.start),
             locations,
@@ -120,7 +119,7 @@ impl<'a> Builder<'a> {
         state: &Continuation,
         urgently: bool,
     ) -> Expr {
-        let code = &self.program.codes[usize::from(state.code)];
+        let code = &self.program.codes[state.code];
         any(state
             .waiting
             .clone()
@@ -203,8 +202,7 @@ impl<'a> Builder<'a> {
                 }
                 Instruction::Send(call) => {
                     let request = b.request(scope, call);
-                    let capacity =
-                        max_executions(&b.program.codes[usize::from(scope.code)], point.pc);
+                    let capacity = max_executions(&b.program.codes[scope.code], point.pc);
                     outboxes.push(b.buffer(&request, sent, capacity));
                     return b.goto_line(point.pc + 1);
                 }
@@ -265,7 +263,7 @@ impl<'a> Builder<'a> {
 
     /// Whether an operation has ended without a positive answer, and has written nothing.
     fn refuses_write(&mut self, scope: &Scope, outcome: &Expr) -> Expr {
-        let code = &self.program.codes[usize::from(scope.code)];
+        let code = &self.program.codes[scope.code];
         let can_refuse = code
             .lines
             .iter()
@@ -284,7 +282,7 @@ impl<'a> Builder<'a> {
             Instruction::Wait { least, most } => self.wait_length(scope, least, most.as_ref()),
             _ => 0.into(),
         };
-        let code = &self.program.codes[usize::from(scope.code)];
+        let code = &self.program.codes[scope.code];
         let (Some(state), Some(location)) = (self.continuation(scope.actor), location_at(code, pc))
         else {
             return self.fail("an operation waits, but no thread waits for its reply");
@@ -344,7 +342,7 @@ impl<'a> Builder<'a> {
                     .for_each(|(to, from)| b.assign(*to, *from));
             }
         };
-        let code = &self.program.codes[usize::from(scope.code)];
+        let code = &self.program.codes[scope.code];
         if back_edges(code).next().is_none() {
             for outbox in outboxes {
                 self.when(outbox.head_position.get().gt(0), |b| send(b, outbox));

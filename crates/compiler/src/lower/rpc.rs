@@ -75,7 +75,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn request<'c>(&mut self, scope: &Scope, call: &'c Call) -> Request<'c> {
-        let code = &self.program.codes[usize::from(self.program.callee(call).code)];
+        let code = &self.program.codes[self.program.callee(call).code];
         let args = call
             .args
             .iter()
@@ -369,7 +369,7 @@ impl<'a> Builder<'a> {
             }
             for (server, state) in (0..).zip(states) {
                 let actor = callee(self.thread_actor(thread), call, server, Some(*pc));
-                let name = &program.codes[usize::from(state.code)].name;
+                let name = &program.codes[state.code].name;
                 let label = format!(
                     "{name} resumes at server {} for {}",
                     server + 1,

@@ -56,7 +56,7 @@ impl<'a> Builder<'a> {
         start: Point,
         lower: &mut dyn FnMut(&mut Self, Point, &'a Instruction),
     ) {
-        let lines = &self.program.codes[usize::from(scope.code)].lines;
+        let lines = &self.program.codes[scope.code].lines;
         let mut next = Some((EXIT - 1, start));
         while let Some((label, point)) = next {
             self.emit(Stmt::Line(scope.code, point.pc));

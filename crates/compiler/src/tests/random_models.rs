@@ -102,9 +102,7 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
             names.push(LABEL_WITHOUT_TIME);
         }
         for (code, pc) in step.lines {
-            names.extend(of_instruction(
-                &program.codes[usize::from(code)].lines[usize::from(pc)],
-            ));
+            names.extend(of_instruction(&program.codes[code].lines[usize::from(pc)]));
         }
         state = step.node;
     }

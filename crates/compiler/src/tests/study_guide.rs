@@ -94,7 +94,7 @@ fn copies_of_a_client_are_interchangeable() {
 fn the_search_executes_every_instruction() {
     let (compiled, _) = explore(1, "reads", Options::default());
     let mut never = Vec::new();
-    for (number, code) in (0u16..).zip(&compiled.program().codes) {
+    for (number, code) in compiled.program().codes.iter_enumerated() {
         for (pc, line) in (0u16..).zip(&code.lines) {
             if !compiled.coverage().was_executed(number, pc) {
                 never.push(format!("{} {pc}: {line:?}", code.name));

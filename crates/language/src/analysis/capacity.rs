@@ -88,9 +88,7 @@ fn unit_weights(program: &Program, service: ServiceId) -> Weights {
 /// The operations of `service` that service `by` sends to, each with weight 1.
 fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
     let operations = &program.services[usize::from(by)].operations;
-    let codes = operations
-        .iter()
-        .map(|operation| usize::from(operation.code));
+    let codes = operations.iter().map(|operation| operation.code);
     let lines = codes.flat_map(|code| &program.codes[code].lines);
     let sent = lines.filter_map(|line| match line {
         Instruction::Send(call) if call.service == service => Some((service, call.operation)),
@@ -178,7 +176,7 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
 }
 
 fn sent_by(program: &Program, code: CodeId, weights: &Weights) -> usize {
-    let lines = program.codes[usize::from(code)].lines.iter();
+    let lines = program.codes[code].lines.iter();
     lines.map(|line| weight(line, weights)).sum()
 }
 
@@ -211,7 +209,7 @@ fn longest_at_server(
     let clocks = &program.adversary.clocks;
     let each = operations.keys().map(|(service, operation)| {
         let known = &program.services[usize::from(*service)].operations[usize::from(*operation)];
-        let lines = &program.codes[usize::from(known.code)].lines;
+        let lines = &program.codes[known.code].lines;
         let last = lines.iter().rposition(&is_last).unwrap_or(0);
         let own = match lines[..last].iter().map(stays).sum() {
             0 => return 0,
@@ -276,7 +274,7 @@ fn max_sent(
     shortest_step: Ticks,
 ) -> u8 {
     let code = program.threads[usize::from(thread)].code;
-    let code = &program.codes[usize::from(code)];
+    let code = &program.codes[code];
     let pcs: Vec<Pc> = code.rests.iter().map(|point| point.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
     let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).into_map();

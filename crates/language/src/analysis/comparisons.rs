@@ -31,7 +31,7 @@ impl Type {
 impl Program {
     /// Visits every expression and its parts, with the code that it belongs to.
     pub fn each_expression(&self, visit: &mut dyn FnMut(CodeId, &Expr)) {
-        for (code, it) in (0..).zip(&self.codes) {
+        for (code, it) in self.codes.iter_enumerated() {
             let expressions = it.lines.iter().flat_map(Instruction::expressions);
             expressions.for_each(|expr| visit(code, expr));
         }
@@ -130,7 +130,7 @@ impl Program {
 
     /// The sends of an operation run in order after its own writes, and its reply waits for them.
     fn buffers_during_sends(&self, operation: &Operation) -> bool {
-        let lines_of = |code: CodeId| &self.codes[usize::from(code)].lines;
+        let lines_of = |code: CodeId| &self.codes[code].lines;
         let sends_write = |line: &Instruction| match line {
             Instruction::Send(call) if self.network.delay(call.service).is_none() => {
                 let codes = self.with_callees([self.callee(call).code].into());
@@ -149,7 +149,7 @@ impl Program {
     }
 
     fn passes_snapshot_or_version(&self, call: &Call) -> bool {
-        let locals = &self.codes[usize::from(self.callee(call).code)].locals;
+        let locals = &self.codes[self.callee(call).code].locals;
         self.has_snapshot_or_version(locals[..call.args.len()].iter().map(|it| &it.ty))
     }
 

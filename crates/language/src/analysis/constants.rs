@@ -55,7 +55,7 @@ impl Access {
     /// Its instruction.
     #[must_use]
     pub fn line<'a>(&self, program: &'a Program) -> &'a Instruction {
-        &program.codes[usize::from(self.code)].lines[usize::from(self.pc)]
+        &program.codes[self.code].lines[usize::from(self.pc)]
     }
 
     /// The protected values that it may refer to.
@@ -145,7 +145,7 @@ impl Analysis<'_> {
             if !done.insert(run.clone()) {
                 continue;
             }
-            let lines = &program.codes[usize::from(run.code)].lines;
+            let lines = &program.codes[run.code].lines;
             let all = (0..).zip(lines).zip(self.locals_by_line(&run));
             let reached =
                 Vec::from_iter(all.filter_map(|((pc, line), locals)| Some((pc, line, locals?))));
@@ -302,7 +302,7 @@ impl Analysis<'_> {
 
     /// The locals before each line, or `None` if it cannot be reached.
     fn locals_by_line(&self, run: &Run) -> Vec<Option<Vec<Known>>> {
-        let code = &self.program.codes[usize::from(run.code)];
+        let code = &self.program.codes[run.code];
         let mut first = run.arguments.clone();
         first.resize(code.locals.len(), Known::Unknown);
         let mut all: Vec<Option<Vec<Known>>> = vec![None; code.lines.len()];

@@ -99,7 +99,7 @@ impl Program {
             let codes = || {
                 kind.threads
                     .iter()
-                    .map(|it| (it.code, &self.codes[usize::from(it.code)]))
+                    .map(|it| (it.code, &self.codes[it.code]))
             };
             let wants = |code: &Code, lock| code.lines.contains(&Instruction::Want(lock));
             for (lock, known) in (0..).zip(&self.locks) {

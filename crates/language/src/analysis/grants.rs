@@ -64,7 +64,7 @@ impl Program {
     /// The lines of a routine and of the operations that it calls, directly or not.
     pub(super) fn lines_from(&self, code: CodeId) -> impl Iterator<Item = &Instruction> {
         let codes = self.with_callees([code].into()).into_iter();
-        codes.flat_map(|it| &self.codes[usize::from(it)].lines)
+        codes.flat_map(|it| &self.codes[it].lines)
     }
 
     fn assigned_locks(
@@ -127,7 +127,7 @@ impl Program {
     /// Whether a client is alone on its node, and one of its threads has its `want`, its `hold` and all that depends on
     /// a grant. No other code then relies on a grant that this thread releases.
     pub fn uses_lock_in_one_thread(&self, client: ClientId, lock: LockId) -> bool {
-        let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
+        let lines = |code: CodeId| &self.codes[code].lines;
         let wants = |code| lines(code).contains(&Instruction::Want(lock));
         let uses_lock = |code: &CodeId| {
             wants(*code)
@@ -149,11 +149,7 @@ impl Program {
     /// Only such a thread can cancel a request with a release that it sends before the grant.
     pub fn is_only_asker(&self, thread: ThreadId, lock: LockId) -> bool {
         let own = &self.threads[usize::from(thread)];
-        let wants = |code: CodeId| {
-            self.codes[usize::from(code)]
-                .lines
-                .contains(&Instruction::Want(lock))
-        };
+        let wants = |code: CodeId| self.codes[code].lines.contains(&Instruction::Want(lock));
         let mut others = self.codes_of(own.client).filter(|it| *it != own.code);
         !others.any(|it| wants(it) || !wants(own.code) && self.granted_by(it).contains(&lock))
     }
@@ -165,7 +161,7 @@ impl Program {
 
     /// Whether a routine has a `hold with` for a lock.
     pub fn shows_token(&self, code: CodeId, lock: LockId) -> bool {
-        let mut lines = self.codes[usize::from(code)].lines.iter();
+        let mut lines = self.codes[code].lines.iter();
         lines.any(
             |it| matches!(it, Instruction::Hold { lock: held, with: Some(_), .. } if *held == lock),
         )
@@ -174,7 +170,7 @@ impl Program {
     /// Whether one thread of a client obtains all its grants, and no other routine depends on them. If the thread is
     /// started, it must reach `hold` before it uses the grant of its starter.
     pub fn has_one_grant_user(&self, client: ClientId, lock: LockId) -> bool {
-        let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
+        let lines = |code: CodeId| &self.codes[code].lines;
         let is_involved = |code: &CodeId| {
             self.granted_by(*code).contains(&lock) || self.depends_on_grant(*code, lock)
         };

@@ -68,7 +68,7 @@ impl<'a, T: Facts> Flow<'a, T> {
         flow.total = total;
         loop {
             let before = flow.known.clone();
-            for (code, it) in (0..).zip(&program.codes) {
+            for (code, it) in program.codes.iter_enumerated() {
                 it.lines.iter().for_each(|line| flow.follow(code, line));
             }
             // The local of `first x in q where …` stands for each member.
@@ -105,7 +105,7 @@ impl<'a, T: Facts> Flow<'a, T> {
     }
 
     fn node(&self, code: CodeId, place: &Place) -> Node {
-        let source = self.program.codes[usize::from(code)].source;
+        let source = self.program.codes[code].source;
         match place.base {
             Base::Local(local) => Node::Local(code, local),
             Base::Server(at) => Node::Variable(Owner::Server(source), at),

@@ -13,7 +13,7 @@ impl Program {
         let of_client = |client: ClientId| {
             let lines = || {
                 self.codes_of(client).flat_map(|code| {
-                    let lines = (0..).zip(&self.codes[usize::from(code)].lines);
+                    let lines = (0..).zip(&self.codes[code].lines);
                     lines.map(move |(pc, line)| (code, pc, line))
                 })
             };
@@ -48,7 +48,7 @@ impl Program {
     }
 
     fn unwanted_requests(&self, code: CodeId, lock: LockId) -> impl Iterator<Item = Pc> {
-        let lines = &self.codes[usize::from(code)].lines;
+        let lines = &self.codes[code].lines;
         let wants = move |at: usize| lines[at] == Instruction::Want(lock);
         let holds = move |at: usize| lines[at].holds(lock);
         let gives_up =
@@ -88,9 +88,7 @@ impl Program {
 
     /// The first `under` for a lock in a routine that has no `want` for it.
     pub fn delegation(&self, code: CodeId, lock: LockId) -> Option<Site> {
-        let asks = self.codes[usize::from(code)]
-            .lines
-            .contains(&Instruction::Want(lock));
+        let asks = self.codes[code].lines.contains(&Instruction::Want(lock));
         let mut sites = self.annotations.under.iter().copied();
         sites.find(|it| !asks && (it.0, it.2) == (code, lock))
     }
@@ -102,7 +100,7 @@ impl Program {
             .take(self.clients.len())
             .flat_map(|it| self.codes_of(it))
         {
-            let lines = &self.codes[usize::from(id)].lines;
+            let lines = &self.codes[id].lines;
             for lock in self.guards_of_writes(id) {
                 let takes_grant = |at: usize| {
                     lines[at].holds(lock)

@@ -24,7 +24,7 @@ impl Program {
     pub fn reads_at_some_replicas(&self) -> bool {
         let mut calls = self.reachable_lines().filter_map(Instruction::request);
         calls.any(|call| {
-            let lines = &self.codes[usize::from(self.callee(call).code)].lines;
+            let lines = &self.codes[self.callee(call).code].lines;
             !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
                 && self.network.delay(call.service).is_none()
                 && (0..lines.len()).any(|at| self.can_skip_read_before_write(lines, at))
@@ -75,7 +75,7 @@ impl Program {
             for (number, operation) in (0..).zip(&known.operations) {
                 let (mut reads, mut writes) = (self.returns_stored_snapshot(operation), false);
                 for code in self.with_callees([operation.code].into()) {
-                    for line in &self.codes[usize::from(code)].lines {
+                    for line in &self.codes[code].lines {
                         if let Instruction::Read(place) | Instruction::Write(place, _) = line
                             && place.values(&self.data).contains(&data)
                         {
@@ -110,7 +110,7 @@ impl Program {
         };
         let own = self.codes_of(client).filter(|code| !is_of_rival(*code));
         let codes = self.with_callees(own.collect()).into_iter();
-        let mut lines = codes.flat_map(|code| &self.codes[usize::from(code)].lines);
+        let mut lines = codes.flat_map(|code| &self.codes[code].lines);
         lines.any(|line| match line {
             Instruction::Write(place, _) => {
                 let written = place.values(&self.data);
@@ -131,7 +131,7 @@ impl Program {
 
     /// Whether an operation can return a snapshot from a variable. Any other is read where it is returned.
     pub fn returns_stored_snapshot(&self, operation: &Operation) -> bool {
-        let lines = &self.codes[usize::from(operation.code)].lines;
+        let lines = &self.codes[operation.code].lines;
         let mut returned = lines.iter().flat_map(|line| match line {
             Instruction::Return(values) => &values[..],
             _ => &[],
@@ -147,7 +147,7 @@ impl Program {
             |line: &Instruction| matches!(line, Instruction::Return(_) | Instruction::End);
         let codes = self.reachable_codes().into_iter();
         codes
-            .map(|code| &self.codes[usize::from(code)].lines)
+            .map(|code| &self.codes[code].lines)
             .filter(|lines| lines.iter().any(is_write))
             .any(|lines| {
                 let without_write = reach_from(lines, vec![0], &|at| is_write(&lines[at]));

@@ -9,7 +9,7 @@ impl Program {
     pub fn asks_for_the_holder(&self, service: ServiceId, operation: u8) -> bool {
         let has_lock = self.locks.iter().any(|lock| lock.service == service);
         let operation = &self.services[usize::from(service)].operations[usize::from(operation)];
-        let lines = self.codes[usize::from(operation.code)].lines.iter();
+        let lines = self.codes[operation.code].lines.iter();
         let compares = lines.flat_map(Instruction::expressions).any(is_with_caller);
         has_lock && !self.sharing.is_implicit() && compares
     }
@@ -29,7 +29,7 @@ impl Program {
     pub fn services_make_ids(&self) -> bool {
         let codes = self.services.iter().flat_map(Service::other_codes);
         codes
-            .flat_map(|code| &self.codes[usize::from(code)].lines)
+            .flat_map(|code| &self.codes[code].lines)
             .flat_map(Instruction::expressions)
             .any(|expr| *expr == Expr::FreshId)
     }

@@ -34,14 +34,14 @@ impl Program {
     pub fn reachable_lines(&self) -> impl Iterator<Item = &Instruction> {
         self.reachable_codes()
             .into_iter()
-            .flat_map(|code| &self.codes[usize::from(code)].lines)
+            .flat_map(|code| &self.codes[code].lines)
     }
 
     /// This code and the operations that it calls, directly or not.
     pub fn with_callees(&self, mut codes: BTreeSet<CodeId>) -> BTreeSet<CodeId> {
         let mut todo: Vec<CodeId> = codes.iter().copied().collect();
         while let Some(code) = todo.pop() {
-            for line in &self.codes[usize::from(code)].lines {
+            for line in &self.codes[code].lines {
                 if let Instruction::Call(call) | Instruction::Send(call) = line
                     && codes.insert(self.callee(call).code)
                 {

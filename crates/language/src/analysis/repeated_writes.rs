@@ -43,7 +43,7 @@ impl Program {
     fn bases_in(&self, codes: BTreeSet<CodeId>) -> impl Iterator<Item = &Basis> {
         codes
             .into_iter()
-            .flat_map(|it| &self.codes[usize::from(it)].lines)
+            .flat_map(|it| &self.codes[it].lines)
             .filter_map(|line| match line {
                 Instruction::Write(_, basis) => Some(basis),
                 _ => None,
@@ -52,7 +52,7 @@ impl Program {
 
     /// Empty if neither the thread nor the network can repeat a write.
     fn write_numbers(&self, client: ClientId, code: CodeId) -> BTreeMap<Pc, u16> {
-        let lines = &self.codes[usize::from(code)].lines;
+        let lines = &self.codes[code].lines;
         let (mut numbers, mut repeatable) = (BTreeMap::new(), Vec::<&Call>::new());
         let mut is_needed = false;
         for (pc, line) in (0..).zip(lines) {
@@ -69,7 +69,7 @@ impl Program {
                 let mut others = self
                     .codes_of(client)
                     .filter(|it| *it != code)
-                    .flat_map(|it| &self.codes[usize::from(it)].lines);
+                    .flat_map(|it| &self.codes[it].lines);
                 let is_shared = arguments(call).any(|it| matches!(it, Base::Node(_)))
                     || others.any(|it| changed(it, call).any(|it| !matches!(it, Base::Local(_))));
                 let changes = |at: usize| changed(&lines[at], call).next().is_some();

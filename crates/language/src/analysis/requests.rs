@@ -22,7 +22,7 @@ impl Program {
             ..Requests::default()
         };
         for (id, thread) in (0..=ThreadId::MAX).zip(&self.threads) {
-            let code = &self.codes[usize::from(thread.code)];
+            let code = &self.codes[thread.code];
             let served = Vec::from_iter(code.lines.iter().filter_map(|line| match line {
                 Instruction::Serve(snapshot) => Some(snapshot),
                 _ => None,
@@ -80,7 +80,7 @@ impl Program {
 
     /// Whether a call waits in its operation, as a long poll for the next request does, and is not the read itself.
     fn waits_for_event(&self, call: &Call, served: &BTreeSet<DataId>) -> bool {
-        let mut lines = self.codes[usize::from(self.callee(call).code)].lines.iter();
+        let mut lines = self.codes[self.callee(call).code].lines.iter();
         let is_accessed = |data: &DataId| {
             self.operations_with(*data)
                 .contains_key(&(call.service, call.operation))

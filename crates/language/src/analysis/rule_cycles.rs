@@ -21,11 +21,11 @@ impl Program {
 
     pub(crate) fn rules_terminate(&self) -> bool {
         let codes = self.rule_codes().into_iter();
-        let lines = codes.flat_map(|code| &self.codes[usize::from(code)].lines);
+        let lines = codes.flat_map(|code| &self.codes[code].lines);
         let others = lines.filter(|line| falsified_test(line).is_none());
         let set = Vec::from_iter(others.flat_map(Instruction::written_places));
         self.rules().all(|rule| {
-            let lines = &self.codes[usize::from(rule.code)].lines;
+            let lines = &self.codes[rule.code].lines;
             conjuncts(&rule.condition).into_iter().any(|test| {
                 let falsifies = |at: usize| falsified_test(&lines[at]).as_ref() == Some(test);
                 let mut before_reset = lines.iter().zip(reach_from(lines, vec![0], &falsifies));

@@ -14,7 +14,7 @@ impl Code {
 
 impl Program {
     pub(super) fn code(&self, id: CodeId) -> &Code {
-        &self.codes[usize::from(id)]
+        &self.codes[id]
     }
 
     pub(super) fn is_under(&self, code: CodeId, at: usize, lock: LockId) -> bool {
@@ -84,7 +84,7 @@ impl Program {
 
     /// A `hold` whose section always ends in the step in which it begins, so that no state shows it.
     pub fn instant_section(&self) -> Option<Site> {
-        (0..).zip(&self.codes).find_map(|(id, code)| {
+        self.codes.iter_enumerated().find_map(|(id, code)| {
             (0..).zip(&code.lines).find_map(|(pc, line)| {
                 let Instruction::Hold { lock, .. } = *line else {
                     return None;
@@ -109,7 +109,7 @@ impl Program {
     /// Whether a client can execute a `hold` and a `drop` in one step.
     pub fn can_hold_for_no_time(&self, client: ClientId, lock: LockId) -> bool {
         self.codes_of(client).any(|code| {
-            let lines = &self.codes[usize::from(code)].lines;
+            let lines = &self.codes[code].lines;
             let same_step = reach(lines, &|it| it.holds(lock), &Instruction::ends_step);
             lines
                 .iter()

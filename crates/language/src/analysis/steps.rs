@@ -20,7 +20,7 @@ impl Progress {
     #[must_use]
     #[inline]
     pub fn after(self, program: &Program, code: CodeId, pc: Pc) -> Progress {
-        match &program.codes[usize::from(code)].lines[usize::from(pc)] {
+        match &program.codes[code].lines[usize::from(pc)] {
             Instruction::Either(targets) if targets.len() > 1 => Progress::Effective,
             Instruction::Call(call) if call.stores_in_state() => Progress::Effective,
             _ if self == Progress::Idle && program.reads_changing_state(code, pc) => {
@@ -43,7 +43,7 @@ impl Program {
             Operand::Data(_) => true,
             Operand::Binder(_) | Operand::Target(_) => false,
         };
-        match &self.codes[usize::from(code)].lines[usize::from(pc)] {
+        match &self.codes[code].lines[usize::from(pc)] {
             line @ (Instruction::Branch(..) | Instruction::WaitUntil(_)) => {
                 line.operands().any(can_change)
             }
@@ -59,7 +59,7 @@ impl Program {
     /// The lines of client code that test a timer or a clock, and that a write, a `serve` or an effect can follow in
     /// the same step.
     pub fn atomic_time_tests(&self, code: CodeId) -> Vec<Pc> {
-        let lines = &self.codes[usize::from(code)].lines;
+        let lines = &self.codes[code].lines;
         let acts_after = |test: usize| {
             let ends_step = |at: usize| self.ends_step(&lines[at]);
             let reached = reach_from(lines, successors(lines, test), &ends_step);
@@ -108,7 +108,7 @@ impl Program {
         match line {
             Instruction::Call(call) | Instruction::Send(call) => {
                 let codes = self.with_callees([self.callee(call).code].into());
-                let mut codes = codes.into_iter().map(|it| &self.codes[usize::from(it)]);
+                let mut codes = codes.into_iter().map(|it| &self.codes[it]);
                 codes.any(|it| it.lines.iter().any(acts))
             }
             _ => acts(line),

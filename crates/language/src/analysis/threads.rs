@@ -9,7 +9,7 @@ impl Program {
     /// The code of a thread.
     #[inline]
     pub fn thread_code(&self, thread: ThreadId) -> &Code {
-        &self.codes[usize::from(self.threads[usize::from(thread)].code)]
+        &self.codes[self.threads[usize::from(thread)].code]
     }
 
     /// The operation that a call invokes.
@@ -50,7 +50,7 @@ impl Program {
     /// The lines of the handlers and of `on restart` of a thread's client.
     pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
         let codes = self.kind_of_thread(thread).other_codes();
-        codes.flat_map(|code| &self.codes[usize::from(code)].lines)
+        codes.flat_map(|code| &self.codes[code].lines)
     }
 
     /// The lines that run on behalf of a thread. Handlers count for the first thread of their client.

@@ -24,7 +24,7 @@ impl Program {
     #[must_use]
     pub fn unassigned_reads(&self) -> Vec<UnassignedRead<'_>> {
         let mut reads = Vec::new();
-        for (code, it) in (0..).zip(&self.codes) {
+        for (code, it) in self.codes.iter_enumerated() {
             for (index, local) in (0..).zip(&it.locals).skip(self.parameters(code)) {
                 let pc = has_implicit_value(local).then(|| first_read(&it.lines, index));
                 reads.extend(pc.flatten().map(|pc| UnassignedRead { local, code, pc }));

@@ -13,7 +13,7 @@ impl Program {
     pub fn unread_variables(&self, id: ServiceId) -> Vec<Base> {
         let (service, reachable) = (&self.services[usize::from(id)], self.reachable_codes());
         let codes = service.codes().filter(|code| reachable.contains(code));
-        let lines = codes.flat_map(|code| &self.codes[usize::from(code)].lines);
+        let lines = codes.flat_map(|code| &self.codes[code].lines);
         let (formulas, others): (Vec<_>, Vec<_>) = lines.partition(|line| formula(line).is_some());
         let in_lines = others.into_iter().flat_map(Instruction::operands);
         let in_lines = in_lines.filter_map(|operand| match operand {

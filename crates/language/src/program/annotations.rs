@@ -102,10 +102,7 @@ impl Program {
             .filter(|it| !annotations.marked_locks.contains_key(it));
         unnamed.find_map(|&(code, pc)| {
             let client = self.threads.iter().find(|it| it.code == code)?.client;
-            let lines = || {
-                self.codes_of(client)
-                    .flat_map(|it| &self.codes[usize::from(it)].lines)
-            };
+            let lines = || self.codes_of(client).flat_map(|it| &self.codes[it].lines);
             let mut held = (0..)
                 .take(self.locks.len())
                 .filter(|lock| lines().any(|it| it.holds(*lock)));
@@ -117,7 +114,7 @@ impl Program {
     /// Whether a thread that executes this instruction gives up its attempts: at `wait any` and `stop`, but not
     /// at the end of its code.
     pub fn gives_up(&self, code: CodeId, pc: Pc) -> bool {
-        let (known, at) = (&self.codes[usize::from(code)], usize::from(pc));
+        let (known, at) = (&self.codes[code], usize::from(pc));
         match known.lines.get(at) {
             Some(Instruction::WaitAny) => true,
             Some(Instruction::Stop) => !known.spans[at].is_empty(),

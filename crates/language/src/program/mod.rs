@@ -9,6 +9,7 @@ pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
 pub mod faults;
+mod ids;
 pub mod initial_state;
 pub mod mode;
 pub mod network;
@@ -29,9 +30,11 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use fencepost_document::collections::IntoTree;
+pub use typed_index_collections::{TiSlice, TiVec};
 
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
+pub use ids::CodeId;
 use properties::Properties;
 pub use sharing::Sharing;
 
@@ -49,8 +52,6 @@ pub type ThreadId = u8;
 pub type LockId = u8;
 /// A `data` field, by its position in [`Program::data`].
 pub type DataId = u8;
-/// A routine, by its position in [`Program::codes`].
-pub type CodeId = u16;
 /// A program counter: a position in [`Code::lines`].
 pub type Pc = u16;
 /// A class of counters that are compared with one another, by its position in [`Program::classes`].
@@ -72,7 +73,7 @@ pub struct Program {
     /// Every thread of every client, client by client.
     pub threads: Vec<Thread>,
     /// All routines: operations, internal actions, faults, threads and handlers.
-    pub codes: Vec<Code>,
+    pub codes: TiVec<CodeId, Code>,
     /// The locks: `grant` fields, one for each index if they have any.
     pub locks: Vec<Lock>,
     /// Which clients may have them at the same time.
@@ -149,7 +150,7 @@ impl Program {
     pub fn is_started(&self, kind: &ClientKind, thread: u8) -> bool {
         let mut codes = kind.codes();
         let starts = Instruction::StartThread(thread);
-        codes.any(|code| self.codes[usize::from(code)].lines.contains(&starts))
+        codes.any(|code| self.codes[code].lines.contains(&starts))
     }
 
     /// Whether some service has an `action`.

@@ -166,7 +166,7 @@ impl Program {
         for (thread, declared) in (0..).zip(&self.threads) {
             let observed = program.observed_variables(thread);
             let probes: Vec<Probe> = program.selected_probes().cloned().collect();
-            for point in &mut program.codes[usize::from(declared.code)].rests {
+            for point in &mut program.codes[declared.code].rests {
                 point.forget.state.retain(|it| !observed.contains(it));
                 point
                     .forget
@@ -197,7 +197,7 @@ impl Program {
     /// Whether an instruction is an `assert`: a branch whose two sides continue at the same place.
     #[must_use]
     pub fn is_assertion(&self, code: CodeId, pc: Pc) -> bool {
-        let (code, pc) = (&self.codes[usize::from(code)], usize::from(pc));
+        let (code, pc) = (&self.codes[code], usize::from(pc));
         matches!(code.lines.get(pc), Some(Instruction::Branch(..)))
             && self
                 .properties

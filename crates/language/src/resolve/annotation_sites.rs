@@ -1,7 +1,7 @@
 //! Maps the annotated lines of the source to instructions.
 
 use crate::program::annotations::Annotations;
-use crate::program::{Code, CodeId, Instruction, LockId};
+use crate::program::{Code, CodeId, Instruction, LockId, TiSlice};
 use crate::syntax::ast::Span;
 
 /// The source index and span of each annotated line. Instructions get their positions only when a routine is finished.
@@ -14,10 +14,10 @@ pub(super) struct Sites {
 }
 
 impl Sites {
-    pub(super) fn locate(self, codes: &[Code]) -> Annotations {
+    pub(super) fn locate(self, codes: &TiSlice<CodeId, Code>) -> Annotations {
         let mut annotations = Annotations::default();
         annotations.work.background.extend(self.background);
-        for (id, code) in (0..).zip(codes) {
+        for (id, code) in codes.iter_enumerated() {
             let source = code.source;
             for ((pc, line), span) in (0..).zip(&code.lines).zip(&code.spans) {
                 let marks = self.indefinitely.iter();

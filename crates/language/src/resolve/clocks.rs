@@ -281,7 +281,7 @@ fn has_timers(variables: &[Variable]) -> bool {
 }
 
 fn code(program: &Program, code: CodeId) -> &Code {
-    &program.codes[usize::from(code)]
+    &program.codes[code]
 }
 
 /// Whether the code grants an expiring lease in a shared, or else per-server, field.

@@ -19,7 +19,7 @@ use crate::program::parameter_uses::ParameterUses;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
-    Service, Thread, ThreadKind, Type, Variable, YieldPoint,
+    Service, Thread, ThreadKind, TiVec, Type, Variable, YieldPoint,
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
@@ -31,7 +31,7 @@ type Header = (Vec<Domain>, Expr, u16);
 struct ProgramBuilder<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
     report: &'r mut Diagnostics,
-    codes: Vec<Code>,
+    codes: TiVec<CodeId, Code>,
     contexts: Vec<Context>,
     bounded: Vec<BTreeSet<usize>>,
     parameter_uses: ParameterUses,
@@ -43,7 +43,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     let mut built = ProgramBuilder {
         env,
         report,
-        codes: Vec::new(),
+        codes: TiVec::new(),
         contexts: Vec::new(),
         bounded: Vec::new(),
         parameter_uses: ParameterUses::default(),
@@ -54,7 +54,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     let kinds: Vec<ClientKind> = (0..built.env.kinds.len())
         .map(|kind| built.kind(kind))
         .collect();
-    let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).into_set();
+    let restarts: BTreeSet<CodeId> = kinds.iter().filter_map(|kind| kind.on_restart).into_set();
     built.check(&services, &restarts);
     let ProgramBuilder {
         env,
@@ -264,10 +264,10 @@ impl ProgramBuilder<'_, '_, '_> {
             }
             lower.block(body);
         });
-        let lowered = &mut self.codes[usize::from(code)];
+        let lowered = &mut self.codes[code];
         let mut tracked =
             super::reads::read_what_is_returned(lowered).and_then(|()| lowered.remember_writes());
-        let summary = summary::summary(&self.codes[usize::from(code)].lines, self.env);
+        let summary = summary::summary(&self.codes[code].lines, self.env);
         if self.env.services[service].operations[operation].reads != summary.reads {
             self.env.services[service].operations[operation].reads = summary.reads.clone();
             self.env.changed = true;
@@ -278,7 +278,7 @@ impl ProgramBuilder<'_, '_, '_> {
             && let Some(place) = summary.reads
         {
             answers = vec![Type::Copy(place.first)];
-            let lowered = &mut self.codes[usize::from(code)];
+            let lowered = &mut self.codes[code];
             tracked = tracked.and_then(|()| super::reads::answer_with_snapshot(lowered, &place));
         } else if !answers.is_empty() {
             self.check_returns(code, name);
@@ -300,7 +300,7 @@ impl ProgramBuilder<'_, '_, '_> {
 
     /// Checks that every positive reply returns values.
     fn check_returns(&mut self, code: CodeId, name: &ast::Name) {
-        let code = &self.codes[usize::from(code)];
+        let code = &self.codes[code];
         self.report.source = Some(code.source);
         if code.lines.last() == Some(&Instruction::End) {
             let title = format!("{} does not always return a value", quoted(&name.node));
@@ -359,7 +359,7 @@ impl ProgramBuilder<'_, '_, '_> {
             true,
             &|lower| lower.action_header(&action.binders, action.condition.as_ref(), None),
         );
-        self.codes[usize::from(code)].name = format!("{}: action {}", built.name, action.name.node);
+        self.codes[code].name = format!("{}: action {}", built.name, action.name.node);
     }
 
     fn add_action(
@@ -386,7 +386,7 @@ impl ProgramBuilder<'_, '_, '_> {
         });
         let (domains, condition, within) = head;
         self.check_bindings(&domains, &span);
-        let routine = &self.codes[usize::from(code)];
+        let routine = &self.codes[code];
         let known = &self.env.services[service];
         let action = InternalAction {
             name,
@@ -457,7 +457,7 @@ impl ProgramBuilder<'_, '_, '_> {
         let always = Expr::Value(crate::program::Literal::YesNo(true));
         let condition = Some(head.1).filter(|condition| *condition != always);
         let known = &self.env.services[service];
-        let routine = &self.codes[usize::from(code)];
+        let routine = &self.codes[code];
         built.faults.push(Fault {
             name: name.node.clone(),
             binders: head.0,
@@ -599,7 +599,7 @@ impl ProgramBuilder<'_, '_, '_> {
         let delays = self.env.decl.services.iter();
         let delays: Vec<_> = delays.map(|service| service.delay).collect();
         let contexts = self.contexts.iter().zip(&self.bounded);
-        for (number, (code, (context, bounded))) in (0..).zip(self.codes.iter().zip(contexts)) {
+        for ((number, code), (context, bounded)) in self.codes.iter_enumerated().zip(contexts) {
             let is_thread = matches!(context, Context::Thread(..));
             paths::check(code, is_thread, bounded, services, self.report);
             check_delays(code, *context, services, &delays, self.report);
@@ -612,11 +612,8 @@ impl ProgramBuilder<'_, '_, '_> {
 
 /// A call is a yield point only if it can take time.
 fn remove_instant_yield_points(program: &mut Program) {
-    for index in 0..program.codes.len() {
-        let is_thread = program
-            .threads
-            .iter()
-            .any(|thread| usize::from(thread.code) == index);
+    for index in program.codes.keys() {
+        let is_thread = program.threads.iter().any(|thread| thread.code == index);
         let code = &program.codes[index];
         let mut points = code.rests.clone();
         points.retain(|point| match &code.lines[usize::from(point.pc)] {

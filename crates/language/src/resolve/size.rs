@@ -109,7 +109,7 @@ pub(super) fn check_state(env: &Env<'_>, program: &Program, report: &mut Diagnos
                 values(env, &declared.ty) * owners(env, &variable),
             )
         });
-    let locals = program.codes.iter().zip(0..=CodeId::MAX).map(|(code, id)| {
+    let locals = program.codes.iter_enumerated().map(|(id, code)| {
         let size: usize = code.locals.iter().map(|local| values(env, &local.ty)).sum();
         (
             code.source,

@@ -224,7 +224,7 @@ fn reading_room(looks_at: &str) -> ModelDecl {
 }
 
 fn yield_point<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
-    let code = &program.codes[usize::from(program.threads[thread].code)];
+    let code = &program.codes[program.threads[thread].code];
     let found = code.rests.iter().find(|point| {
         point.label.as_deref() == Some(label)
             && code.lines[usize::from(point.pc)] == Instruction::Step
@@ -258,10 +258,20 @@ fn token_and_snapshot_are_dead_after_the_write() {
 #[test]
 fn parameters_are_folded_and_compared_counters_share_a_class() {
     let off = program(&reading_room("nothing"));
-    assert_eq!(off.codes[2].lines.len(), 2, "{:?}", off.codes[2].lines);
+    assert_eq!(
+        off.codes[CodeId(2)].lines.len(),
+        2,
+        "{:?}",
+        off.codes[CodeId(2)].lines
+    );
     assert_eq!(off.classes.len(), 2);
     let reads = program(&reading_room("everything"));
-    assert_eq!(reads.codes[2].lines.len(), 5, "{:?}", reads.codes[2].lines);
+    assert_eq!(
+        reads.codes[CodeId(2)].lines.len(),
+        5,
+        "{:?}",
+        reads.codes[CodeId(2)].lines
+    );
     assert_eq!(reads.classes.len(), 1);
     assert_eq!(
         reads.classes[0].members,
@@ -307,7 +317,7 @@ fn an_in_flight_write_resolves() {
         let program = program(&decl);
         let print = &program.services[1].operations[1];
         assert!(print.waits);
-        let code = &program.codes[usize::from(print.code)];
+        let code = &program.codes[print.code];
         let waiting = &code.rests[0];
         assert_matches!(
             code.lines[usize::from(waiting.pc)],
@@ -315,7 +325,7 @@ fn an_in_flight_write_resolves() {
         );
         // The serial is read again only with `recheck`.
         assert_eq!(waiting.forget.locals.is_empty(), checked);
-        let thread = &program.codes[usize::from(program.threads[0].code)];
+        let thread = &program.codes[program.threads[0].code];
         let pending = thread
             .rests
             .iter()
@@ -378,7 +388,7 @@ fn a_client_with_renewal_and_worker_threads_resolves() {
     assert_eq!(read.forget.state, [4], "an attempt is measured anew");
     // The second thread can be restarted, and reads the same timer.
     assert!(!yield_point(&program, 1, "open").forget.state.contains(&3));
-    let locals = &program.codes[usize::from(program.threads[0].code)].locals;
+    let locals = &program.codes[program.threads[0].code].locals;
     let locals: Vec<&str> = locals.iter().map(|one| one.name.as_str()).collect();
     assert_eq!(locals, ["new", "who"]);
 }
@@ -391,9 +401,7 @@ fn lines(client: &str) -> Vec<Instruction> {
         &[("worker", &["A", "B"], &code)],
     );
     let program = program(&decl);
-    program.codes[usize::from(program.threads[0].code)]
-        .lines
-        .clone()
+    program.codes[program.threads[0].code].lines.clone()
 }
 
 #[test]
@@ -420,7 +428,7 @@ fn procedures_are_inlined_with_their_labels() {
         )],
     );
     let program = program(&decl);
-    let code = &program.codes[usize::from(program.threads[0].code)];
+    let code = &program.codes[program.threads[0].code];
     let labels: Vec<&str> = code
         .rests
         .iter()
@@ -494,7 +502,7 @@ fn a_reply_carries_a_snapshot_if_its_target_is_a_copy() {
     let program = program(&decl);
     let read = &program.services[0].operations[0];
     assert_eq!(read.answers, [Type::Copy(0)]);
-    let code = &program.codes[usize::from(read.code)];
+    let code = &program.codes[read.code];
     assert_matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)])
     );
     assert!(program.locks.is_empty());

@@ -160,7 +160,7 @@ fn report_endless(
     fallback: CodeId,
     report: &mut Diagnostics,
 ) {
-    let lines = (0..).zip(&program.codes).flat_map(|(id, code)| {
+    let lines = program.codes.iter_enumerated().flat_map(|(id, code)| {
         let lines = code.lines.iter().zip(&code.spans);
         lines.map(move |(line, span)| (id, line, span))
     });
@@ -176,7 +176,7 @@ fn report_endless(
             (!adds, compares, *code != fallback)
         });
     let (code, span) = cause.map_or((fallback, 0..0), |it| (it.0, it.2.clone()));
-    report.source = Some(program.codes[usize::from(code)].source);
+    report.source = Some(program.codes[code].source);
     report
         .error(&span, "an instant that is moved again and again is not supported in a timed model")
         .label(format!("this can be a reading of the clock plus more than {LIMIT} different durations"))

@@ -11,7 +11,7 @@ impl Program {
         let copied = &self.kinds[usize::from(kind)];
         let can_idle = |thread: &ThreadKind| thread.stopped || self.begins_idle(thread.code);
         // A stopped thread stands for an idle one, so no handler may tell them apart.
-        let lines = (copied.other_codes()).flat_map(|code| &self.codes[usize::from(code)].lines);
+        let lines = (copied.other_codes()).flat_map(|code| &self.codes[code].lines);
         let mut expressions = lines.flat_map(Instruction::expressions);
         let is_possible = self.clients[active..]
             .iter()
@@ -33,7 +33,7 @@ impl Program {
 
     /// Whether a thread reaches a `wait any` after nothing but constant waits.
     fn begins_idle(&self, code: CodeId) -> bool {
-        let code = &self.codes[usize::from(code)];
+        let code = &self.codes[code];
         let mut lines = code.lines[usize::from(code.rests_first())..].iter();
         lines.find(|line| !self.is_constant_wait(line)) == Some(&Instruction::WaitAny)
     }

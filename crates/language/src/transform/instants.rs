@@ -114,7 +114,7 @@ impl Program {
             false => 1,
         };
         let fit = |ticks: u64| Ticks::try_from(ticks).unwrap_or(MAX_AGE).min(MAX_AGE);
-        for (code, it) in (0..).zip(&mut self.codes) {
+        for (code, it) in self.codes.iter_mut_enumerated() {
             it.lines
                 .iter_mut()
                 .for_each(|line| flow.guard(code, line, fit(moved)));
@@ -146,12 +146,11 @@ impl Program {
         let threads = self
             .threads
             .iter()
-            .map(|it| all(&self.codes[usize::from(it.code)].locals));
+            .map(|it| all(&self.codes[it.code].locals));
         let services = self.services.iter().map(|service| {
             let waiting = service.operations.iter().filter(|it| it.waits);
             let call = waiting.map(|it| {
-                all(&self.codes[usize::from(it.code)].locals)
-                    + it.answers.iter().map(count).sum::<usize>()
+                all(&self.codes[it.code].locals) + it.answers.iter().map(count).sum::<usize>()
             });
             let calls = self.threads_and_letters() * call.max().unwrap_or(0);
             all(&service.shared) + usize::from(service.servers) * (all(&service.state) + calls)

@@ -12,7 +12,7 @@ impl Program {
                 continue;
             };
             for code in known.codes() {
-                for line in &mut self.codes[usize::from(code)].lines {
+                for line in &mut self.codes[code].lines {
                     if let Instruction::Notify { within, .. } = line {
                         *within += delay.most;
                     }
@@ -81,7 +81,7 @@ impl Program {
         let operations = &self.services[usize::from(service)].operations;
         let mut codes = operations
             .iter()
-            .map(|operation| &self.codes[usize::from(operation.code)]);
+            .map(|operation| &self.codes[operation.code]);
         codes.any(|code| {
             code.lines.iter().any(|line| {
                 matches!(line, Instruction::Send(call)

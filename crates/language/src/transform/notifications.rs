@@ -60,7 +60,7 @@ impl Program {
         for (client, it) in (0..).zip(&self.clients) {
             for handler in &self.kinds[usize::from(it.kind)].handlers {
                 if self.notice_queue(client, handler.notice).merges
-                    && !repeats(&self.codes[usize::from(handler.code)].lines)
+                    && !repeats(&self.codes[handler.code].lines)
                     && let Some(delay) = self.notice_delay(client, handler.notice)
                 {
                     prefixes.insert(handler.code, prefix(handler.notice, delay));
@@ -69,7 +69,7 @@ impl Program {
         }
         let mut program = (!prefixes.is_empty()).then(|| self.clone())?;
         for (code, lines) in prefixes {
-            let code = &mut program.codes[usize::from(code)];
+            let code = &mut program.codes[code];
             // An idempotent handler has no other jump.
             if let Some(Instruction::Branch(_, otherwise)) = code.lines.first_mut() {
                 *otherwise += Pc::try_from(lines.len()).expect("a short prefix");
@@ -109,9 +109,7 @@ impl Program {
         let handlers = &self.kinds[usize::from(client.kind)].handlers;
         let handlers = || handlers.iter().filter(|it| it.notice == notice);
         let is_idempotent = !is_awaited
-            && handlers().all(|it| {
-                !it.takes_value && is_idempotent(&self.codes[usize::from(it.code)].lines)
-            });
+            && handlers().all(|it| !it.takes_value && is_idempotent(&self.codes[it.code].lines));
         let is_reply = self
             .codes
             .iter()
@@ -127,7 +125,7 @@ impl Program {
             });
         // Within a tick, an idempotent handler matters once before and once after the step of each thread.
         let needed = match (is_idempotent, handlers().next()) {
-            (_, Some(handler)) if repeats(&self.codes[usize::from(handler.code)].lines) => 1,
+            (_, Some(handler)) if repeats(&self.codes[handler.code].lines) => 1,
             (true, None) => 1,
             (true, Some(_)) if is_reply => 1,
             (true, Some(_)) => client.threads.len() + 1,
@@ -142,7 +140,7 @@ impl Program {
             [handler]
                 if handler.takes_value && !is_awaited && !self.is_assertion(handler.code, 0) =>
             {
-                compared_id(&self.codes[usize::from(handler.code)].lines)
+                compared_id(&self.codes[handler.code].lines)
             }
             _ => None,
         };

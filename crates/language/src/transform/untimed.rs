@@ -75,7 +75,7 @@ impl Program {
                 let (path, member) = (Vec::new(), Expr::Value(Literal::YesNo(true)));
                 let started = Place { base, path, ty };
                 for code in before.codes() {
-                    for line in &mut self.codes[usize::from(code)].lines {
+                    for line in &mut self.codes[code].lines {
                         if *line == Instruction::StartThread(number) {
                             *line = Instruction::Push(started.clone(), member.clone());
                         } else if *line == Instruction::StopThread(number) {
@@ -92,7 +92,7 @@ impl Program {
     /// that could hide a cycle of rules.
     fn relax_rules(&mut self) -> Option<()> {
         let codes = self.rule_codes().into_iter();
-        let mut lines = codes.flat_map(|code| &self.codes[usize::from(code)].lines);
+        let mut lines = codes.flat_map(|code| &self.codes[code].lines);
         let is_timed = self.rules().any(|rule| rule.condition.reads_timer())
             || lines.any(Instruction::reads_timer);
         (!is_timed || self.rules_terminate()).then_some(())?;
@@ -119,7 +119,7 @@ impl Program {
             Some(_) => number(0),
             None => Expr::Choose(ANY_RESULT.into(), number(1).into(), number(0).into()),
         };
-        for (id, code) in (0..).zip(&mut self.codes) {
+        for (id, code) in self.codes.iter_mut_enumerated() {
             // With a message delay, waits are what limits the messages in flight.
             let skips_waits = original.network.is_instant()
                 && original.threads.iter().any(|thread| thread.code == id);

@@ -42,7 +42,7 @@ impl Model {
         let of_store = BTreeSet::from_iter(service.codes());
         let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
         let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
-            let code = &program.codes[usize::from(*id)];
+            let code = &program.codes[*id];
             let own = self.sources[usize::from(code.source)].own_code();
             let is_thread = program.threads.iter().any(|thread| thread.code == *id);
             code.lines

@@ -57,7 +57,7 @@ pub(super) fn missing(analysis: &Analysis) -> Vec<Missing> {
 }
 
 fn span(analysis: &Analysis, model: &Model, (code, pc, _): Site) -> Option<Range<usize>> {
-    let code = &model.program.codes[usize::from(code)];
+    let code = &model.program.codes[code];
     let span = code
         .spans
         .get(usize::from(pc))

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_document::collections::IntoTree;
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
+use fencepost_language::program::{ClientId, CodeId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::CheckId;
@@ -29,11 +29,7 @@ impl Attempts {
     ) -> Attempts {
         let (program, progress) = (cx.program, cx.asked.iter().any(CheckId::is_progress));
         let clients = cx.clients().filter(|it| progress || can_miss_grant(it.0));
-        let wants = |code| {
-            program.codes[usize::from(code)]
-                .lines
-                .contains(&Instruction::Want(lock))
-        };
+        let wants = |code: CodeId| program.codes[code].lines.contains(&Instruction::Want(lock));
         let agents = clients
             .flat_map(|it| Agent::all_of(program, it.0))
             .filter(|it| it.codes(program).into_iter().any(wants));

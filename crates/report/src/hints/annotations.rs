@@ -56,7 +56,7 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
         let codes = program.reachable_codes().into_iter();
         codes
             .flat_map(|code| {
-                let lines = (0..).zip(&program.codes[usize::from(code)].lines);
+                let lines = (0..).zip(&program.codes[code].lines);
                 lines
                     .filter(|it| is_cause(it.1))
                     .map(move |it| (code, it.0))
@@ -88,11 +88,7 @@ fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
             .iter()
             .find_map(|it| program.delegation(it.0, it.2)),
         Cutoff::Nesting => annotations.contenders.keys().find_map(|&(code, lock)| {
-            Some((
-                code,
-                *program.codes[usize::from(code)].inner_wants(lock).last()?,
-                lock,
-            ))
+            Some((code, *program.codes[code].inner_wants(lock).last()?, lock))
         }),
         _ => None,
     }
@@ -130,7 +126,7 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
     let want = contenders
         .find(|it| it.1.has_rivals)
         .and_then(|(&(code, lock), _)| {
-            let mut lines = (0..).zip(&program.codes[usize::from(code)].lines);
+            let mut lines = (0..).zip(&program.codes[code].lines);
             let (pc, _) = lines.find(|it| *it.1 == Instruction::Want(lock))?;
             Some((code, pc, lock))
         });

@@ -28,7 +28,7 @@ pub(crate) fn statement(model: &Model, code: CodeId, pc: Pc) -> String {
 
 /// The line of an instruction in the model's file.
 pub(crate) fn line_of(model: &Model, code: CodeId, pc: Pc) -> String {
-    let code = &model.program.codes[usize::from(code)];
+    let code = &model.program.codes[code];
     let source = &model.sources[usize::from(code.source)];
     line_number(source, &code.spans[usize::from(pc)])
 }

@@ -48,8 +48,7 @@ fn expires_by(trace: &Trace, at: ServerId, lease: &Claim, step: usize) -> bool {
 /// The line that granted a lease, if only one can have, and it has a `for` but no `promised`.
 fn grant_without_promised(trace: &Trace, lease: &Claim) -> Option<(CodeId, Pc)> {
     let program = trace.program();
-    let line =
-        |(code, pc): (CodeId, Pc)| program.codes[usize::from(code)].lines.get(usize::from(pc));
+    let line = |(code, pc): (CodeId, Pc)| program.codes[code].lines.get(usize::from(pc));
     let executed = trace.steps[lease.step].lines.iter().copied();
     let grants: IndexSet<_> = executed
         .filter(|it| {

@@ -113,5 +113,5 @@ fn writing_call(
 }
 
 fn line(program: &Program, (code, pc): (CodeId, Pc)) -> Option<&Instruction> {
-    program.codes[usize::from(code)].lines.get(usize::from(pc))
+    program.codes[code].lines.get(usize::from(pc))
 }

@@ -38,7 +38,7 @@ fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
         annotation("drop", program, claim.lock)
     );
     // On the thread that takes the lock, `background` can hide a defect.
-    let takes_lock = program.codes[usize::from(code)]
+    let takes_lock = program.codes[code]
         .lines
         .contains(&Instruction::Want(claim.lock));
     let harmless = match takes_lock {

@@ -29,7 +29,7 @@ pub(crate) fn lines(check: &CheckResult) -> Vec<String> {
 }
 
 fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {
-    let code = &model.program.codes[usize::from(uncovered.code)];
+    let code = &model.program.codes[uncovered.code];
     match uncovered.what {
         UncoveredKind::Code => format!("`{}` never happens", code.name),
         UncoveredKind::Line => format!("`{text}` is never reached"),

@@ -38,7 +38,7 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
         .reachable_lines()
         .any(|it| matches!(it, Instruction::Notify { .. }));
     let shares_connection = clients(program).any(|client| {
-        let mut lines = handlers(program, client).flat_map(|it| &program.codes[usize::from(it)].lines);
+        let mut lines = handlers(program, client).flat_map(|it| &program.codes[it].lines);
         lines.any(|it| matches!(it, Instruction::Send(call) if program.network.delay(call.service).is_some()))
     });
     let mut jumps = program.adversary.clocks.jumps.iter();
@@ -217,7 +217,7 @@ pub(crate) fn atomic_steps(model: &Model) -> Vec<String> {
         .flat_map(|it| handlers(program, it));
     let mut steps = IndexSet::new();
     for id in of_threads.chain(of_handlers).collect::<IndexSet<_>>() {
-        let code = &program.codes[usize::from(id)];
+        let code = &program.codes[id];
         for pc in program.atomic_time_tests(id) {
             let line = line_of(model, id, pc);
             let label = (0..pc)

@@ -100,7 +100,7 @@ fn has_managing_handler(program: &Program) -> bool {
     let annotations = &program.annotations;
     annotations.under.iter().any(|site @ &(code, ..)| {
         let mut handlers = program.kinds.iter().flat_map(ClientKind::other_codes);
-        let mut lines = program.codes[usize::from(code)].lines.iter();
+        let mut lines = program.codes[code].lines.iter();
         handlers.any(|it| it == code)
             && !annotations.work.changes.contains_key(site)
             && lines.any(|it| it.request().is_some())
@@ -131,7 +131,7 @@ fn shares_permit(program: &Program) -> bool {
 
 fn has_threads_with_different_locks(program: &Program) -> bool {
     let locks = |code: CodeId| {
-        let lines = &program.codes[usize::from(code)].lines;
+        let lines = &program.codes[code].lines;
         let all = (0..).take(program.locks.len());
         Vec::from_iter(all.filter(|lock: &LockId| lines.iter().any(|it| it.holds(*lock))))
     };

@@ -210,7 +210,7 @@ impl Approximations {
             slice.translate(&mut coverage);
         }
         for gap in &mut coverage.never {
-            let length = |width| self.program(width).codes[usize::from(gap.code)].lines.len();
+            let length = |width| self.program(width).codes[gap.code].lines.len();
             let added = Pc::try_from(length(self.covering) - length(Width::Model));
             gap.pc = gap.pc.saturating_sub(added.unwrap_or(Pc::MAX));
         }

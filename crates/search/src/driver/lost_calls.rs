@@ -36,7 +36,7 @@ pub(super) fn fail_at_once(program: &mut Program) {
         return;
     }
     for thread in (0..).take(program.threads.len()) {
-        let code = usize::from(program.threads[usize::from(thread)].code);
+        let code = program.threads[usize::from(thread)].code;
         for line in 0..program.codes[code].lines.len() {
             if fails_unobserved(program, thread, line)
                 && let Instruction::Call(call) = &mut program.codes[code].lines[line]

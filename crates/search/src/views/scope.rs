@@ -370,7 +370,7 @@ fn check_same_code(program: &Program, other: &Program) -> Result<(), Unsupported
     let reachable = program.reachable_codes();
     let mut is_same = reachable == other.reachable_codes();
     for id in reachable.intersection(&other.reachable_codes()) {
-        let [a, b] = [program, other].map(|it| &it.codes[usize::from(*id)]);
+        let [a, b] = [program, other].map(|it| &it.codes[*id]);
         // Jumps differ too, but they would point to the wrong line.
         let differs = |pc: &usize| {
             let line = &a.lines[*pc];

@@ -27,7 +27,7 @@ impl<'a> Site<'a> {
         });
         let binders = headers.find(|it| it.0 == code).map_or(&[][..], |it| it.1);
         let clients = (0..).zip(binders).filter(|it| *it.1 == Domain::Client);
-        let source = program.codes[usize::from(code)].source;
+        let source = program.codes[code].source;
         Site {
             line: None,
             operands: Vec::new(),
@@ -39,7 +39,7 @@ impl<'a> Site<'a> {
     }
 
     pub(super) fn of_line(program: &'a Program, code: CodeId, pc: usize) -> Site<'a> {
-        let known = &program.codes[usize::from(code)];
+        let known = &program.codes[code];
         Site {
             line: Some(&known.lines[pc]),
             operands: known.lines[pc].operands().collect(),
@@ -101,7 +101,7 @@ pub(super) fn all(program: &Program) -> Vec<Site<'_>> {
                 ..Site::new(program, code, Some(span))
             });
         }
-        let lines = 0..program.codes[usize::from(code)].lines.len();
+        let lines = 0..program.codes[code].lines.len();
         sites.extend(lines.map(|pc| Site::of_line(program, code, pc)));
     }
     sites
@@ -114,7 +114,7 @@ pub(super) fn variables(program: &Program) -> impl Iterator<Item = &Variable> {
         .flat_map(|it| it.state.iter().chain(&it.shared))
         .chain(program.kinds.iter().flat_map(|it| &it.state))
         .chain(program.nodes.iter().flat_map(|it| &it.state))
-        .chain(codes.flat_map(|it| &program.codes[usize::from(it)].locals))
+        .chain(codes.flat_map(|it| &program.codes[it].locals))
 }
 
 /// A line from which one transition, with the operations that it calls, may accumulate a weight above 1.
@@ -129,7 +129,7 @@ pub(super) fn repeated_in_a_step(
         let mut has_grown = false;
         for code in program.reachable_codes() {
             let is_thread = program.threads.iter().any(|it| it.code == code);
-            let lines = &program.codes[usize::from(code)].lines;
+            let lines = &program.codes[code].lines;
             for (pc, line) in lines.iter().enumerate().rev() {
                 let called = line.request().map_or(0, |call| {
                     let servers = match call.to {

@@ -26,7 +26,7 @@ pub(super) fn interchangeable(program: &Program) -> Interchangeable {
     // A fault that never happens tells no clients apart.
     let faults = program.services.iter().flat_map(|it| &it.faults);
     for fault in faults.filter(|it| it.budget == Some(0)) {
-        let lines = &mut in_ticks.codes[usize::from(fault.code)].lines;
+        let lines = &mut in_ticks.codes[fault.code].lines;
         lines.fill(Instruction::End);
     }
     fencepost_compiler::interchangeable(&in_ticks)

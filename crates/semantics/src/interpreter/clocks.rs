@@ -182,7 +182,7 @@ impl Run<'_> {
         let program = self.program();
         let threads = program.threads.iter().zip(&mut self.state.threads);
         for (thread, state) in threads {
-            let lines = &program.codes[usize::from(thread.code)].lines;
+            let lines = &program.codes[thread.code].lines;
             let Some(Instruction::Call(call)) = lines.get(usize::from(state.pc)) else {
                 continue;
             };
@@ -201,7 +201,7 @@ impl Run<'_> {
                     continue;
                 };
                 pending.left = elapsed.off(pending.left);
-                let locals = &program.codes[usize::from(code)].locals;
+                let locals = &program.codes[code].locals;
                 pass_all(locals, &mut pending.locals, elapsed);
             }
         }
@@ -210,7 +210,7 @@ impl Run<'_> {
         for message in links.flat_map(|(_, messages)| messages) {
             let operations = &program.services[usize::from(service)].operations;
             let code = operations[usize::from(message.operation)].code;
-            message.pass_at_server(&program.codes[usize::from(code)].locals, elapsed);
+            message.pass_at_server(&program.codes[code].locals, elapsed);
         }
     }
 

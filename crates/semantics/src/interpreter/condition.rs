@@ -43,7 +43,7 @@ impl State {
     ) -> T {
         let mut frame = Frame {
             code: condition.code,
-            locals: initials(program, &program.codes[usize::from(condition.code)].locals),
+            locals: initials(program, &program.codes[condition.code].locals),
             executor: Executor::Thread(0), // Unused: a condition reads only locals.
         };
         for (local, probe) in &condition.probes {

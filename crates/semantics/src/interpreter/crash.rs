@@ -141,7 +141,7 @@ impl<'a> Run<'a> {
     fn silence(&mut self, service: ServiceId, server: ServerId) {
         let program = self.program();
         for (thread, state) in program.threads.iter().zip(&mut self.state.threads) {
-            let lines = &program.codes[usize::from(thread.code)].lines;
+            let lines = &program.codes[thread.code].lines;
             let is_here = matches!(
                 lines.get(usize::from(state.pc)),
                 Some(Instruction::Call(call)) if call.service == service
@@ -205,7 +205,7 @@ impl<'a> Run<'a> {
                     server,
                     thread: None,
                 };
-                let locals = &self.program().codes[usize::from(code)].locals;
+                let locals = &self.program().codes[code].locals;
                 let locals = initials(self.program(), locals);
                 let mut frame = Frame {
                     code,
@@ -238,10 +238,7 @@ impl<'a> Run<'a> {
         }
         let first: ThreadId = it.threads.start;
         if let Some(code) = self.program().kinds[usize::from(it.kind)].on_restart {
-            let locals = initials(
-                self.program(),
-                &self.program().codes[usize::from(code)].locals,
-            );
+            let locals = initials(self.program(), &self.program().codes[code].locals);
             self.handler_lines(code, locals, first, None)?;
         }
         self.reset_dead_variables(client);

@@ -42,7 +42,7 @@ impl State {
     pub(super) fn line<'p>(&self, program: &'p Program, id: ThreadId) -> Option<&'p Instruction> {
         let code = program.threads[usize::from(id)].code;
         let pc = self.threads[usize::from(id)].pc;
-        program.codes[usize::from(code)].lines.get(usize::from(pc))
+        program.codes[code].lines.get(usize::from(pc))
     }
 
     pub(super) fn can_act(&self, program: &Program, id: ThreadId) -> bool {
@@ -157,7 +157,7 @@ impl State {
         }
         let known = &program.services[usize::from(service)];
         let code = known.operations[usize::from(operation)].code;
-        match &program.codes[usize::from(code)].lines[usize::from(pending.pc)] {
+        match &program.codes[code].lines[usize::from(pending.pc)] {
             Instruction::Wait { most: max, .. } => Some(max.is_some()),
             Instruction::WaitUntil(condition) => {
                 let executor = Executor::Server {

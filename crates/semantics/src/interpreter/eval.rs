@@ -246,7 +246,7 @@ impl<'a> Run<'a> {
                 those.push(member);
             }
         }
-        let code = &self.program().codes[usize::from(frame.code)];
+        let code = &self.program().codes[frame.code];
         frame.locals[local] = super::state::initial(self.program(), &code.locals[local]);
         Ok(those)
     }
@@ -416,7 +416,7 @@ impl<'a> Run<'a> {
     pub(super) fn declared(&self, frame: &Frame, base: Base) -> Option<&'a Variable> {
         let program = self.program();
         let (variables, at) = match base {
-            Base::Local(local) => (&program.codes[usize::from(frame.code)].locals, local),
+            Base::Local(local) => (&program.codes[frame.code].locals, local),
             Base::Server(field) => (&program.services[server_of(frame.executor).0].state, field),
             Base::Shared(field) => (&program.services[server_of(frame.executor).0].shared, field),
             Base::Client(field) => {

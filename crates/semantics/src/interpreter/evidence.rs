@@ -69,7 +69,7 @@ impl Evidence {
         sentence: String,
         values: Vec<(String, String)>,
     ) -> Evidence {
-        let code = &program.codes[usize::from(code)];
+        let code = &program.codes[code];
         Evidence {
             sentence,
             values,
@@ -96,10 +96,7 @@ fn of_assertion(product: &Product, node: &ProductState, event: &Event) -> Option
         let Signal::AssertionFailed(code, pc, values) = signal else {
             return None;
         };
-        let sentence = format!(
-            "an `assert` in `{}` fails",
-            program.codes[usize::from(code)].name
-        );
+        let sentence = format!("an `assert` in `{}` fails", program.codes[code].name);
         Some(Evidence::at(program, (code, pc), sentence, values))
     })
 }

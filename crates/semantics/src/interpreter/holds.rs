@@ -250,12 +250,11 @@ impl<'a> Run<'a> {
     /// The client's first `hold` on the same timer, so that equivalent beliefs are equal states.
     /// For a local or indexed timer only the same code is searched.
     fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
-        let timer_of = |(code, pc): (CodeId, Pc)| match &self.program().codes[usize::from(code)]
-            .lines[usize::from(pc)]
-        {
-            Instruction::Hold { while_, .. } => while_.as_ref(),
-            _ => None,
-        };
+        let timer_of =
+            |(code, pc): (CodeId, Pc)| match &self.program().codes[code].lines[usize::from(pc)] {
+                Instruction::Hold { while_, .. } => while_.as_ref(),
+                _ => None,
+            };
         let timer = timer_of(at);
         let is_own =
             timer.is_none_or(|it| matches!(it.base, Base::Local(_)) || !it.path.is_empty());
@@ -267,7 +266,7 @@ impl<'a> Run<'a> {
             .chain(handlers)
             .filter(|code| !is_own || *code == at.0);
         let first = codes.into_iter().find_map(|code| {
-            let lines = 0..self.program().codes[usize::from(code)].lines.len();
+            let lines = 0..self.program().codes[code].lines.len();
             let mut lines = lines.filter_map(|pc| Some((code, Pc::try_from(pc).ok()?)));
             lines.find(|other| timer_of(*other) == timer)
         });
@@ -281,7 +280,7 @@ impl<'a> Run<'a> {
         held: TimedBelief,
     ) -> Fallible<bool> {
         let (code, pc) = held.at;
-        let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
+        let line = &self.program().codes[code].lines[usize::from(pc)];
         let Instruction::Hold {
             while_: Some(timer),
             ..

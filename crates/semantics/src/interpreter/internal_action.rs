@@ -1,6 +1,6 @@
 //! Guards, execution and deadlines of internal server actions (`when`) and declared faults.
 
-use fencepost_language::program::{Domain, Expr, Machine};
+use fencepost_language::program::{CodeId, Domain, Expr, Machine};
 
 use super::Observation;
 use super::eval::members;
@@ -9,8 +9,8 @@ use super::run::{Executor, Fallible, Frame, Run};
 use super::state::Value;
 
 impl Run<'_> {
-    fn frame(&self, instance: &Instance, code: u16, binders: &[Domain]) -> Frame {
-        let code_ = &self.program().codes[usize::from(code)];
+    fn frame(&self, instance: &Instance, code: CodeId, binders: &[Domain]) -> Frame {
+        let code_ = &self.program().codes[code];
         let mut locals = super::state::initials(self.program(), &code_.locals);
         for ((local, binder), position) in locals.iter_mut().zip(binders).zip(&instance.bound) {
             let of = members(self.program(), binder);

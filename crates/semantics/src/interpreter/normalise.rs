@@ -52,7 +52,7 @@ impl State {
             all(&node.state, state, visit);
         }
         for (thread, state) in program.threads.iter().zip(&mut self.threads) {
-            let code = &program.codes[usize::from(thread.code)];
+            let code = &program.codes[thread.code];
             all(&code.locals, &mut state.locals, visit);
             let Some(fencepost_language::program::Instruction::Call(call)) =
                 code.lines.get(usize::from(state.pc))
@@ -60,7 +60,7 @@ impl State {
                 continue;
             };
             let operation = program.callee(call);
-            let locals = &program.codes[usize::from(operation.code)].locals;
+            let locals = &program.codes[operation.code].locals;
             for (_, reply) in state.call.iter_mut().flat_map(|call| &mut call.replies) {
                 match reply {
                     Reply::Waits(pending) => all(locals, &mut pending.locals, visit),
@@ -80,7 +80,7 @@ impl State {
                 match &mut message.way {
                     DeliveryStage::Asks { locals, .. }
                     | DeliveryStage::Works(BlockedOperation { locals, .. }) => {
-                        let code = &program.codes[usize::from(operation.code)];
+                        let code = &program.codes[operation.code];
                         all(&code.locals, locals, visit);
                     }
                     DeliveryStage::Answers {

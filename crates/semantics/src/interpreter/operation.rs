@@ -61,7 +61,7 @@ impl Run<'_> {
 
     /// The initial locals of an operation, arguments included.
     pub(super) fn initial_locals(&mut self, code: CodeId, args: &[Value]) -> Fallible<Vec<Value>> {
-        let code = &self.program().codes[usize::from(code)];
+        let code = &self.program().codes[code];
         let mut locals = super::state::initials(self.program(), &code.locals);
         for (at, arg) in args.iter().enumerate() {
             locals[at] = self.coerce(&code.locals[at].ty, arg.clone(), true)?;
@@ -89,7 +89,7 @@ impl Run<'_> {
         ) = (operation, frame.executor)
             && !matches!(outcome, Outcome::Waits(_))
         {
-            let flag = self.program().codes[usize::from(frame.code)].written_flag();
+            let flag = self.program().codes[frame.code].written_flag();
             let has_written = progress.has_written
                 || flag.is_some_and(|it| frame.locals[usize::from(it)] == Value::YesNo(true));
             let refuses_write = !has_written && !matches!(outcome, Outcome::Yes(_));
@@ -135,7 +135,7 @@ impl Run<'_> {
         mut leaving: bool,
         progress: &mut Progress,
     ) -> Fallible<Outcome> {
-        let lines = &self.program().codes[usize::from(frame.code)].lines;
+        let lines = &self.program().codes[frame.code].lines;
         let mut pc = from;
         loop {
             let Some(line) = lines.get(usize::from(pc)) else {
@@ -201,7 +201,7 @@ impl Run<'_> {
         else {
             unreachable!("only servers run operations");
         };
-        let code = &self.program().codes[usize::from(frame.code)];
+        let code = &self.program().codes[frame.code];
         let mut locals = frame.locals.clone();
         self.reset_dead_at(code, pc, &mut locals, ClockOwner::Server(service, server));
         BlockedOperation { pc, left, locals }

@@ -36,10 +36,7 @@ impl ModelError {
     #[must_use]
     pub fn span(&self, program: &Program) -> Option<Span> {
         let (code, pc) = self.at?;
-        program.codes[usize::from(code)]
-            .spans
-            .get(usize::from(pc))
-            .cloned()
+        program.codes[code].spans.get(usize::from(pc)).cloned()
     }
 }
 
@@ -263,7 +260,7 @@ impl<'a> Run<'a> {
     /// A model error at the current instruction.
     pub(super) fn error(&self, message: impl Into<String>) -> ModelError {
         let at = self.scratch.at;
-        let place = at.map(|(code, _)| &self.program().codes[usize::from(code)].name);
+        let place = at.map(|(code, _)| &self.program().codes[code].name);
         let message = message.into();
         ModelError {
             message: place.map_or(message.clone(), |place| format!("in `{place}`: {message}")),

@@ -391,7 +391,7 @@ impl ThreadState {
         program: &Program,
         thread: &fencepost_language::program::Thread,
     ) -> ThreadState {
-        let code = &program.codes[usize::from(thread.code)];
+        let code = &program.codes[thread.code];
         let kind = program.clients[usize::from(thread.client)].kind;
         let stopped = program.kinds[usize::from(kind)].threads[usize::from(thread.number)].stopped;
         let pc = code.rests_first();

@@ -86,7 +86,7 @@ impl Run<'_> {
         is_leaving: bool,
         progress: &mut Progress,
     ) -> Fallible<Next> {
-        let lines = &self.program().codes[usize::from(frame.code)].lines;
+        let lines = &self.program().codes[frame.code].lines;
         let Some(line) = lines.get(usize::from(pc)) else {
             return Ok(Next::Stop);
         };
@@ -261,7 +261,7 @@ impl Run<'_> {
 
     fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
         self.signal_giving_up(id, frame.code, pc);
-        let code = &self.program().codes[usize::from(frame.code)];
+        let code = &self.program().codes[frame.code];
         let forgets = self
             .program()
             .forgets_step(id, code.lines.get(usize::from(pc)));
@@ -309,7 +309,7 @@ impl Run<'_> {
         let value = self
             .take_notice(first, handler.notice)
             .unwrap_or(Value::None);
-        let code = &self.program().codes[usize::from(handler.code)];
+        let code = &self.program().codes[handler.code];
         let mut locals = super::state::initials(self.program(), &code.locals);
         if handler.takes_value
             && let Some(local) = locals.first_mut()
@@ -329,7 +329,7 @@ impl Run<'_> {
         thread: ThreadId,
         notice: Option<(u8, &Value)>,
     ) -> Fallible<()> {
-        let code = &self.program().codes[usize::from(number)];
+        let code = &self.program().codes[number];
         let mut frame = Frame {
             code: number,
             locals,
@@ -388,7 +388,7 @@ impl Run<'_> {
     pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Fallible<()> {
         let thread = &self.state.threads[usize::from(id)];
         let line_code = self.program().threads[usize::from(id)].code;
-        let line = &self.program().codes[usize::from(line_code)].lines[usize::from(thread.pc)];
+        let line = &self.program().codes[line_code].lines[usize::from(thread.pc)];
         let (Instruction::Call(call), Some(state)) = (line, &thread.call) else {
             return Ok(());
         };

@@ -40,7 +40,7 @@ pub fn only_rules_can_stop_time(program: &Program) -> bool {
 }
 
 fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {
-    program.codes[usize::from(code)].lines.iter()
+    program.codes[code].lines.iter()
 }
 
 fn handler_lines(program: &Program) -> impl Iterator<Item = &Instruction> {
@@ -94,7 +94,7 @@ impl Product {
             }
         };
         let at = *lines[loop_from..].iter().flatten().next()?;
-        let name = &self.world.program.codes[usize::from(at.0)].name;
+        let name = &self.world.program.codes[at.0].name;
         let error = ModelError {
             message: format!("in `{name}`: {MESSAGE}"),
             at: Some(at),

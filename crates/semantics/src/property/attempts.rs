@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{
-    ClientId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
+    ClientId, CodeId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
 };
 
 use super::basis::{Store, Term};
@@ -78,11 +78,8 @@ impl Attempts {
                 .filter(|it| is_read(client, *it))
             {
                 for agent in Agent::all_of(program, client) {
-                    let wants = |code| {
-                        program.codes[usize::from(code)]
-                            .lines
-                            .contains(&Instruction::Want(lock))
-                    };
+                    let wants =
+                        |code: CodeId| program.codes[code].lines.contains(&Instruction::Want(lock));
                     if agent.codes(program).into_iter().any(wants) {
                         let name = format!(
                             "{} wants the lock{}",
@@ -123,9 +120,7 @@ impl Attempts {
         for agent in clients.flat_map(|it| Agent::all_of(program, it)) {
             let codes = agent.codes(program);
             for &(code, pc, _) in sites.iter().filter(|it| codes.contains(&it.0)) {
-                if let Some(call) =
-                    program.codes[usize::from(code)].lines[usize::from(pc)].request()
-                {
+                if let Some(call) = program.codes[code].lines[usize::from(pc)].request() {
                     let locks = program.granted_by(program.callee(call).code);
                     self.requests.insert(
                         (agent, call.service, call.operation),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{
-    ClientId, DataId, Instruction, LockId, Pc, Program, ServiceId, ThreadId,
+    ClientId, CodeId, DataId, Instruction, LockId, Pc, Program, ServiceId, ThreadId,
 };
 
 use super::attempts::{Attempt, Party};
@@ -60,8 +60,8 @@ impl ThreadCode {
     pub(super) fn of(program: &Program, thread: ThreadId, work: &Work) -> ThreadCode {
         let known = &program.threads[usize::from(thread)];
         let annotations = &program.annotations;
-        let holds = |code, lock| {
-            let mut lines = program.codes[usize::from(code)].lines.iter();
+        let holds = |code: CodeId, lock| {
+            let mut lines = program.codes[code].lines.iter();
             lines.any(|it| it.holds(lock))
         };
         let can_get = |lock: &LockId| {

@@ -1,6 +1,7 @@
 //! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
 
 use fencepost_language::program::*;
+use fencepost_language::program::{CodeId, LockId, ServiceId};
 
 pub(crate) const LOCK: ServiceId = 0;
 pub(crate) const STORE: ServiceId = 1;
@@ -195,10 +196,17 @@ impl Small {
         let mut lock = service(
             "lock",
             self.servers,
-            [operation("acquire", 1), operation("release", 2)],
+            [
+                operation("acquire", CodeId(1)),
+                operation("release", CodeId(2)),
+            ],
         );
         lock.operations[usize::from(RELEASE)].can_clear = vec![0];
-        let store = service("store", 1, [operation("read", 3), operation("write", 4)]);
+        let store = service(
+            "store",
+            1,
+            [operation("read", CodeId(3)), operation("write", CodeId(4))],
+        );
         let kind = ClientKind {
             name: "worker".to_owned(),
             state: Vec::new(),
@@ -207,7 +215,7 @@ impl Small {
             is_lockstep: false,
             threads: vec![ThreadKind {
                 name: "worker".to_owned(),
-                code: 0,
+                code: CodeId(0),
                 stopped: false,
             }],
             on_restart: None,
@@ -230,9 +238,9 @@ impl Small {
                 name: name.to_owned(),
                 client: at,
                 number: 0,
-                code: 0,
+                code: CodeId(0),
             }),
-            codes,
+            codes: codes.into(),
             locks: each(&self.longest, |at, longest| Lock {
                 name: format!("lock.owner{at}"),
                 service: LOCK,

@@ -216,7 +216,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
     let known = &program.services[usize::from(service)];
     let waits = clearing.iter().any(|operation| {
         let code = known.operations[usize::from(*operation)].code;
-        let mut lines = program.codes[usize::from(code)].lines.iter();
+        let mut lines = program.codes[code].lines.iter();
         lines.any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)))
     });
     let can_arrive_late =

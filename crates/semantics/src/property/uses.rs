@@ -35,7 +35,7 @@ impl<'a> Uses<'a> {
         let program = self.program;
         self.codes
             .iter()
-            .flat_map(move |code| &program.codes[usize::from(*code)].lines)
+            .flat_map(move |code| &program.codes[*code].lines)
     }
 
     /// The code of operations that can be called.
@@ -50,7 +50,7 @@ impl<'a> Uses<'a> {
     }
 
     fn code(&self, code: CodeId) -> &'a Code {
-        &self.program.codes[usize::from(code)]
+        &self.program.codes[code]
     }
 
     pub(crate) fn client_lines(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
@@ -188,7 +188,7 @@ impl<'a> Uses<'a> {
         let program = self.program;
         codes
             .into_iter()
-            .flat_map(move |code| &program.codes[usize::from(code)].lines)
+            .flat_map(move |code| &program.codes[code].lines)
     }
 
     /// Whether a message on a link can write this value or, unless `writes`, read it.

@@ -19,9 +19,8 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
         let mut codes = it.threads.iter().map(|it| it.code).chain(it.other_codes());
         (codes.next(), format!("client {}", it.name))
     });
-    let with_source = |(code, title): (Option<CodeId>, String)| {
-        Some((program.codes[usize::from(code?)].source, title))
-    };
+    let with_source =
+        |(code, title): (Option<CodeId>, String)| Some((program.codes[code?].source, title));
     let mut blocks = Vec::new();
     for (index, mut titles) in grouped(services.chain(clients).filter_map(with_source)) {
         if let Some(source) = sources.get(usize::from(index)) {

@@ -91,7 +91,7 @@ impl Execution<'_> {
     /// condition with a call, need not have the sense of their text.
     fn result(&self, it: &Executed) -> Option<&'static str> {
         let program = self.trace.program();
-        let code = &program.codes[usize::from(it.at.0)];
+        let code = &program.codes[it.at.0];
         if self.line_has(it, |it| *it == Instruction::Refuse) {
             let next = it.next.filter(|next| next.0 == it.at.0);
             let refuses = next.is_some_and(|next| {
@@ -114,7 +114,7 @@ impl Execution<'_> {
     /// Whether the line of an instruction has another one of some kind, executed or not.
     fn line_has(&self, it: &Executed, is_it: impl Fn(&Instruction) -> bool) -> bool {
         let program = self.trace.program();
-        let mut all = (0..).zip(&program.codes[usize::from(it.at.0)].lines);
+        let mut all = (0..).zip(&program.codes[it.at.0].lines);
         all.any(|(pc, other)| {
             is_it(other) && LineId::of(program, (it.at.0, pc), self.sources) == Some(it.line)
         })

@@ -19,7 +19,7 @@ pub(super) struct LineId {
 impl LineId {
     /// `None` for a generated instruction.
     pub(super) fn of(program: &Program, at: (CodeId, Pc), sources: &[Source]) -> Option<LineId> {
-        let code = &program.codes[usize::from(at.0)];
+        let code = &program.codes[at.0];
         let span = code
             .spans
             .get(usize::from(at.1))
@@ -48,7 +48,7 @@ pub(super) struct Executed {
 
 impl Executed {
     pub(super) fn instruction<'a>(&self, program: &'a Program) -> &'a Instruction {
-        &program.codes[usize::from(self.at.0)].lines[usize::from(self.at.1)]
+        &program.codes[self.at.0].lines[usize::from(self.at.1)]
     }
 }
 

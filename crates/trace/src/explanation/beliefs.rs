@@ -169,7 +169,7 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
     }
     let mut of_holds = Vec::new();
     for code in program.codes_of(client) {
-        for line in &program.codes[usize::from(code)].lines {
+        for line in &program.codes[code].lines {
             if let Instruction::Hold {
                 while_: Some(timer),
                 ..
@@ -227,7 +227,7 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
             return None;
         }
         let mut codes = step.lines.iter().map(|it| it.0);
-        let code = codes.find(|it| program.codes[usize::from(*it)].lines.iter().any(notifies))?;
+        let code = codes.find(|it| program.codes[*it].lines.iter().any(notifies))?;
         let test = Test::last_in(context, lost, code)?.describe()?;
         return Some(Fact::new(
             Rank::Reason,

@@ -30,7 +30,7 @@ impl<'a> Test<'a> {
         position: usize,
         code: CodeId,
     ) -> impl DoubleEndedIterator<Item = Test<'a>> {
-        let locals = &context.program.codes[usize::from(code)].locals;
+        let locals = &context.program.codes[code].locals;
         // A `for each` tests whether its hidden copy of the collection is empty.
         let is_loop_copy = move |it: &Place| {
             matches!((it.base, &it.ty), (Base::Local(local), Type::Queue(..) | Type::Set(..))

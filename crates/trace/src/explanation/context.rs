@@ -285,13 +285,13 @@ impl<'a> Context<'a> {
 
     /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.
     pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
-        let code = &self.program.codes[usize::from(code)];
+        let code = &self.program.codes[code];
         self.quote_span(code.source, code.spans.get(usize::from(pc))?)
     }
 
     /// The names in a statement.
     pub(super) fn names_in(&self, (code, pc): (CodeId, Pc)) -> Option<Vec<String>> {
-        let code = &self.program.codes[usize::from(code)];
+        let code = &self.program.codes[code];
         let span = code.spans.get(usize::from(pc))?;
         let line = source_line(self.view.sources, code.source, span)?;
         let is_separator = |char: char| !char.is_alphanumeric() && !"-_".contains(char);
@@ -354,7 +354,7 @@ impl<'a> Context<'a> {
     /// " (line 36)", or nothing if the statement is not in the model file.
     pub(super) fn cite(&self, at: Option<(CodeId, Pc)>) -> String {
         let number = at.and_then(|(code, pc)| {
-            let code = &self.program.codes[usize::from(code)];
+            let code = &self.program.codes[code];
             self.cite_span(code.source, code.spans.get(usize::from(pc))?)
         });
         number.unwrap_or_default()

@@ -30,8 +30,7 @@ pub(super) fn conclusion(context: &Context<'_>, evidence: &Evidence) -> String {
     let sentence = match assertion.zip(context.slice.length.checked_sub(1)) {
         Some((assertion, last)) => {
             let is_in_operation = context.executed(last).iter().any(|it| {
-                let code =
-                    &context.program.codes[usize::from(it.call.callee(context.program).code)];
+                let code = &context.program.codes[it.call.callee(context.program).code];
                 code.source == evidence.source && code.spans.contains(&evidence.span)
             });
             let who = if is_in_operation {

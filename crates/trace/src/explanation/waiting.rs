@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::program::control_flow::reach_from;
-use fencepost_language::program::{Base, ClientId, Instruction, LockId, Machine, Place, ThreadId};
+use fencepost_language::program::{
+    Base, ClientId, CodeId, Instruction, LockId, Machine, Pc, Place, ThreadId,
+};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
 use fencepost_semantics::interpreter::{Response, Value};
@@ -174,7 +176,7 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
         .acts
         .iter();
     rules.find_map(|rule| {
-        let code = &program.codes[usize::from(rule.code)];
+        let code = &program.codes[rule.code];
         let mut run = context.trace.steps[from..].iter().flat_map(|it| &it.lines);
         let can_help = code
             .lines
@@ -245,8 +247,8 @@ fn blocking<'a>(context: &Context<'_>, refusals: &[&'a Tracked]) -> Option<&'a T
             .iter()
             .filter_map(|request| context.call_site(request)),
     );
-    let leads_to_hold = |(code, pc)| {
-        let lines = &program.codes[usize::from(code)].lines;
+    let leads_to_hold = |(code, pc): (CodeId, Pc)| {
+        let lines = &program.codes[code].lines;
         let is_other = |at| {
             (sites.iter()).any(|&(other_code, other_pc)| {
                 other_code == code && other_pc != pc && usize::from(other_pc) == at
@@ -257,7 +259,7 @@ fn blocking<'a>(context: &Context<'_>, refusals: &[&'a Tracked]) -> Option<&'a T
             .any(|(line, is_reached)| is_reached && matches!(line, Instruction::Hold { .. }))
     };
     let changes_service = |request: &Tracked| {
-        let lines = &program.codes[usize::from(request.call.callee(program).code)].lines;
+        let lines = &program.codes[request.call.callee(program).code].lines;
         let mut written = lines.iter().flat_map(Instruction::written_places);
         written.any(|place| !matches!(place.base, Base::Local(_)))
     };

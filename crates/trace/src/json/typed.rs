@@ -73,7 +73,7 @@ pub(super) fn rule(program: &Program, rule: &Rule<'_>) -> Json {
 }
 
 fn arguments<'a>(program: &'a Program, operation: &Operation) -> &'a [Variable] {
-    &program.codes[usize::from(operation.code)].locals[..usize::from(operation.arguments)]
+    &program.codes[operation.code].locals[..usize::from(operation.arguments)]
 }
 
 fn named(program: &Program, variable: &Variable, value: &Value) -> Json {

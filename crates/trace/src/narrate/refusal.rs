@@ -52,7 +52,7 @@ fn described(
         return None;
     }
     let callee = call.callee(program);
-    let code = &program.codes[usize::from(callee.code)].lines;
+    let code = &program.codes[callee.code].lines;
     let executed = trace.steps[position]
         .lines
         .iter()
@@ -144,9 +144,7 @@ impl Guard<'_> {
     /// Whether the operation has the line `variable = value`.
     fn assigns(&self, variable: &Expr, value: &Expr) -> bool {
         let program = self.trace.program();
-        let mut lines = program.codes[usize::from(self.call.callee(program).code)]
-            .lines
-            .iter();
+        let mut lines = program.codes[self.call.callee(program).code].lines.iter();
         lines.any(|it| matches!((it, variable), (Instruction::Set(to, from), Expr::Load(place)) if to == place && from == value))
     }
 
@@ -175,7 +173,7 @@ impl Guard<'_> {
                 self.before.node.state.of(owner),
             )
         };
-        let locals = &program.codes[usize::from(call.callee(program).code)].locals;
+        let locals = &program.codes[call.callee(program).code].locals;
         let ((variables, values), index) = match base {
             Base::Local(index) => ((&locals[..], &call.arguments[..]), index),
             Base::Server(index) => (of(VariableOwner::Server(call.service, call.server)), index),

@@ -192,7 +192,7 @@ impl Request<'_> {
 
     fn code(&self) -> &[Instruction] {
         let program = self.narrator.program;
-        &program.codes[usize::from(self.calls[0].callee(program).code)].lines
+        &program.codes[self.calls[0].callee(program).code].lines
     }
 
     fn only_releases(&self) -> bool {

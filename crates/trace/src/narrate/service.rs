@@ -227,7 +227,7 @@ impl Narrator<'_> {
         if self.is_of_library(call) {
             return Vec::new();
         }
-        let code = &self.program.codes[usize::from(call.callee(self.program).code)];
+        let code = &self.program.codes[call.callee(self.program).code];
         let is_read = |local: u16| {
             let mut operands = code.lines.iter().flat_map(Instruction::operands);
             operands.any(

@@ -193,7 +193,7 @@ impl Narrator<'_> {
     fn tested_timer(&self, at: usize) -> Option<String> {
         let (program, step) = (self.program, self.step);
         let (client, code) = (step.client(program)?, step.lines.first()?.0);
-        let routine = &program.codes[usize::from(code)];
+        let routine = &program.codes[code];
         let own = step
             .lines
             .iter()

@@ -118,7 +118,7 @@ impl<'a> Dependences<'a> {
     fn control(&mut self, position: usize, thread: ThreadId) {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
         let id = program.threads[usize::from(thread)].code;
-        let code = &program.codes[usize::from(id)].lines;
+        let code = &program.codes[id].lines;
         let mut history = std::mem::take(&mut self.threads[usize::from(thread)]);
         let lines = step.lines.iter().filter(|it| it.0 == id);
         let lines: Vec<_> = lines
@@ -233,7 +233,7 @@ impl<'a> Dependences<'a> {
     /// Notes the variables that a routine can write, but has not written in this step.
     fn omit(&mut self, position: usize, code: CodeId, own: VariableOwner, shared: VariableOwner) {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
-        let lines = &program.codes[usize::from(code)].lines;
+        let lines = &program.codes[code].lines;
         let places = || lines.iter().flat_map(Instruction::written_places);
         // A denied request for a lock, and a release by a client that has no lease, are no omissions.
         let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. });
@@ -369,7 +369,7 @@ pub(super) fn client_branches(
     let Some((client, &(code, _))) = client.zip(step.lines.first()) else {
         return Vec::new();
     };
-    let lines = &program.codes[usize::from(code)].lines;
+    let lines = &program.codes[code].lines;
     let is_branch = |it: &(CodeId, Pc)| {
         it.0 == code && matches!(lines.get(usize::from(it.1)), Some(Instruction::Branch(..)))
     };

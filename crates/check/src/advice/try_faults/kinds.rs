@@ -134,9 +134,7 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
 /// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
 fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
     let service = &program.services[usize::from(id)];
-    let mut lines = service
-        .codes()
-        .flat_map(|it| &program.codes[usize::from(it)].lines);
+    let mut lines = service.codes().flat_map(|it| &program.codes[it].lines);
     let (size, value) = if lines.any(|it| matches!(it, Instruction::Notify { .. })) {
         let (words, most) = time(program, 2 * lease(program));
         let least = u8::from(program.timing.is_none());

@@ -302,9 +302,7 @@ fn has_messages(base: &CheckResult, kind: &Kind) -> bool {
         senders = program.threads.iter().map(|it| it.code).collect();
         senders.extend(program.kinds.iter().flat_map(ClientKind::other_codes));
     }
-    let mut lines = senders
-        .iter()
-        .flat_map(|it| &program.codes[usize::from(*it)].lines);
+    let mut lines = senders.iter().flat_map(|it| &program.codes[*it].lines);
     lines.any(|line| match line {
         Instruction::Send(_) if needs_answer => false,
         Instruction::Call(call) | Instruction::Send(call) => {

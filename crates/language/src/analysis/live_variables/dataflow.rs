@@ -105,7 +105,7 @@ pub(super) fn live_sets<'c>(
     restart_entry: Option<usize>,
     inherited: &'c [Live],
 ) -> LiveSets<'c> {
-    let is_own = |it| std::ptr::eq(&program.codes[usize::from(it)], code);
+    let is_own = |it| std::ptr::eq(&program.codes[it], code);
     let client = (0..)
         .take(program.clients.len())
         .find(|it| program.codes_of(*it).any(is_own));

@@ -16,7 +16,8 @@ mod supersedes;
 use std::collections::BTreeSet;
 
 use crate::program::{
-    ClientKind, Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
+    ClientKind, Code, CodeId, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program,
+    ThreadId,
 };
 use dataflow::{Live, live_sets};
 use operation::Effect;
@@ -24,13 +25,13 @@ use operation::Effect;
 /// Fills in the dead variables of every yield point.
 pub(crate) fn fill(program: &mut Program) {
     let effects = operation::effects(program);
-    let mut dead_sets: Vec<(usize, Vec<DeadVariables>)> = Vec::new();
+    let mut dead_sets: Vec<(CodeId, Vec<DeadVariables>)> = Vec::new();
     for kind in 0..program.kinds.len() {
         dead_sets.extend(of_kind(program, kind, &effects));
     }
     for service in &program.services {
         for operation in &service.operations {
-            let number = usize::from(operation.code);
+            let number = operation.code;
             let code = &program.codes[number];
             if code.rests.is_empty() {
                 continue;
@@ -59,9 +60,9 @@ fn of_kind(
     program: &Program,
     kind: usize,
     effects: &[Vec<Effect>],
-) -> Vec<(usize, Vec<DeadVariables>)> {
+) -> Vec<(CodeId, Vec<DeadVariables>)> {
     let known = &program.kinds[kind];
-    let code_of = |number: u16| &program.codes[usize::from(number)];
+    let code_of = |number: CodeId| &program.codes[number];
     let threads: Vec<&Code> = known.threads.iter().map(|one| code_of(one.code)).collect();
     let handlers: Vec<&Code> = known.handlers.iter().map(|one| code_of(one.code)).collect();
     let others = known.other_codes().map(code_of);
@@ -133,7 +134,7 @@ fn of_kind(
                     .collect(),
             }
         });
-        let code = usize::from(known.threads[number].code);
+        let code = known.threads[number].code;
         dead_sets.push((code, of_thread.collect()));
     }
     dead_sets
@@ -141,7 +142,7 @@ fn of_kind(
 
 /// For each thread of a kind that some code starts, what is live at its beginning.
 fn live_at_start(program: &Program, kind: &ClientKind, effects: &[Vec<Effect>]) -> Vec<Live> {
-    let code_of = |number: u16| &program.codes[usize::from(number)];
+    let code_of = |number: CodeId| &program.codes[number];
     let threads = || kind.threads.iter().map(|it| code_of(it.code));
     let all = Vec::from_iter(threads().chain(kind.other_codes().map(code_of)));
     let mut inherited = vec![Live::default(); kind.threads.len()];
@@ -176,7 +177,7 @@ impl Program {
                 .filter(|it| !it.stopped)
                 .map(|it| it.code);
             threads.chain(kind.other_codes()).any(|code| {
-                let code = &self.codes[usize::from(code)];
+                let code = &self.codes[code];
                 live_sets(code, self, &effects, None, &inherited)
                     .at(0)
                     .reads
@@ -222,10 +223,7 @@ impl Program {
             || self.inhabitants(self.node_of(thread)).count() > 1
         {
             let points = || code.rests.iter().map(|point| &point.forget);
-            let codes = kind
-                .threads
-                .iter()
-                .map(|it| &self.codes[usize::from(it.code)]);
+            let codes = kind.threads.iter().map(|it| &self.codes[it.code]);
             let of_client = codes.flat_map(|it| &it.rests);
             forget.state.retain(|it| {
                 of_client

@@ -28,7 +28,7 @@ pub(super) fn effects(program: &Program) -> Vec<Vec<Effect>> {
         .map(|service| {
             let codes = service.operations.iter().map(|operation| operation.code);
             codes
-                .map(|code| own_effect(&program.codes[usize::from(code)].lines, program))
+                .map(|code| own_effect(&program.codes[code].lines, program))
                 .collect()
         })
         .collect();
@@ -37,7 +37,7 @@ pub(super) fn effects(program: &Program) -> Vec<Vec<Effect>> {
         changed = false;
         for (service, known) in program.services.iter().enumerate() {
             for (number, operation) in known.operations.iter().enumerate() {
-                let lines = &program.codes[usize::from(operation.code)].lines;
+                let lines = &program.codes[operation.code].lines;
                 let before = effects[service][number].clone();
                 let mut effect = before.clone();
                 for line in lines {

@@ -40,7 +40,7 @@ impl Program {
     pub fn grant_dies_at_want(&self, client: ClientId, lock: LockId) -> bool {
         let lines = || {
             let codes = self.codes_of(client);
-            codes.flat_map(|it| &self.codes[usize::from(it)].lines)
+            codes.flat_map(|it| &self.codes[it].lines)
         };
         let node = self.clients[usize::from(client)].node;
         let releases = |code| self.cleared_by(code).contains(&lock);
@@ -67,7 +67,7 @@ impl Program {
 
     /// Whether a call succeeds only by taking a lock that is free.
     pub(crate) fn takes_free_lock(&self, call: &Call, lock: LockId) -> bool {
-        let lines = &self.codes[usize::from(self.callee(call).code)].lines;
+        let lines = &self.codes[self.callee(call).code].lines;
         always_grants(lines, lock, true)
     }
 
@@ -101,11 +101,7 @@ fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
     is_atomic
         && call.enough >= known.quorum.max(1)
         && call.enough.saturating_add(known.quorum) > servers
-        && always_grants(
-            &program.codes[usize::from(operation.code)].lines,
-            lock,
-            fresh,
-        )
+        && always_grants(&program.codes[operation.code].lines, lock, fresh)
 }
 
 /// Whether every path to a positive answer grants the lock to the caller, if `fresh` after finding it free.

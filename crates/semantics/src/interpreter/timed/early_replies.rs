@@ -83,9 +83,7 @@ impl State {
 /// Whether a call has several replies, none of which is lost or shares its timer with a duplicate or another message.
 fn has_plain_replies(program: &Program, call: &Call) -> bool {
     let mut losses = program.adversary.losses.iter();
-    let mut lines = program.codes[usize::from(program.callee(call).code)]
-        .lines
-        .iter();
+    let mut lines = program.codes[program.callee(call).code].lines.iter();
     program.can_reach_several_servers(call)
         && !fails_at_any_time(program, call)
         && !losses.any(|it| it.service == call.service && it.what != LossKind::Request)

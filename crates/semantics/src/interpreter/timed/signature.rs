@@ -278,7 +278,7 @@ impl SignatureBuilder<'_> {
     fn message(&mut self, place: Place, service: u8, message: &Message) {
         let operations = &self.program.services[usize::from(service)].operations;
         let operation = &operations[usize::from(message.operation)];
-        let locals = &self.program.codes[usize::from(operation.code)].locals;
+        let locals = &self.program.codes[operation.code].locals;
         let (stage, is_request) = match message.way {
             DeliveryStage::Asks { .. } => (0_u8, true),
             DeliveryStage::Works(_) => (1, true),

@@ -146,9 +146,7 @@ impl TrackedClient {
         let is_inherited = is_needed && !program.has_one_grant_user(id, lock);
         let track = |agent: Agent| {
             let codes = agent.codes(program);
-            let mut lines = codes
-                .iter()
-                .flat_map(|it| &program.codes[usize::from(*it)].lines);
+            let mut lines = codes.iter().flat_map(|it| &program.codes[*it].lines);
             let starts = lines.any(|it| matches!(it, Instruction::StartThread(_)));
             (codes.iter().any(|it| needs_grant(*it)) || is_inherited && starts).then(|| TrackedAgent {
                 agent,

@@ -1,6 +1,8 @@
 //! Tests of what an in-flight message inherits from its sender: the grant and the
 //! lease that a release targets.
 
+use fencepost_language::program::CodeId;
+
 use super::*;
 use crate::interpreter::Observation::*;
 use crate::property::fixtures::{ACQUIRE, RELEASE, Small, WRITE};
@@ -235,7 +237,7 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
         2
     );
     assert_eq!(
-        tracked(|it| it.codes[2]
+        tracked(|it| it.codes[CodeId(2)]
             .lines
             .insert(0, Instruction::WaitUntil(Expr::Value(Literal::YesNo(true))))),
         2,
@@ -252,7 +254,9 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
         "sent by a server"
     );
     assert_eq!(
-        tracked(|it| it.codes[4].lines.push(fixtures::call(0, RELEASE, None))),
+        tracked(|it| it.codes[CodeId(4)]
+            .lines
+            .push(fixtures::call(0, RELEASE, None))),
         2,
         "forwarded by the store"
     );

@@ -327,7 +327,7 @@ impl Outline<'_> {
     }
 
     fn lines(&self, code: CodeId) -> &[Instruction] {
-        &self.program.codes[usize::from(code)].lines
+        &self.program.codes[code].lines
     }
 
     /// The length of a timer that starts when the lock is lost, that its granting operation tests, and before whose end

@@ -168,7 +168,7 @@ impl Outline<'_> {
     pub(super) fn uses_tokens(&self) -> bool {
         let operations = &self.program.services[usize::from(self.store)].operations;
         operations.iter().any(|operation| {
-            let code = &self.program.codes[usize::from(operation.code)];
+            let code = &self.program.codes[operation.code];
             let mut operands = code.lines.iter().flat_map(Instruction::operands);
             code.locals.first().is_some_and(|first| first.name == "token")
                 && operands.any(|operand| matches!(operand, Operand::Place(place, _) if place.base == Base::Local(0)))
