@@ -193,8 +193,9 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
         };
         // A service's own delay takes precedence over the general one.
         let program = &model.program;
-        let delayed = (0..)
-            .zip(&program.services)
+        let delayed = program
+            .services
+            .iter_enumerated()
             .filter(|it| program.network.delay(it.0).is_some());
         let own: Vec<_> = delayed
             .map(|it| QUESTION[0].replacen('.', &format!(".{}.", it.1.name), 1))

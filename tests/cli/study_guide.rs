@@ -5,7 +5,7 @@
 use fencepost_analyses::study::experiment::{A, B, Experiment};
 use fencepost_analyses::study::grid::{self, Outcome};
 use fencepost_analyses::study::{GuideSection, SearchOptions};
-use fencepost_language::program::{ClientId, PauseTarget};
+use fencepost_language::program::{ClientId, PauseTarget, ServiceId};
 use fencepost_loader::Fencing;
 use fencepost_report::{Invocation, ReportOptions};
 use fencepost_schedule::Execution;
@@ -429,7 +429,7 @@ fn asking_at(check: u64) -> Execution {
 fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
     // Find the `check` operation by name, and take its yes/no response.
     let answer = |execution: &Execution| {
-        let operations = &execution.model.program.services[0].operations;
+        let operations = &execution.model.program.services[ServiceId(0)].operations;
         let check = operations
             .iter()
             .position(|operation| operation.name == "check");
@@ -437,7 +437,7 @@ fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
         seen.find_map(|seen| match seen {
             Observation::Called {
                 thread: A,
-                service: 0,
+                service: ServiceId(0),
                 operation,
                 answer,
                 ..

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use fencepost_language::program::{Program, ThreadId};
+use fencepost_language::program::{Program, ServiceId, ThreadId};
 use fencepost_semantics::fairness::IDLE_HANDLERS_BIT;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
@@ -32,7 +32,7 @@ pub struct Compiled {
     /// The status slot and the fact of each instance of a response without a deadline.
     pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<u8>>,
-    symmetric_services: Vec<u8>,
+    symmetric_services: Vec<ServiceId>,
     derived: Vec<u16>,
     lists: Vec<Range<u16>>,
 }
@@ -400,7 +400,7 @@ impl NextState for Compiled {
         &self.symmetric_clients
     }
 
-    fn like_servers(&self) -> &[u8] {
+    fn like_servers(&self) -> &[ServiceId] {
         &self.symmetric_services
     }
 

@@ -23,7 +23,7 @@ pub(crate) fn merge_servers(program: &Arc<Program>) -> (Arc<Program>, Vec<u8>) {
             1
         }
     };
-    let weights: Vec<u8> = (0..).zip(&program.services).map(weight).collect();
+    let weights: Vec<u8> = program.services.iter_enumerated().map(weight).collect();
     if weights.iter().all(|it| *it == 1) {
         return (program.clone(), weights);
     }
@@ -53,7 +53,7 @@ pub fn with_servers_in_step(program: &Program) -> Option<Program> {
                 .any(counts_answers);
         if is_possible { service.servers } else { 1 }
     };
-    let weights = Vec::from_iter((0..).zip(&program.services).map(weight));
+    let weights = Vec::from_iter(program.services.iter_enumerated().map(weight));
     let mut in_step = weights
         .iter()
         .any(|weight| *weight > 1)

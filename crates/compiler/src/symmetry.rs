@@ -154,8 +154,7 @@ fn has_pending_replicated_writes(program: &Program) -> bool {
             .operations_with(data)
             .into_iter()
             .any(|((service, operation), writes)| {
-                let known =
-                    &program.services[usize::from(service)].operations[usize::from(operation)];
+                let known = &program.services[service].operations[usize::from(operation)];
                 let is_lossy = lossy_calls(program).any(|call| call.service == service);
                 writes && (known.waits || is_lossy || !program.network.is_instant() || is_continued)
             })
@@ -181,8 +180,9 @@ pub(crate) fn services(program: &Program, unpermuted: &[Domain]) -> Vec<ServiceI
             && !quorums_depend_on_order(program, *id)
             && has_symmetric_clocks(program, *id, service)
     };
-    (0..)
-        .zip(&program.services)
+    program
+        .services
+        .iter_enumerated()
         .filter(is_symmetric)
         .map(|(id, _)| id)
         .collect()
@@ -246,7 +246,7 @@ fn distinguishes_servers(program: &Program, id: ServiceId) -> bool {
 fn names_server(program: &Program) -> bool {
     let is_implicit = |line: &&Instruction| {
         matches!(line, Instruction::Call(call) | Instruction::Send(call)
-            if program.services[usize::from(call.service)].servers == 1
+            if program.services[call.service].servers == 1
                 && matches!(call.to, CallTarget::One(Expr::Value(Literal::Server(_)))))
     };
     let all = program.codes.iter().flat_map(|it| &it.lines);

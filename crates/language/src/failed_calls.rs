@@ -47,7 +47,7 @@ pub fn writing_operations(
     values: &[DataId],
 ) -> BTreeMap<(ServiceId, u8), FailedWrite> {
     let failure = |(service, operation): (ServiceId, u8)| {
-        let code = program.services[usize::from(service)].operations[usize::from(operation)].code;
+        let code = program.services[service].operations[usize::from(operation)].code;
         let lines = &program.codes[code].lines;
         let writes = |at: usize| match &lines[at] {
             Instruction::Write(place, _) => {
@@ -157,6 +157,6 @@ pub(crate) fn can_lose_reply(program: &Program, call: &Call) -> bool {
         adversary.can_be_down(server) || waits && adversary.can_restart(server)
     };
     is_lossy
-        || (0..program.services[usize::from(call.service)].servers).any(may_be_gone)
+        || (0..program.services[call.service].servers).any(may_be_gone)
         || program.can_be_cut_off(call.service)
 }

@@ -227,8 +227,9 @@ impl ModelBuilder {
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
         let program = program.map(|(mut program, remarks)| {
-            let named = (0..)
-                .zip(&program.services)
+            let named = program
+                .services
+                .iter_enumerated()
                 .find(|(_, known)| known.name == storage::SERVICE);
             if let Some((id, _)) = named.filter(|_| has_work) {
                 program.storage = Some(id);

@@ -6,7 +6,7 @@ use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, quoted};
 use fencepost_document::{Errors, Location, SourceText, SpecError};
 use fencepost_job::{Design, Fault, Harm, Job, LineError, Translation};
-use fencepost_language::program::{Base, Instruction, Program};
+use fencepost_language::program::{Base, Instruction, Program, ServiceId};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_language::settings::{Override, overrides};
 use serde_json::json;
@@ -293,7 +293,7 @@ fn named_faults(field: &Field<'_>) -> Result<Vec<Fault>, SpecError> {
 /// Skips the assignments that serve only other harms, so that their variables tell no states apart. The compiler's own
 /// analysis of unread variables does not follow counters and tables.
 pub(crate) fn omit_other_harms(program: &mut Program, translation: &Translation, harm: Harm) {
-    let variables = &program.services[0].state;
+    let variables = &program.services[ServiceId(0)].state;
     let is_unused = |base| matches!(base, Base::Server(index) if translation.serves_another(&variables[usize::from(index)].name, harm));
     for code in &mut program.codes {
         for (next, line) in (1..).zip(&mut code.lines) {

@@ -27,9 +27,7 @@ impl Model {
     #[must_use]
     pub fn servers(&self) -> u8 {
         let lock = self.program.locks.first();
-        lock.map_or(0, |lock| {
-            self.program.services[usize::from(lock.service)].servers
-        })
+        lock.map_or(0, |lock| self.program.services[lock.service].servers)
     }
 
     /// The quorum of the first lock; 0 without a lock.

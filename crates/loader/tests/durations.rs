@@ -1,7 +1,7 @@
 //! Durations with units: what they resolve to, and the errors for their misuse.
 
 use fencepost_document::duration;
-use fencepost_language::program::{Expr, Instruction, Literal, Program};
+use fencepost_language::program::{Expr, Instruction, Literal, Program, ServiceId};
 use fencepost_loader::{Model, ModelFile, Override};
 
 const LONG: &str = r#"
@@ -121,7 +121,7 @@ fn fault_keys_index_the_sorted_table() {
     .unwrap();
     let (program, adversary) = (&model.program, &model.program.adversary);
     let (delay, jump) = (
-        program.network.delay(0).unwrap(),
+        program.network.delay(ServiceId(0)).unwrap(),
         &adversary.clocks.jumps[0],
     );
     let times = [
@@ -160,7 +160,7 @@ fn durations_can_be_returned_compared_and_passed() {
         "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nagain: lock.acquire(d) within d";
     let program = with_code(code, &[]).unwrap().program;
     assert!(program.thread_code(0).locals[0].ty.is_duration());
-    assert!(program.services[0].operations[1].answers[0].is_duration());
+    assert!(program.services[ServiceId(0)].operations[1].answers[0].is_duration());
 }
 
 #[test]

@@ -154,7 +154,7 @@ impl<'a> Leases<'a> {
         let servers = if known.shared {
             1
         } else {
-            program.services[usize::from(known.service)].servers
+            program.services[known.service].servers
         };
         let is_free = |server: &ServerId| {
             let claim = |client, lock| match program.sharing.is_implicit() {

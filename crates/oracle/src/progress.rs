@@ -135,7 +135,7 @@ impl<'a> Cycle<'a> {
                     && lease.released.is_some_and(ends_it)
             })
         };
-        let servers = || 0..program.services[usize::from(service)].servers;
+        let servers = || 0..program.services[service].servers;
         leases.quorum(lock) > 1
             && program.network.delay(service).is_some()
             && servers().filter(is_kept).count() < leases.quorum(lock)

@@ -45,7 +45,7 @@ fn all(program: &Program, state: &State) -> Timers {
             collect(format!("{owner}.{}", variable.name), value, &mut timers);
         }
     };
-    for ((id, service), state) in (0..).zip(&program.services).zip(&state.services) {
+    for ((id, service), state) in program.services.iter_enumerated().zip(&state.services) {
         add(&service.name, &service.shared, &state.shared);
         for (server, values) in (0..).zip(&state.servers) {
             add(

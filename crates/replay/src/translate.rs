@@ -78,7 +78,7 @@ struct Translator<'a> {
 impl<'a> Translator<'a> {
     fn new(system: &System, program: &'a Program) -> Result<Translator<'a>> {
         let (mut servers, mut addresses) = (Vec::new(), Vec::new());
-        for (id, service) in (0..).zip(&program.services) {
+        for (id, service) in program.services.iter_enumerated() {
             let mapping = system.services.iter().find(|it| it.service == service.name);
             let mapping =
                 mapping.ok_or_else(|| unmapped(&format!("service `{}`", service.name)))?;
@@ -114,7 +114,7 @@ impl<'a> Translator<'a> {
         else {
             return Ok(());
         };
-        let rule = &self.program.services[usize::from(it.service)].acts[usize::from(it.number)];
+        let rule = &self.program.services[it.service].acts[usize::from(it.number)];
         let (index, mapping) = self.server((it.service, it.server));
         let is_expiry = mapping.expiry.is_some() && mapping.expiry == rule.given_name();
         let clients = match (is_expiry, &rule.binders[..]) {
@@ -291,7 +291,7 @@ impl<'a> Translator<'a> {
                 server,
                 fault,
             } => {
-                let name = &program.services[usize::from(service)].faults[usize::from(fault)].name;
+                let name = &program.services[service].faults[usize::from(fault)].name;
                 self.actions.push(self.fault((service, server), name)?);
             }
             Observation::Crashed(Machine::Server(service, server)) => {
@@ -340,8 +340,7 @@ impl<'a> Translator<'a> {
         arguments: &[ObservedValue],
     ) -> Result<Pending<'a>> {
         let (server, mapping) = self.server(address);
-        let operation =
-            &self.program.services[usize::from(address.0)].operations[usize::from(operation)];
+        let operation = &self.program.services[address.0].operations[usize::from(operation)];
         if !mapping.operations.contains(&operation.name.as_str()) {
             return Err(unmapped(&format!(
                 "operation `{}.{}`",
@@ -413,8 +412,8 @@ impl<'a> Translator<'a> {
         let Some(name) = self.server(address).1.owners else {
             return Ok(Vec::new());
         };
-        let service = &self.program.services[usize::from(address.0)];
-        let state = &state.services[usize::from(address.0)];
+        let service = &self.program.services[address.0];
+        let state = &state.services[address.0];
         let own = service
             .state
             .iter()

@@ -7,6 +7,7 @@
 pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet};
 pub use crate::slots::{IDS_PER_POOL, Owner, Slot, SlotSet, SlotType, Slots, TickPart};
+use fencepost_language::program::ServiceId;
 
 /// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +103,7 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     /// The classes of symmetric clients, each with at least two.
     fn like_clients(&self) -> &[Vec<u8>];
     /// The services whose servers are symmetric.
-    fn like_servers(&self) -> &[u8];
+    fn like_servers(&self) -> &[ServiceId];
     /// The slots that are computed from others and not stored, in dependency order.
     fn derived(&self) -> &[u16];
     /// Computes the derived slots.

@@ -1,5 +1,6 @@
 //! The elements of a state vector.
 
+use fencepost_language::program::ServiceId;
 /// A state vector.
 pub type Slots = [u16];
 
@@ -26,11 +27,11 @@ pub enum Owner {
     /// Global.
     World,
     /// A server of a service.
-    Server(u8, u8),
+    Server(ServiceId, u8),
     /// A client, including its threads.
     Client(u8),
     /// A service, server and client (`per client` variables, leases).
-    ServerOfClient(u8, u8, u8),
+    ServerOfClient(ServiceId, u8, u8),
     /// A pair of clients (a client's `per client` table).
     Clients(u8, u8),
 }

@@ -48,7 +48,7 @@ pub(crate) struct Call {
 
 impl Call {
     pub(crate) fn callee<'a>(&self, program: &'a Program) -> &'a Operation {
-        &program.services[usize::from(self.service)].operations[usize::from(self.operation)]
+        &program.services[self.service].operations[usize::from(self.operation)]
     }
 
     /// Each argument with its parameter.
@@ -180,7 +180,7 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
                 };
             }
             if let DeliveryStage::Asks { locals, .. } = &old.way {
-                let operations = &program.services[usize::from(link.service)].operations;
+                let operations = &program.services[link.service].operations;
                 let count = operations[usize::from(old.operation)].arguments;
                 arguments = locals[..usize::from(count)].to_vec();
             }

@@ -48,7 +48,7 @@ pub(crate) fn of_service(
 ) -> Vec<ServiceChange<'_>> {
     let (program, step) = (trace.program(), &trace.steps[position]);
     let is_time = step.event.moves_clocks();
-    let servers = 0..program.services[usize::from(service)].servers;
+    let servers = 0..program.services[service].servers;
     let owners = servers.map(|it| VariableOwner::Server(service, it));
     let mut changes = Vec::new();
     for owner in owners.chain([VariableOwner::Service(service)]) {

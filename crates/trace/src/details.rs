@@ -163,10 +163,7 @@ impl Trace {
     pub(crate) fn call_details(&self, position: usize, calls: &[Call]) -> Vec<CallDetails> {
         let (program, before) = (self.program(), self.before(position));
         let of_call = |call: &Call| {
-            let (service, callee) = (
-                &program.services[usize::from(call.service)],
-                call.callee(program),
-            );
+            let (service, callee) = (&program.services[call.service], call.callee(program));
             let arguments = call.bindings(program).map(|(variable, value)| Binding {
                 name: plain(&variable.name),
                 old: None,
@@ -205,7 +202,7 @@ impl Trace {
 
     fn changed_variables(&self, position: usize) -> Vec<Binding> {
         let (program, step) = (self.program(), &self.steps[position]);
-        let services = (0..).take(program.services.len());
+        let services = program.services.keys();
         let mut all: Vec<_> = services
             .flat_map(|it| self.service_changes(position, it))
             .collect();
@@ -234,7 +231,7 @@ impl Trace {
 
     /// Equal changes of several servers are joined: `lock[1-3].owner`.
     fn service_changes(&self, position: usize, service: ServiceId) -> Vec<Binding> {
-        let declared = &self.program().services[usize::from(service)];
+        let declared = &self.program().services[service];
         let changes = changes::of_service(self, position, service).into_iter();
         let changes = grouped(changes.map(|it| match it.owner {
             VariableOwner::Server(_, server) if declared.servers > 1 => {

@@ -56,7 +56,7 @@ impl Trace {
             Event::Fault {
                 instance: ref it, ..
             } => {
-                let service = &self.program().services[usize::from(it.service)];
+                let service = &self.program().services[it.service];
                 let name = service.faults[usize::from(it.number)].name.clone();
                 *faults.declared.entry(name).or_default() += 1;
             }

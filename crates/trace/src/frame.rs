@@ -29,7 +29,7 @@ pub struct Frame {
 impl Frame {
     pub(super) fn first(program: &Program, node: ProductState) -> Frame {
         let servers = |lock: &fencepost_language::program::Lock| {
-            let all = program.services[usize::from(lock.service)].servers;
+            let all = program.services[lock.service].servers;
             usize::from(if lock.shared { 1 } else { all })
         };
         let (threads, clients) = (program.threads_and_letters(), program.clients.len());

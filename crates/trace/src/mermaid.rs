@@ -95,7 +95,7 @@ impl Diagram<'_> {
             self.put(&format!("participant {} as {name}", id(client)));
         }
         let program = self.trace.program();
-        for (service, it) in (0..).zip(&program.services) {
+        for (service, it) in program.services.iter_enumerated() {
             let name = phrase::capital(&phrase::service(program, service));
             let name = match it.servers {
                 1 => name,
@@ -142,12 +142,12 @@ impl Diagram<'_> {
         for (_, does, _) in &row.actions {
             self.put(&format!("{client}{arrow}{role_of}: {tick} {}", text(does)));
         }
-        let reply_text = words(&row.services[usize::from(callee)]);
+        let reply_text = words(&row.services[callee]);
         if !reply_text.is_empty() {
             let arrow = if refuses(row) { "--x" } else { "-->>" };
             self.put(&format!("{role_of}{arrow}{client}: {}", text(&reply_text)));
         }
-        for (other, cell) in (0..).zip(&row.services) {
+        for (other, cell) in row.services.iter_enumerated() {
             let other_text = words(cell);
             if other != callee && !other_text.is_empty() {
                 self.note(&role(self.trace, other), &other_text);
@@ -192,7 +192,7 @@ impl Diagram<'_> {
         for (client, does, _) in &row.actions {
             self.note(&id(*client), does);
         }
-        for (service, cell) in (0..).zip(&row.services) {
+        for (service, cell) in row.services.iter_enumerated() {
             let is_there = usize::from(service == delivery.service);
             let rest = Cell(cell.0.iter().skip(is_there).cloned().collect());
             let what = words(&rest);
@@ -208,9 +208,8 @@ impl Diagram<'_> {
         for (client, does, _) in &row.actions {
             self.note_at(&id(*client), tick, does);
         }
-        let last = self.trace.program().services.len().saturating_sub(1);
-        let last = ServiceId::try_from(last).unwrap_or(ServiceId::MAX);
-        for (service, cell) in (0..).zip(&row.services) {
+        let last = self.trace.program().services.last_key().unwrap_or_default();
+        for (service, cell) in row.services.iter_enumerated() {
             let what = words(cell);
             if what.is_empty() {
                 continue;
@@ -225,7 +224,7 @@ impl Diagram<'_> {
     }
 
     fn marks(&mut self, row: &Row) {
-        for (service, cell) in (0..).zip(&row.services) {
+        for (service, cell) in row.services.iter_enumerated() {
             for (mark, _) in cell.0.iter().filter(|(_, style)| style.is_mark()) {
                 self.note(&role(self.trace, service), &unmarked(mark).to_uppercase());
             }

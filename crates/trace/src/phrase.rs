@@ -61,7 +61,7 @@ pub(super) fn thread_of_several(program: &Program, thread: ThreadId) -> Option<S
 /// A service's display name. The library's `lock` and `store` are named by role.
 pub(super) fn service(program: &Program, service: ServiceId) -> String {
     let mut services = program.services.iter();
-    match program.services[usize::from(service)].name.as_str() {
+    match program.services[service].name.as_str() {
         "lock" => "lock service".to_string(),
         "resource" | "store" if services.any(|other| other.name == "lock") => {
             "resource".to_string()
@@ -73,7 +73,7 @@ pub(super) fn service(program: &Program, service: ServiceId) -> String {
 /// "lock", "lock 2" where there are several servers.
 pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) -> String {
     let name = self::service(program, service);
-    match program.services[usize::from(service)].servers {
+    match program.services[service].servers {
         1 => name,
         _ => format!("{name} {}", u16::from(server) + 1),
     }
@@ -81,7 +81,7 @@ pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) ->
 
 /// The prefix "server 2 ", or nothing for a single server.
 pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> String {
-    match program.services[usize::from(service)].servers {
+    match program.services[service].servers {
         1 => String::new(),
         _ => format!("server {} ", u16::from(server) + 1),
     }
@@ -102,7 +102,7 @@ pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     let it = &program.locks[usize::from(lock)];
     match it.shared {
         true => 1,
-        false => program.services[usize::from(it.service)].servers,
+        false => program.services[it.service].servers,
     }
 }
 
@@ -113,7 +113,7 @@ pub(super) fn some(
     service: ServiceId,
     servers: &[ServerId],
 ) -> String {
-    match usize::from(program.services[usize::from(service)].servers) {
+    match usize::from(program.services[service].servers) {
         all if all == servers.len() => String::new(),
         _ => prefixed(prefix, &numbers(servers)),
     }
@@ -287,7 +287,7 @@ pub fn capital(text: &str) -> String {
 }
 
 pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> String {
-    let service = &program.services[usize::from(service)];
+    let service = &program.services[service];
     plain(&service.operations[usize::from(operation)].name).replace('-', " ")
 }
 

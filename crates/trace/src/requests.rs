@@ -33,7 +33,7 @@ pub fn of_step(trace: &Trace, position: usize) -> Vec<Request> {
         client: program.client_of(call.thread),
         operation: phrase::plain(&call.callee(program).name),
         server: phrase::server(program, call.service, call.server),
-        is_replicated: program.services[usize::from(call.service)].servers > 1,
+        is_replicated: program.services[call.service].servers > 1,
         stage: match call.stage {
             Stage::Executed(_) if call.is_lost(program, trace.before(position)) => {
                 Stage::RequestLost

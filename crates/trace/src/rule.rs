@@ -51,7 +51,7 @@ impl<'a> Rule<'a> {
         let (Event::Serve { instance, .. } | Event::Fault { instance, .. }) = event else {
             return None;
         };
-        let declared = &program.services[usize::from(instance.service)];
+        let declared = &program.services[instance.service];
         let number = usize::from(instance.number);
         let bindings = |code: CodeId, binders: &[Domain]| {
             let values = binders

@@ -19,7 +19,7 @@ impl InFlight<'_> {
     /// "set(A's id 1)", "answer to set: refused".
     fn contents(&self, trace: &Trace, now: &Frame) -> String {
         let program = trace.program();
-        let service = &program.services[usize::from(self.link.service)];
+        let service = &program.services[self.link.service];
         let operation = &service.operations[usize::from(self.message.operation)];
         let name = phrase::plain(&operation.name);
         let describe = |(ty, value): (_, &Value)| variables::describe(trace, now, ty, value, 0);

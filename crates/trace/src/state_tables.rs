@@ -62,7 +62,7 @@ impl Trace {
     }
 
     fn tables_at(&self, before: (u64, &Frame), now: (u64, &Frame)) -> StateTables {
-        let services = (0..).take(self.program().services.len());
+        let services = self.program().services.keys();
         StateTables {
             tick: now.0,
             services: services
@@ -88,7 +88,7 @@ impl Trace {
         let cells = |frame: (u64, &Frame), server: u8| -> Vec<String> {
             variables::cells(self, frame.1, service, server, frame.0)
         };
-        let servers = self.program().services[usize::from(service)].servers;
+        let servers = self.program().services[service].servers;
         let is_up = |server: u8| now.1.node.state.is_up(Machine::Server(service, server));
         let rows = grouped((0..servers).map(|it| ((cells(now, it), is_up(it)), it)));
         let row = |((own, is_up), group): ((Vec<String>, bool), Vec<u8>)| {

@@ -62,7 +62,7 @@ impl StateDescription {
     #[must_use]
     pub fn new(trace: &Trace, before: &Frame, now: &Frame) -> StateDescription {
         let program = trace.program();
-        let services = (0..).take(program.services.len());
+        let services = program.services.keys();
         let mut sections: Vec<_> = services
             .map(|service| Section {
                 title: phrase::service(program, service),
@@ -214,7 +214,7 @@ fn server_rows(trace: &Trace, before: &Frame, now: &Frame, service: ServiceId) -
             .chain((!is_up).then(|| "is down".to_string()))
             .collect()
     };
-    let servers = 0..program.services[usize::from(service)].servers;
+    let servers = 0..program.services[service].servers;
     let groups = grouped(servers.map(|it| (cells(now, it), it)));
     let row = |(own, group): (Vec<String>, Vec<ServerId>)| {
         let name = phrase::capital(&variables::servers(program, service, &group));

@@ -295,11 +295,11 @@ fn data_index(program: &Program, first: DataId, server: ServerId, count: usize) 
 
 /// "the only server", "all 5 servers", "servers 1, 2 of 3".
 pub(super) fn servers(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
-    phrase::servers(servers, program.services[usize::from(service)].servers)
+    phrase::servers(servers, program.services[service].servers)
 }
 
 pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {
-    let it = &trace.program().services[usize::from(service)];
+    let it = &trace.program().services[service];
     it.state
         .iter()
         .chain(&it.shared)
@@ -385,7 +385,7 @@ fn named(
 pub(super) fn all(trace: &Trace, now: &Frame) -> Vec<(String, String)> {
     let program = trace.program();
     let mut all = Vec::new();
-    for (service, it) in (0..).zip(&program.services) {
+    for (service, it) in program.services.iter_enumerated() {
         for server in 0..it.servers {
             let column = match it.servers {
                 1 => it.name.clone(),
@@ -460,7 +460,7 @@ pub(super) fn compared(
 ) -> Vec<String> {
     fields(program, now, service, server)
         .filter(|(variable, _)| {
-            matches!(variable.ty, Type::Counter(_)) && is_used(program, service.into(), variable)
+            matches!(variable.ty, Type::Counter(_)) && is_used(program, service, variable)
         })
         .map(|(variable, value)| {
             format!(
@@ -473,7 +473,7 @@ pub(super) fn compared(
 }
 
 /// Whether some operation branches on the variable.
-fn is_used(program: &Program, service: usize, variable: &Variable) -> bool {
+fn is_used(program: &Program, service: ServiceId, variable: &Variable) -> bool {
     let it = &program.services[service];
     let own = it
         .state
@@ -512,7 +512,7 @@ fn mentions(expr: &Expr, is_it: &impl Fn(Base) -> bool) -> bool {
 
 /// Whether a service tests a variable named `bar`, its highest seen token.
 pub(super) fn has_bar(program: &Program) -> bool {
-    let services = program.services.iter().enumerate();
+    let services = program.services.iter_enumerated();
     services
         .flat_map(|(service, it)| it.state.iter().chain(&it.shared).map(move |v| (service, v)))
         .any(|(service, variable)| variable.name == "bar" && is_used(program, service, variable))
@@ -521,11 +521,10 @@ pub(super) fn has_bar(program: &Program) -> bool {
 /// The `bar` of the service that stores `data`, if it is tested.
 pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
     let it = program.data.get(usize::from(data))?;
-    let service = usize::from(it.service);
     fields(program, now, it.service, it.server.unwrap_or(0)).find_map(|(variable, value)| {
         match value {
             Value::Counter(number)
-                if variable.name == "bar" && is_used(program, service, variable) =>
+                if variable.name == "bar" && is_used(program, it.service, variable) =>
             {
                 Some(*number)
             }
@@ -551,8 +550,8 @@ fn fields<'a>(
     service: ServiceId,
     server: ServerId,
 ) -> impl Iterator<Item = (&'a Variable, &'a Value)> {
-    let declared = &program.services[usize::from(service)];
-    let state = &now.node.state.services[usize::from(service)];
+    let declared = &program.services[service];
+    let state = &now.node.state.services[service];
     let own = declared
         .state
         .iter()

@@ -153,7 +153,7 @@ impl<'a> ObservationView<'a> {
             Machine::Node(node) => of_any(kind, program.inhabitants(node).next()),
             Machine::Server(service, server) => ObservationView {
                 server: Some(u16::from(server) + 1),
-                ..about(&program.services[usize::from(service)].name, alone(kind))
+                ..about(&program.services[service].name, alone(kind))
             },
         };
         let of_lease = |kind| {
@@ -171,7 +171,7 @@ impl<'a> ObservationView<'a> {
                 answer,
                 ..
             } => {
-                let service = &program.services[usize::from(*service)];
+                let service = &program.services[*service];
                 let operation = &service.operations[usize::from(*operation)].name;
                 let client = program.client_of(*thread);
                 let view = ObservationView {
@@ -247,7 +247,7 @@ impl<'a> ObservationView<'a> {
                 server,
                 ..
             } => {
-                let service = &program.services[usize::from(*service)];
+                let service = &program.services[*service];
                 let operation = &service.operations[usize::from(*operation)].name;
                 let view = at("sent", *server, program.client_of(*thread));
                 about(&format!("{}.{operation}", service.name), view)
@@ -273,13 +273,13 @@ impl<'a> ObservationView<'a> {
             Observation::CutOff(machine) => of_machine("cut-off", *machine),
             Observation::Rejoined(machine) => of_machine("rejoined", *machine),
             Observation::Acted { service, act, .. } => {
-                let service = &program.services[usize::from(*service)];
+                let service = &program.services[*service];
                 let act = &service.acts[usize::from(*act)];
                 let name = act.given_name().filter(|_| act.is_optional);
                 about(name.unwrap_or(act.trigger()), alone("acted"))
             }
             Observation::Faulted { service, fault, .. } => {
-                let service = &program.services[usize::from(*service)];
+                let service = &program.services[*service];
                 about(&service.faults[usize::from(*fault)].name, alone("fault"))
             }
             Observation::ClockSet { clock, rate, ahead } => ObservationView {

@@ -1,5 +1,6 @@
 //! Study guide 7.2: rechecking the lock before a write fails if a pause follows the check.
 
+use fencepost_language::program::ServiceId;
 use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::{Observation, Response};
 use fencepost_semantics::property::Property;
@@ -31,8 +32,8 @@ pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
 
 pub(super) fn answer(execution: &Execution) -> Option<bool> {
     let program = &execution.model.program;
-    let checks = |service: u8, operation: u8| {
-        let operations = &program.services[usize::from(service)].operations;
+    let checks = |service: ServiceId, operation: u8| {
+        let operations = &program.services[service].operations;
         operations[usize::from(operation)].name == "check"
     };
     let answers = |step: &Step| {

@@ -161,7 +161,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
         Event::Serve {
             instance: ref rule, ..
         } => {
-            let service = &program.services[usize::from(rule.service)];
+            let service = &program.services[rule.service];
             let rule = &service.acts[usize::from(rule.number)];
             program.codes[rule.code].name.clone()
         }
@@ -169,7 +169,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
             instance: ref fault,
             ..
         } => {
-            let service = &program.services[usize::from(fault.service)];
+            let service = &program.services[fault.service];
             let fault = &service.faults[usize::from(fault.number)];
             format!("{}: fault {}", service.name, fault.name)
         }

@@ -122,7 +122,7 @@ impl Allocator<'_> {
             let Instruction::Call(call) = line else {
                 continue;
             };
-            let service = &self.program.services[usize::from(call.service)];
+            let service = &self.program.services[call.service];
             let operation = self.program.callee(call);
             let can_wait = operation.waits || fails_at_any_time(self.program, call);
             if !can_wait || self.program.network.delay(call.service).is_some() {

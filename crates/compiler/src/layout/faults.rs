@@ -49,10 +49,7 @@ impl Allocator<'_> {
             .collect();
         for rule in &adversary.losses {
             let slot = self.budget(
-                &format!(
-                    "losses left at {}",
-                    program.services[usize::from(rule.service)].name
-                ),
+                &format!("losses left at {}", program.services[rule.service].name),
                 rule.budget,
             );
             self.layout.loss_budgets.push(slot);

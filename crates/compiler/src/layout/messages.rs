@@ -58,8 +58,7 @@ impl Allocator<'_> {
         let link = &network.links[index];
         let (mut stages, mut longest, mut requests) = (stage::FIRST_REQUEST, 0, Vec::new());
         for operation in requested_operations(program, link) {
-            let declared =
-                &program.services[usize::from(link.service)].operations[usize::from(operation)];
+            let declared = &program.services[link.service].operations[usize::from(operation)];
             let code = &program.codes[declared.code];
             let waiting = stages + 1..stages + 1 + to_u16(code.rests.len());
             (stages, longest) = (waiting.end, longest.max(max_wait(program, code)?));
@@ -143,7 +142,7 @@ fn requested_operations(program: &Program, link: &Link) -> BTreeSet<u8> {
         _ => None,
     };
     if let Some((service, _)) = link.from.server {
-        let operations = program.services[usize::from(service)].operations.iter();
+        let operations = program.services[service].operations.iter();
         return operations
             .flat_map(|it| &program.codes[it.code].lines)
             .filter_map(requested)

@@ -14,7 +14,7 @@ use crate::ir::TimerKind;
 impl Allocator<'_> {
     pub(super) fn services(&mut self) -> Result<(), String> {
         let program = self.program;
-        for (service, declared) in (0..).zip(&program.services) {
+        for (service, declared) in program.services.iter_enumerated() {
             self.use_clock(program.clock_of_shared(service));
             let shared = self.variables(&declared.name, &declared.shared, Owner::World, false)?;
             self.grant_fields(&declared.shared, &shared, 0, false);
@@ -77,7 +77,7 @@ impl Allocator<'_> {
     }
 
     pub(super) fn actions(&mut self) {
-        for (service, declared) in (0..).zip(&self.program.services) {
+        for (service, declared) in self.program.services.iter_enumerated() {
             for (index, action) in (0..).zip(&declared.acts) {
                 if action.is_optional {
                     continue;
@@ -133,7 +133,7 @@ pub(crate) fn instances(
     parameters: &[Domain],
 ) -> Vec<Instance> {
     let servers = if per_server {
-        shapes.program.services[usize::from(service)].servers
+        shapes.program.services[service].servers
     } else {
         1
     };

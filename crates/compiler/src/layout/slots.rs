@@ -10,7 +10,7 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::{
     ClientId, CodeId, DataId, Domain, LockId, Machine, PauseTarget, Pc, Program, ServerId,
-    ServiceId, ThreadId,
+    ServiceId, ThreadId, TiVec,
 };
 use fencepost_semantics::next_state::{Slot, SlotType};
 
@@ -49,7 +49,7 @@ pub(crate) struct Layout {
     pub(crate) crash_budgets: Vec<Option<u16>>,
     pub(crate) jump_budgets: Vec<Option<u16>>,
     /// By service and declared fault.
-    pub(crate) fault_budgets: Vec<Vec<Option<u16>>>,
+    pub(crate) fault_budgets: TiVec<ServiceId, Vec<Option<u16>>>,
     /// 1 until the initial values have been chosen.
     pub(crate) uninitialised: Option<u16>,
     /// By slot.

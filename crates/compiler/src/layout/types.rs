@@ -117,11 +117,11 @@ impl Shapes<'_> {
                 SlotType::Client(1),
             ),
             Type::Server(it) => (
-                Sort::Server(it),
+                Sort::Server(it.into()),
                 0,
                 last(Domain::Server(it)),
                 true,
-                SlotType::Server(it, 1),
+                SlotType::Server(it.into(), 1),
             ),
             Type::Id => (
                 Sort::Id,
@@ -179,9 +179,7 @@ impl Shapes<'_> {
     pub(crate) fn members(&self, domain: &Domain) -> Range<i32> {
         match *domain {
             Domain::Client => 0..to_i32(self.program.clients.len()),
-            Domain::Server(service) => {
-                0..self.program.services[usize::from(service)].servers.into()
-            }
+            Domain::Server(service) => 0..self.program.services[service].servers.into(),
             Domain::Number(low, high) => low..high + 1,
             Domain::Choice(ref words) => 0..words.len().try_into().unwrap_or(i32::MAX),
             Domain::YesNo => 0..2,

@@ -17,7 +17,7 @@ use crate::layout::{ActionSlots, Instance, instances, lowest, server_name};
 
 impl<'a> Builder<'a> {
     fn declaration(&self, action: &ActionSlots) -> &'a InternalAction {
-        &self.program.services[usize::from(action.instance.service)].acts[usize::from(action.index)]
+        &self.program.services[action.instance.service].acts[usize::from(action.index)]
     }
 
     /// Whether the instance's server, or any server of its service, is up and the condition holds.
@@ -27,7 +27,7 @@ impl<'a> Builder<'a> {
         code: CodeId,
         condition: Option<&Source>,
     ) -> Expr {
-        let servers = 0..self.program.services[usize::from(instance.service)].servers;
+        let servers = 0..self.program.services[instance.service].servers;
         let servers = servers.filter(|it| !instance.per_server || *it == instance.server);
         self.and_then(
             any(servers.map(|it| self.is_up(Machine::Server(instance.service, it)))),
@@ -110,7 +110,7 @@ impl<'a> Builder<'a> {
 
     pub(super) fn optional_action_commands(&mut self) {
         let program = self.program;
-        for (service, declared) in (0..).zip(&program.services) {
+        for (service, declared) in program.services.iter_enumerated() {
             for (index, action) in (0..).zip(&declared.acts).filter(|it| it.1.is_optional) {
                 let shapes = self.layout.shapes(program);
                 for instance in &instances(&shapes, service, action.of_each_server, &action.binders)
@@ -144,8 +144,8 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn declared_fault_commands(&mut self) {
-        for (service, budgets) in (0..).zip(&self.layout.fault_budgets) {
-            let faults = (0..).zip(&self.program.services[usize::from(service)].faults);
+        for (service, budgets) in self.layout.fault_budgets.iter_enumerated() {
+            let faults = (0..).zip(&self.program.services[service].faults);
             for (fault, declared) in faults.filter(|(_, it)| it.budget != Some(0)) {
                 let budget = budgets[usize::from(fault)];
                 for instance in &instances(
@@ -183,7 +183,7 @@ impl<'a> Builder<'a> {
     }
 
     fn label(&self, name: &str, instance: &Instance) -> String {
-        let service = &self.program.services[usize::from(instance.service)];
+        let service = &self.program.services[instance.service];
         let servers = if instance.per_server {
             service.servers
         } else {

@@ -147,7 +147,7 @@ impl Builder<'_> {
         self.choose_values(&self.program.open_after_restart(machine));
         match machine {
             Machine::Server(service, server) => {
-                if let Some(code) = self.program.services[usize::from(service)].on_restart {
+                if let Some(code) = self.program.services[service].on_restart {
                     self.start(code, Actor::of_server(service, server), &[], |_| false);
                 }
             }

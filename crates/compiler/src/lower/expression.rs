@@ -4,7 +4,7 @@
 //! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{Expr as Source, Literal, Place, Type};
+use fencepost_language::program::{Expr as Source, Literal, Place, ServiceId, Type};
 use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::builder::{Builder, Scratch};
@@ -187,7 +187,7 @@ impl Builder<'_> {
         actor.client.unwrap_or_default()
     }
 
-    fn server(&mut self, actor: Actor) -> (u8, u8) {
+    fn server(&mut self, actor: Actor) -> (ServiceId, u8) {
         self.fail_if(actor.server.is_none().into(), "there is no server here");
         actor.server.unwrap_or_default()
     }

@@ -50,7 +50,7 @@ impl<'a> Builder<'a> {
 
     /// For each server, the messages that can belong to a thread's call.
     fn call_messages(&self, thread: ThreadId, call: &Call) -> Vec<&'a [MessageSlots]> {
-        let servers = 0..self.program.services[usize::from(call.service)].servers;
+        let servers = 0..self.program.services[call.service].servers;
         let links = servers.map(|server| self.link_to(self.thread_actor(thread), call, server));
         links
             .map(|link| link.map_or(&[][..], |it| self.layout.messages_on(it)))

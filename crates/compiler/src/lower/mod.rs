@@ -65,8 +65,9 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
         monitors: &monitors,
         options,
         weights: &weights,
-        unread: (0..)
-            .take(program.services.len())
+        unread: program
+            .services
+            .keys()
             .filter(|_| options.omits_unread)
             .map(|service| program.unread_variables(service))
             .collect(),

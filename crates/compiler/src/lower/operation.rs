@@ -170,9 +170,10 @@ impl<'a> Builder<'a> {
     /// Lowers server code from its start, or from the wait at `resume`. Returns the status and the values of the reply.
     fn server_code(&mut self, scope: &Scope, resume: Option<Pc>) -> Vec<Value> {
         let actor = scope.actor;
-        let declared = actor.server.zip(actor.operation).map(|((service, _), it)| {
-            &self.program.services[usize::from(service)].operations[usize::from(it)]
-        });
+        let declared = actor
+            .server
+            .zip(actor.operation)
+            .map(|((service, _), it)| &self.program.services[service].operations[usize::from(it)]);
         // At run time: the status, the index into `returns`, and the number of buffered requests.
         let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
         let (mut returns, mut outboxes) = (Vec::new(), Vec::new());

@@ -60,7 +60,7 @@ impl Builder<'_> {
 
     /// `is up` as a service sees it: the server runs, and is connected to a majority of the servers.
     pub(super) fn is_in_majority(&self, service: ServiceId, server: &Value) -> Expr {
-        let count = self.program.services[usize::from(service)].servers;
+        let count = self.program.services[service].servers;
         let servers = || (0..count).map(|it| Machine::Server(service, it));
         let test = |it| {
             self.is_up(it)

@@ -82,7 +82,7 @@ impl<'a> Builder<'a> {
             .zip(&code.locals)
             .map(|(arg, it)| self.value(scope, arg, Some(&it.ty)))
             .collect();
-        let servers = 0..self.program.services[usize::from(call.service)].servers;
+        let servers = 0..self.program.services[call.service].servers;
         let only = |index: Expr| servers.clone().map(|it| index.is(it)).collect();
         let targets = match &call.to {
             CallTarget::All => servers.map(|_| true.into()).collect(),

@@ -1,5 +1,6 @@
 //! The compiler's reductions and dependency matrix on the study guide's model.
 
+use fencepost_language::program::ServiceId;
 use fencepost_semantics::naive::{SearchSummary, walk};
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{CheckSet, Property};
@@ -45,7 +46,7 @@ fn merging_servers_keeps_the_state_space() {
         let (several, unmerged) = explore(3, fencing, each);
         assert_eq!(unmerged, single);
         assert!(several.slots().len() > one.slots().len());
-        assert_eq!(several.like_servers(), [0]);
+        assert_eq!(several.like_servers(), [ServiceId(0)]);
     }
 }
 

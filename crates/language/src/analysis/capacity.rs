@@ -78,7 +78,7 @@ fn capped(messages: usize) -> u8 {
 }
 
 fn unit_weights(program: &Program, service: ServiceId) -> Weights {
-    let operations = &program.services[usize::from(service)].operations;
+    let operations = &program.services[service].operations;
     let operations = (0..).zip(operations);
     operations
         .map(|(operation, _)| ((service, operation), 1))
@@ -87,7 +87,7 @@ fn unit_weights(program: &Program, service: ServiceId) -> Weights {
 
 /// The operations of `service` that service `by` sends to, each with weight 1.
 fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) -> Weights {
-    let operations = &program.services[usize::from(by)].operations;
+    let operations = &program.services[by].operations;
     let codes = operations.iter().map(|operation| operation.code);
     let lines = codes.flat_map(|code| &program.codes[code].lines);
     let sent = lines.filter_map(|line| match line {
@@ -99,7 +99,7 @@ fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) ->
 
 /// Weights the operations of `by` by the messages they send.
 fn forwarding_weights(program: &Program, by: ServiceId, weights: &Weights) -> Weights {
-    let operations = (0..).zip(&program.services[usize::from(by)].operations);
+    let operations = (0..).zip(&program.services[by].operations);
     let sends = operations.map(|(number, operation)| {
         let sent = sent_by(program, operation.code, weights);
         ((by, number), capped(sent))
@@ -139,7 +139,7 @@ fn executed(
     let backlog = backlog.and_then(|delay| delay.under_way).unwrap_or(0);
     let backlog = usize::from(backlog) * usize::from(weights.values().copied().max().unwrap_or(0));
     let mut all = sent(program, thread, weights, ticks) + backlog;
-    for (other, known) in (0..).zip(&program.services) {
+    for (other, known) in program.services.iter_enumerated() {
         if all < MAX_IN_FLIGHT.into() {
             let weights = forwarding_weights(program, other, weights);
             let each = executed(program, thread, other, &weights, ticks, depth + 1);
@@ -208,7 +208,7 @@ fn longest_at_server(
     };
     let clocks = &program.adversary.clocks;
     let each = operations.keys().map(|(service, operation)| {
-        let known = &program.services[usize::from(*service)].operations[usize::from(*operation)];
+        let known = &program.services[*service].operations[usize::from(*operation)];
         let lines = &program.codes[known.code].lines;
         let last = lines.iter().rposition(&is_last).unwrap_or(0);
         let own = match lines[..last].iter().map(stays).sum() {
@@ -256,7 +256,7 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
 
 /// The minimum number of servers called.
 pub(crate) fn min_targets(program: &Program, call: &Call) -> u8 {
-    let servers = program.services[usize::from(call.service)].servers;
+    let servers = program.services[call.service].servers;
     match call.to {
         CallTarget::All => servers,
         CallTarget::Others => servers - 1,

@@ -280,7 +280,7 @@ impl Analysis<'_> {
                 .chain(kind.on_restart.filter(|_| restarts));
             roots.extend(codes.map(|code| run(owner, Some(id), code)));
         }
-        for (id, service) in (0..).zip(&program.services) {
+        for (id, service) in program.services.iter_enumerated() {
             let own = |code| run(Owner::Service(id), None, code);
             let actions = service.acts.iter().filter(|action| {
                 self.truth(&own(action.code), &[], &action.condition) != Some(false)
@@ -386,12 +386,8 @@ impl Analysis<'_> {
     fn initial(&self, run: &Run, place: &Place) -> Known {
         let (program, owner) = (self.program, run.owner);
         let (variables, index): (&[Variable], _) = match (owner, place.base) {
-            (Owner::Service(id), Base::Server(index)) => {
-                (&program.services[usize::from(id)].state, index)
-            }
-            (Owner::Service(id), Base::Shared(index)) => {
-                (&program.services[usize::from(id)].shared, index)
-            }
+            (Owner::Service(id), Base::Server(index)) => (&program.services[id].state, index),
+            (Owner::Service(id), Base::Shared(index)) => (&program.services[id].shared, index),
             (Owner::Client(id), Base::Client(index)) => {
                 let kind = program.clients[usize::from(id)].kind;
                 (&program.kinds[usize::from(kind)].state, index)

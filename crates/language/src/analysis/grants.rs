@@ -50,9 +50,7 @@ impl Program {
         };
         let sizes = place.path.iter().map(|step| match step {
             PathStep::Index(_, Domain::Client) => self.clients.len(),
-            PathStep::Index(_, Domain::Server(it)) => {
-                self.services[usize::from(*it)].servers.into()
-            }
+            PathStep::Index(_, Domain::Server(it)) => self.services[*it].servers.into(),
             PathStep::Index(_, Domain::Number(low, high)) => (*low..=*high).count(),
             PathStep::Index(_, Domain::Choice(words)) => words.len(),
             PathStep::Index(_, Domain::YesNo) => 2,

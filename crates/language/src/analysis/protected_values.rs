@@ -62,7 +62,7 @@ impl Program {
         let Some(position) = position else {
             return vec![data];
         };
-        (0..self.services[usize::from(field.service)].servers)
+        (0..self.services[field.service].servers)
             .filter_map(|server| stored_at(server).nth(position))
             .collect()
     }
@@ -71,7 +71,7 @@ impl Program {
     /// whether it can write the value.
     pub fn operations_with(&self, data: DataId) -> BTreeMap<(ServiceId, u8), bool> {
         let mut found = BTreeMap::new();
-        for (service, known) in (0..).zip(&self.services) {
+        for (service, known) in self.services.iter_enumerated() {
             for (number, operation) in (0..).zip(&known.operations) {
                 let (mut reads, mut writes) = (self.returns_stored_snapshot(operation), false);
                 for code in self.with_callees([operation.code].into()) {
@@ -125,7 +125,7 @@ impl Program {
         self.operations_with(data)
             .into_iter()
             .any(|((service, number), writes)| {
-                writes && self.services[usize::from(service)].operations[usize::from(number)].waits
+                writes && self.services[service].operations[usize::from(number)].waits
             })
     }
 

@@ -8,7 +8,7 @@ impl Program {
     #[must_use]
     pub fn asks_for_the_holder(&self, service: ServiceId, operation: u8) -> bool {
         let has_lock = self.locks.iter().any(|lock| lock.service == service);
-        let operation = &self.services[usize::from(service)].operations[usize::from(operation)];
+        let operation = &self.services[service].operations[usize::from(operation)];
         let lines = self.codes[operation.code].lines.iter();
         let compares = lines.flat_map(Instruction::expressions).any(is_with_caller);
         has_lock && !self.sharing.is_implicit() && compares

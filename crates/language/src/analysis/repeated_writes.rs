@@ -27,7 +27,7 @@ impl Program {
 
     /// Whether an operation computes a write from something: itself, or else by the operations that it calls.
     pub fn computes_write(&self, service: ServiceId, operation: u8) -> bool {
-        let code = self.services[usize::from(service)].operations[usize::from(operation)].code;
+        let code = self.services[service].operations[usize::from(operation)].code;
         let codes = match self.bases_in([code].into()).next() {
             Some(_) => [code].into(),
             None => self.with_callees([code].into()),
@@ -64,7 +64,7 @@ impl Program {
             };
             numbers.insert(pc, 0);
             if self.bases_of(call).any(|it| matches!(it, Basis::Copy(_))) {
-                let mut services = (0..).take(self.services.len());
+                let mut services = self.services.keys();
                 is_needed |= services.any(|it| self.adversary.doubles(it) != Some(0));
                 let mut others = self
                     .codes_of(client)

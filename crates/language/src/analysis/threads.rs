@@ -2,7 +2,7 @@
 
 use crate::program::{
     Call, CallTarget, ClientKind, Code, Instruction, Machine, Operation, Program, ReplyMode,
-    ThreadId, Type,
+    ServiceId, ThreadId, Type,
 };
 
 impl Program {
@@ -15,7 +15,7 @@ impl Program {
     /// The operation that a call invokes.
     #[inline]
     pub fn callee(&self, call: &Call) -> &Operation {
-        &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
+        &self.services[call.service].operations[usize::from(call.operation)]
     }
 
     /// Whether the operation returns `yes/no` at this position. The caller then gets `no` in place of `none`.
@@ -34,7 +34,7 @@ impl Program {
                 _ => None,
             });
         calls.filter(|call| {
-            self.services[usize::from(call.service)].servers > 1
+            self.services[call.service].servers > 1
                 && self.network.delay(call.service).is_none()
                 && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
         })
@@ -88,7 +88,7 @@ impl Program {
 
     /// Whether a call can go to more than one server.
     pub fn can_reach_several_servers(&self, call: &Call) -> bool {
-        self.services[usize::from(call.service)].servers > 1
+        self.services[call.service].servers > 1
             && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
     }
 
@@ -112,7 +112,7 @@ impl Program {
     }
 
     /// Whether a thread can abandon a request to a service, which later requests may then overtake.
-    pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
+    pub fn can_disconnect(&self, thread: ThreadId, service: ServiceId) -> bool {
         let times_out = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some());
         self.lines_of(thread).any(times_out)
             || self.can_be_stopped(thread)

@@ -11,7 +11,7 @@ impl Program {
     /// The variables whose values influence no transition, no monitor and not the selected property.
     #[must_use]
     pub fn unread_variables(&self, id: ServiceId) -> Vec<Base> {
-        let (service, reachable) = (&self.services[usize::from(id)], self.reachable_codes());
+        let (service, reachable) = (&self.services[id], self.reachable_codes());
         let codes = service.codes().filter(|code| reachable.contains(code));
         let lines = codes.flat_map(|code| &self.codes[code].lines);
         let (formulas, others): (Vec<_>, Vec<_>) = lines.partition(|line| formula(line).is_some());

@@ -4,6 +4,7 @@
 //! advances sum to `p`, so a fast clock sometimes advances by two ticks and a slow one by none. The
 //! phases are tabulated here; engines only follow the table.
 
+use super::{ServerId, ServiceId};
 /// The clocks that affect behaviour and can differ from real time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Clocks {
@@ -37,9 +38,9 @@ pub struct Clock {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClockOwner {
     /// A server of a service.
-    Server(u8, u8),
+    Server(ServiceId, ServerId),
     /// The shared state of a service with several servers.
-    Shared(u8),
+    Shared(ServiceId),
     /// A node and all its clients.
     Node(u8),
 }
@@ -47,7 +48,7 @@ pub enum ClockOwner {
 impl ClockOwner {
     /// Whether the owner belongs to this service.
     #[must_use]
-    pub fn is_of(self, service: u8) -> bool {
+    pub fn is_of(self, service: ServiceId) -> bool {
         matches!(self, ClockOwner::Server(of, _) | ClockOwner::Shared(of) if of == service)
     }
 }

@@ -139,8 +139,9 @@ impl Program {
 
     /// Services and client nodes. A fault rule always covers all servers of a service.
     fn of_machines(&self, is_on: &dyn Fn(Machine) -> bool) -> Vec<FaultTarget> {
-        let services = (0..)
-            .zip(&self.services)
+        let services = self
+            .services
+            .iter_enumerated()
             .map(|(id, service)| target(&service.name, Some(id), is_on(Machine::Server(id, 0))));
         let nodes = (0..)
             .zip(&self.nodes)
@@ -151,7 +152,7 @@ impl Program {
     /// Each service as a whole, or its operations if only some of them have this message fault.
     fn of_operations(&self, kind: LossKind) -> Vec<FaultTarget> {
         let mut targets = Vec::new();
-        for (id, service) in (0..).zip(&self.services) {
+        for (id, service) in self.services.iter_enumerated() {
             let rules = (self.adversary.losses.iter())
                 .filter(|rule| rule.service == id && rule.what == kind && rule.budget != Some(0));
             let own = (0..).zip(&service.operations).map(|(index, operation)| {
@@ -172,7 +173,7 @@ impl Program {
 
     fn of_delays(&self, is_on: fn(Delay) -> bool) -> Vec<FaultTarget> {
         let is_on = |id| self.network.delay(id).is_some_and(is_on);
-        let services = (0..).zip(&self.services);
+        let services = self.services.iter_enumerated();
         Vec::from_iter(services.map(|(id, service)| target(&service.name, Some(id), is_on(id))))
     }
 
@@ -189,7 +190,7 @@ impl Program {
     }
 
     fn of_fault_blocks(&self) -> Vec<FaultTarget> {
-        let each = (0..).zip(&self.services).flat_map(|(id, service)| {
+        let each = self.services.iter_enumerated().flat_map(|(id, service)| {
             service.faults.iter().map(move |fault| {
                 let name = format!("{}.{}", service.name, fault.name);
                 target(&name, Some(id), fault.budget != Some(0))

@@ -42,4 +42,6 @@ macro_rules! ids {
 ids! {
     /// A routine, by its position in [`Program::codes`](super::Program::codes).
     CodeId(u16) into u16, usize;
+    /// A service, by its position in [`Program::services`](super::Program::services).
+    ServiceId(u8) into u8, u64, usize;
 }

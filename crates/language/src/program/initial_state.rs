@@ -40,7 +40,7 @@ impl Program {
     #[must_use]
     pub fn homes(&self) -> Vec<VariableOwner> {
         let mut owners = Vec::new();
-        for (number, service) in (0..).zip(&self.services) {
+        for (number, service) in self.services.iter_enumerated() {
             owners.push(VariableOwner::Service(number));
             owners.extend((0..service.servers).map(|server| VariableOwner::Server(number, server)));
         }
@@ -78,8 +78,8 @@ impl Program {
     #[must_use]
     pub fn variables_of(&self, owner: VariableOwner) -> &[Variable] {
         match owner {
-            VariableOwner::Service(service) => &self.services[usize::from(service)].shared,
-            VariableOwner::Server(service, _) => &self.services[usize::from(service)].state,
+            VariableOwner::Service(service) => &self.services[service].shared,
+            VariableOwner::Server(service, _) => &self.services[service].state,
             VariableOwner::Node(node) => &self.nodes[usize::from(node)].state,
             VariableOwner::Client(client) => {
                 let kind = self.clients[usize::from(client)].kind;
@@ -115,7 +115,7 @@ impl Program {
                 clients.map(|(client, _)| Literal::Client(client)).collect()
             }
             Type::Server(service) => {
-                let servers = self.services[usize::from(*service)].servers;
+                let servers = self.services[*service].servers;
                 (0..servers).map(Literal::Server).collect()
             }
             _ => Vec::new(),

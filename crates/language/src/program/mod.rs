@@ -34,7 +34,7 @@ pub use typed_index_collections::{TiSlice, TiVec};
 
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
-pub use ids::CodeId;
+pub use ids::{CodeId, ServiceId};
 use properties::Properties;
 pub use sharing::Sharing;
 
@@ -44,8 +44,6 @@ pub type Ticks = u16;
 pub type ClientId = u8;
 /// A server, by its position in its service, from 0.
 pub type ServerId = u8;
-/// A service, by its position in [`Program::services`].
-pub type ServiceId = u8;
 /// A thread, by its position in [`Program::threads`].
 pub type ThreadId = u8;
 /// A lock (a `grant` field), by its position in [`Program::locks`].
@@ -63,7 +61,7 @@ pub type Bound = Option<u16>;
 #[derive(Debug, PartialEq)]
 pub struct Program {
     /// The services, in the order of the file.
-    pub services: Vec<Service>,
+    pub services: TiVec<ServiceId, Service>,
     /// All clients, with copies expanded, in file order.
     pub clients: Vec<Client>,
     /// The kinds of clients: copies that run the same code with the same parameters share one.
@@ -166,7 +164,7 @@ impl Program {
         match machine {
             Machine::Node(node) => self.nodes[usize::from(node)].name.clone(),
             Machine::Server(service, server) => {
-                let service = &self.services[usize::from(service)];
+                let service = &self.services[service];
                 match service.servers {
                     1 => service.name.clone(),
                     _ => format!("{}[{}]", service.name, server + 1),
@@ -218,7 +216,7 @@ impl Program {
     #[must_use]
     #[inline]
     pub fn clock_of_shared(&self, service: ServiceId) -> ClockOwner {
-        match self.services[usize::from(service)].servers {
+        match self.services[service].servers {
             1 => ClockOwner::Server(service, 0),
             _ => ClockOwner::Shared(service),
         }
@@ -359,7 +357,7 @@ impl Domain {
     pub fn size(&self, program: &Program) -> usize {
         match *self {
             Domain::Client => program.clients.len(),
-            Domain::Server(service) => program.services[usize::from(service)].servers.into(),
+            Domain::Server(service) => program.services[service].servers.into(),
             Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(0),
             Domain::Choice(ref words) => words.len(),
             Domain::YesNo => 2,

@@ -56,7 +56,7 @@ impl Program {
     /// Whether the code is a service-wide action or fault of a service with several servers.
     #[must_use]
     pub fn is_of_all_servers(&self, service: ServiceId, code: CodeId) -> bool {
-        let known = &self.services[usize::from(service)];
+        let known = &self.services[service];
         let mut actions = known.acts.iter();
         let mut faults = known.faults.iter();
         known.servers > 1
@@ -89,7 +89,11 @@ mod tests {
 
     #[test]
     fn a_partition_is_listed_by_its_smaller_side() {
-        let [a, b, lock] = [Machine::Node(0), Machine::Node(1), Machine::Server(0, 0)];
+        let [a, b, lock] = [
+            Machine::Node(0),
+            Machine::Node(1),
+            Machine::Server(ServiceId(0), 0),
+        ];
         let rule = |of: &[Machine]| PartitionRule {
             of: of.to_vec(),
             count: Some(1),
@@ -97,7 +101,7 @@ mod tests {
         };
         assert_eq!(rule(&[a, b, lock]).ways(), [[a], [b], [lock]]);
         // Four machines: each alone, and the six pairs.
-        let store = Machine::Server(1, 0);
+        let store = Machine::Server(ServiceId(1), 0);
         assert_eq!(rule(&[a, b, lock, store]).ways().len(), 4 + 6);
     }
 }

@@ -8,14 +8,14 @@ use super::number::to_id;
 use crate::program::partition::MOST_APART;
 use crate::program::{
     Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
-    Thread,
+    ServiceId, Thread, TiSlice,
 };
 use crate::resolve::declaration::ModelDecl;
 
 pub(super) fn adversary(
     decl: &ModelDecl,
     env: &Env<'_>,
-    services: &[Service],
+    services: &TiSlice<ServiceId, Service>,
     threads: &[Thread],
     report: &mut Diagnostics,
 ) -> Adversary {
@@ -85,13 +85,12 @@ pub(super) fn adversary(
         };
         // The first matching budget is spent, so an operation's rule precedes its service's.
         let at = adversary.losses.iter().position(|it| {
-            (it.service, it.operation, it.what) == (to_id(service), None, rule.what)
-                && it.budget.is_some()
+            (it.service, it.operation, it.what) == (service, None, rule.what) && it.budget.is_some()
         });
         adversary.losses.insert(
             at.unwrap_or(adversary.losses.len()),
             LossRule {
-                service: to_id(service),
+                service,
                 operation,
                 what: rule.what,
                 budget: rule.budget,
@@ -104,10 +103,10 @@ pub(super) fn adversary(
 fn service_named(
     name: &str,
     place: u32,
-    services: &[Service],
+    services: &TiSlice<ServiceId, Service>,
     report: &mut Diagnostics,
-) -> Option<usize> {
-    let found = services.iter().position(|one| one.name == name);
+) -> Option<ServiceId> {
+    let found = services.position(|one| one.name == name);
     if found.is_none() {
         let names: Vec<&str> = services.iter().map(|one| one.name.as_str()).collect();
         report
@@ -323,7 +322,11 @@ pub(super) fn budget(decl: &ModelDecl, service: &str, fault: &str) -> Bound {
 }
 
 /// Every allowed fault has to be declared.
-pub(super) fn check_faults(decl: &ModelDecl, services: &[Service], report: &mut Diagnostics) {
+pub(super) fn check_faults(
+    decl: &ModelDecl,
+    services: &TiSlice<ServiceId, Service>,
+    report: &mut Diagnostics,
+) {
     for rule in &decl.adversary.faults {
         let Some(service) = service_named(&rule.service, rule.place, services, report) else {
             continue;

@@ -200,7 +200,7 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
 
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
-    for (service, known) in (0u8..).zip(&program.services) {
+    for (service, known) in program.services.iter_enumerated() {
         let codes: Vec<CodeId> = known.codes().collect();
         let conditions = known.acts.iter().map(|act| &act.condition);
         let guards = known

@@ -281,7 +281,7 @@ impl Env<'_> {
 
     pub(super) fn service(&self, name: &str) -> Option<ServiceId> {
         let position = self.services.iter().position(|one| one.name == name)?;
-        ServiceId::try_from(position).ok()
+        u8::try_from(position).ok().map(ServiceId)
     }
 
     pub(super) fn lock(&self, service: usize, field: &str) -> Option<LockId> {

@@ -4,13 +4,13 @@ use std::collections::{BTreeSet, HashSet};
 
 use super::diagnostics::Diagnostics;
 use crate::program::control_flow::successors;
-use crate::program::{Code, Instruction, Service};
+use crate::program::{Code, Instruction, Service, ServiceId, TiSlice};
 
 pub(super) fn check(
     code: &Code,
     is_thread: bool,
     bounded: &BTreeSet<usize>,
-    services: &[Service],
+    services: &TiSlice<ServiceId, Service>,
     report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
@@ -88,7 +88,7 @@ fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> 
 }
 
 /// Reports a second blocking call in one step.
-fn calls(code: &Code, services: &[Service], report: &mut Diagnostics) {
+fn calls(code: &Code, services: &TiSlice<ServiceId, Service>, report: &mut Diagnostics) {
     let mut reported: HashSet<usize> = HashSet::new();
     for (first, line) in code.lines.iter().enumerate() {
         let Instruction::Call(call) = line else {
@@ -106,7 +106,7 @@ fn calls(code: &Code, services: &[Service], report: &mut Diagnostics) {
             };
             if reported.insert(at) {
                 let name = |call: &crate::program::Call| {
-                    let service = &services[usize::from(call.service)];
+                    let service = &services[call.service];
                     let operation = &service.operations[usize::from(call.operation)];
                     format!("`{}.{}`", service.name, operation.name)
                 };

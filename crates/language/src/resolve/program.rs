@@ -19,7 +19,7 @@ use crate::program::parameter_uses::ParameterUses;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
-    Service, Thread, ThreadKind, TiVec, Type, Variable, YieldPoint,
+    Service, ServiceId, Thread, ThreadKind, TiSlice, TiVec, Type, Variable, YieldPoint,
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
@@ -48,7 +48,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         bounded: Vec::new(),
         parameter_uses: ParameterUses::default(),
     };
-    let services: Vec<Service> = (0..built.env.services.len())
+    let services: TiVec<ServiceId, Service> = (0..built.env.services.len())
         .map(|service| built.service(service))
         .collect();
     let kinds: Vec<ClientKind> = (0..built.env.kinds.len())
@@ -592,7 +592,7 @@ impl ProgramBuilder<'_, '_, '_> {
     }
 
     /// Checks that need all routines.
-    fn check(&mut self, services: &[Service], restarts: &BTreeSet<CodeId>) {
+    fn check(&mut self, services: &TiSlice<ServiceId, Service>, restarts: &BTreeSet<CodeId>) {
         if self.report.quiet {
             return;
         }
@@ -630,7 +630,7 @@ fn remove_instant_yield_points(program: &mut Program) {
 fn check_delays(
     code: &Code,
     context: Context,
-    services: &[Service],
+    services: &TiSlice<ServiceId, Service>,
     delays: &[Option<Delay>],
     report: &mut Diagnostics,
 ) {
@@ -639,7 +639,7 @@ fn check_delays(
         if let (Instruction::Notify { .. }, Owner::Service(service)) = (line, context.owner())
             && delays[service].is_some_and(|delay| delay.endless)
         {
-            let name = &services[service].name;
+            let name = &services[ServiceId::from(service)].name;
             report
                 .error(
                     span,
@@ -653,7 +653,7 @@ fn check_delays(
             Instruction::Send(call) => (call, true),
             _ => continue,
         };
-        let service = &services[usize::from(call.service)];
+        let service = &services[call.service];
         let operation = &service.operations[usize::from(call.operation)];
         if !operation.waits {
             continue;
@@ -683,7 +683,7 @@ fn check_delays(
 /// Repeated restarts within a tick could send unboundedly many messages.
 fn sends_at_restart(
     code: &Code,
-    services: &[Service],
+    services: &TiSlice<ServiceId, Service>,
     delays: &[Option<Delay>],
     report: &mut Diagnostics,
 ) {
@@ -693,7 +693,7 @@ fn sends_at_restart(
             continue;
         };
         if delays[usize::from(call.service)].is_some() {
-            let name = &services[usize::from(call.service)].name;
+            let name = &services[call.service].name;
             report
                 .error(
                     span,

@@ -129,7 +129,7 @@ pub(super) fn check_state(env: &Env<'_>, program: &Program, report: &mut Diagnos
 
 /// How many copies of a routine's local variables can exist at once.
 fn activations(program: &Program, code: CodeId) -> usize {
-    for (id, service) in (0..).zip(&program.services) {
+    for (id, service) in program.services.iter_enumerated() {
         if service
             .operations
             .iter()

@@ -56,7 +56,7 @@ fn rules_can_have_unique_names() {
         ))
     };
     let program = with("rule late").unwrap();
-    let rules = program.services[0].acts.iter();
+    let rules = program.services[ServiceId(0)].acts.iter();
     let rules: Vec<_> = rules.map(|it| (it.given_name(), it.trigger())).collect();
     assert_eq!(
         rules,
@@ -315,7 +315,7 @@ fn an_in_flight_write_resolves() {
             &[("editor", &["A", "B"], piece(LATE_PAPER, "[client.editor]"))],
         );
         let program = program(&decl);
-        let print = &program.services[1].operations[1];
+        let print = &program.services[ServiceId(1)].operations[1];
         assert!(print.waits);
         let code = &program.codes[print.code];
         let waiting = &code.rests[0];
@@ -355,10 +355,10 @@ fn examples_with_message_delays_also_resolve_on_the_instant_network() {
         "two notices, each with a queue of four"
     );
     assert_eq!(
-        program.services[0].acts[0].name,
+        program.services[ServiceId(0)].acts[0].name,
         "for any client car, when on-duty[car] and quiet[car] is over within 1"
     );
-    assert!(!program.services[0].acts[0].of_each_server);
+    assert!(!program.services[ServiceId(0)].acts[0].of_each_server);
 }
 
 #[test]
@@ -500,7 +500,7 @@ fn a_reply_carries_a_snapshot_if_its_target_is_a_copy() {
         )],
     );
     let program = program(&decl);
-    let read = &program.services[0].operations[0];
+    let read = &program.services[ServiceId(0)].operations[0];
     assert_eq!(read.answers, [Type::Copy(0)]);
     let code = &program.codes[read.code];
     assert_matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)])
@@ -586,17 +586,23 @@ fn collections_choices_and_several_locks_resolve() {
         .collect();
     assert_eq!(names, ["s.slot[0]", "s.slot[1]"]);
     assert_eq!(program.data[1].guard, Some(1));
-    assert_eq!(program.services[0].state[0].initial, Literal::Choice(1));
     assert_eq!(
-        program.services[0].state[3].ty,
+        program.services[ServiceId(0)].state[0].initial,
+        Literal::Choice(1)
+    );
+    assert_eq!(
+        program.services[ServiceId(0)].state[3].ty,
         Type::Instant { past: 5, ahead: 5 }
     );
-    assert_eq!(program.services[0].faults[0].budget, Some(1));
+    assert_eq!(program.services[ServiceId(0)].faults[0].budget, Some(1));
     assert_eq!(
         program.adversary.pauses[0].of,
         [PauseTarget::Node(0), PauseTarget::Node(1)]
     );
-    assert_eq!(program.services[0].operations[1].can_write, [0, 1]);
+    assert_eq!(
+        program.services[ServiceId(0)].operations[1].can_write,
+        [0, 1]
+    );
 }
 
 #[test]

@@ -186,7 +186,7 @@ fn report_endless(
 /// The settings of the clocks that the selected code reads.
 fn settings(program: &Program, is_compared: &dyn Fn(CodeId) -> bool) -> Vec<Setting> {
     let mut owners = Vec::new();
-    for (id, service) in (0..).zip(&program.services) {
+    for (id, service) in program.services.iter_enumerated() {
         if service.codes().any(is_compared) {
             owners.extend((0..service.servers).map(|it| ClockOwner::Server(id, it)));
         }

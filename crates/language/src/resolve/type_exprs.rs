@@ -201,7 +201,7 @@ pub(super) fn known_service(
     env: &Env<'_>,
     name: &ast::Name,
     report: &mut Diagnostics,
-) -> Option<u8> {
+) -> Option<ServiceId> {
     let found = env.service(&name.node);
     if found.is_none() {
         let names: Vec<&str> = env.services.iter().map(|one| one.name).collect();

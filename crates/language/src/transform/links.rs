@@ -7,7 +7,7 @@ use crate::syntax::limits;
 impl Program {
     /// Adds each service's message delay to its notifications.
     pub(crate) fn delay_notifications(&mut self) {
-        for (service, known) in (0..).zip(&self.services) {
+        for (service, known) in self.services.iter_enumerated() {
             let Some(delay) = self.network.delay(service) else {
                 continue;
             };
@@ -34,7 +34,7 @@ impl Program {
     pub(crate) fn allocate_links(&mut self) -> Result<(), ServiceId> {
         let own = self.all_threads().map(Sender::of);
         let mut senders: Vec<Sender> = own.collect();
-        for (service, known) in (0..).zip(&self.services) {
+        for (service, known) in self.services.iter_enumerated() {
             let servers = (0..known.servers).map(|server| Some((service, server)));
             senders.extend(servers.flat_map(|server| {
                 self.all_threads()
@@ -44,7 +44,7 @@ impl Program {
         let mut links = Vec::new();
         let mut next = ThreadId::try_from(self.threads.len()).unwrap_or(ThreadId::MAX);
         for from in senders {
-            for (service, known) in (0..).zip(&self.services) {
+            for (service, known) in self.services.iter_enumerated() {
                 let room = capacity::of(self, from, service);
                 for server in (0..known.servers).filter(|_| room > 0) {
                     if from.server == Some((service, server)) && !self.sends_to_itself(service) {
@@ -78,7 +78,7 @@ impl Program {
     }
 
     fn sends_to_itself(&self, service: ServiceId) -> bool {
-        let operations = &self.services[usize::from(service)].operations;
+        let operations = &self.services[service].operations;
         let mut codes = operations
             .iter()
             .map(|operation| &self.codes[operation.code]);

@@ -92,7 +92,7 @@ impl Counters {
             });
             u16::try_from(to.len() - 1).expect("the number of variables is limited")
         };
-        let service = &mut program.services[usize::from(field.service)];
+        let service = &mut program.services[field.service];
         let entries = service
             .state
             .iter()

@@ -38,7 +38,7 @@ impl Model {
     fn without_lock(&self, is_late: bool) -> Option<String> {
         let (storage, work, program) = (self.storage?, self.work.as_ref()?, &self.program);
         let store = program.storage?;
-        let service = &program.services[usize::from(store)];
+        let service = &program.services[store];
         let of_store = BTreeSet::from_iter(service.codes());
         let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
         let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {

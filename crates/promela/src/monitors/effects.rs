@@ -47,8 +47,8 @@ impl Effects {
         finite.extend(last_client.map(|it| (Sort::Client, 0..i32::from(it.0) + 1)));
         finite.extend(jobs.servers.map(|it| {
             (
-                Sort::Server(it),
-                0..program.services[usize::from(it)].servers.into(),
+                Sort::Server(it.into()),
+                0..program.services[it].servers.into(),
             )
         }));
         let mut unbounded = Vec::from_iter(jobs.ids.then_some((Sort::Id, SlotType::WeakId(0))));

@@ -62,7 +62,7 @@ impl Leases {
         if !cx.asked.iter().any(CheckId::reads_ledger) {
             return leases;
         }
-        let service = &cx.program.services[usize::from(lock.service)];
+        let service = &cx.program.services[lock.service];
         for server in 0..if lock.shared { 1 } else { service.servers } {
             for (client, name) in cx.clients() {
                 let name = format!("promised {} {} to {name}", lock.name, server + 1);

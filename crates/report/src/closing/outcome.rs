@@ -189,7 +189,7 @@ pub(crate) fn trigger(row: &PropertyResult) -> String {
     let mut all = Vec::from_iter(counted.map(|it| it.to_string()));
     all.extend(faults::uncounted(program, &trace));
     if all.is_empty() {
-        let services = (0..).take(program.services.len());
+        let services = program.services.keys();
         let mut delays = services.filter_map(|it| program.network.delay(it));
         if delays.any(|it| it.endless || it.least < it.most) {
             all.push("only message delays".to_owned());

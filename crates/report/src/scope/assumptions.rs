@@ -62,7 +62,7 @@ impl Assumptions {
 
     fn of(model: &Model) -> Assumptions {
         let program = &*model.program;
-        let delays = (0..).zip(&program.services).map(|(id, service)| {
+        let delays = program.services.iter_enumerated().map(|(id, service)| {
             (
                 service.name.as_str(),
                 delay(program, program.network.delay(id)) + &instant_rules(program, id),
@@ -104,7 +104,7 @@ pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
     if check.any_clients.is_some() {
         clients += " unless a verdict says otherwise";
     }
-    let services = (0..).zip(&program.services);
+    let services = program.services.iter_enumerated();
     let delays =
         services.map(|(id, it)| (it.name.as_str(), delay(program, program.network.delay(id))));
     let mut phrases = match program.clients.is_empty() {
@@ -247,7 +247,7 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
     let calls = || threads().flat_map(calls_of);
     let sends_read = threads().flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Send(call) if call.service == service && program.send_is_read(call)));
     let mut losses = program.adversary.losses.iter();
-    let spares_one = program.services[usize::from(service)].servers > 1
+    let spares_one = program.services[service].servers > 1
         && losses.any(|it| {
             it.service == service && it.what != LossKind::Nothing && it.budget != Some(0)
         });

@@ -138,7 +138,7 @@ fn unassigned_locals(model: &Model) -> IndexSet<String> {
 fn of_writes(program: &Program) -> Vec<&'static str> {
     let is_asked = |property: Property| property.not_asked(program).is_none();
     let repeats = program.adversary.losses.iter().any(|rule| {
-        let operations = &program.services[usize::from(rule.service)].operations;
+        let operations = &program.services[rule.service].operations;
         let writes = (0..)
             .zip(operations)
             .any(|(at, it)| rule.operation.is_none_or(|of| of == at) && !it.can_write.is_empty());

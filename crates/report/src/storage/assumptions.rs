@@ -86,7 +86,7 @@ fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = S
 
 /// That of the lock's messages, if it is bounded.
 fn longest_delay(program: &Program) -> Option<String> {
-    let services = (0..).take(program.services.len());
+    let services = program.services.keys();
     let of_lock = services.filter(|id| Some(*id) != program.storage);
     let delays = of_lock.filter_map(|id| program.network.delay(id));
     let most = delays

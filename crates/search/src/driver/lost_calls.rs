@@ -96,7 +96,7 @@ fn is_candidate(program: &Program, call: &Call) -> bool {
     matches!(call.within, Some(Expr::Value(_)))
         && call.destinations().all(is_private)
         && program.network.delay(call.service).is_none()
-        && program.services[usize::from(call.service)].servers == 1
+        && program.services[call.service].servers == 1
         && fails_at_any_time(program, call)
         && forgets_timeout(program, call)
         && !call.waits_for_all()

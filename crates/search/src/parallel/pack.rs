@@ -321,8 +321,8 @@ fn bits(numbers: &[(u16, u32)]) -> u32 {
 fn place(owner: Owner) -> (u8, u8, u8, u8) {
     match owner {
         Owner::World => (0, 0, 0, 0),
-        Owner::Server(service, server) => (1, service, server, 0),
-        Owner::ServerOfClient(service, server, client) => (2, client, service, server),
+        Owner::Server(service, server) => (1, service.into(), server, 0),
+        Owner::ServerOfClient(service, server, client) => (2, client, service.into(), server),
         Owner::Client(client) => (2, client, u8::MAX, 0),
         Owner::Clients(one, other) => (2, one, u8::MAX, 1 + other.min(u8::MAX - 1)),
     }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use fencepost_language::program::ServiceId;
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
@@ -73,7 +74,7 @@ struct Random {
     urgency_reads: Vec<SlotSet>,
     checks: Checks,
     like_clients: Vec<Vec<u8>>,
-    like_servers: Vec<u8>,
+    like_servers: Vec<ServiceId>,
     derived: Vec<u16>,
     fails: bool,
 }
@@ -168,7 +169,7 @@ impl Random {
                 .like_clients
                 .push((0..u8::try_from(clients).unwrap()).collect());
         }
-        random.like_servers.push(0);
+        random.like_servers.push(ServiceId(0));
         if rng.happens(50) {
             random.urgency_reads = (0..clients)
                 .map(|client| vec![random.client(client), random.client(client) + 1])
@@ -198,7 +199,7 @@ impl Random {
         add("violated".into(), 3, Owner::World, SlotType::Plain);
         add("holders".into(), 9, Owner::World, SlotType::Plain);
         for server in 0..u8::try_from(self.servers).unwrap() {
-            let owner = Owner::Server(0, server);
+            let owner = Owner::Server(ServiceId(0), server);
             add(
                 format!("server[{server}].owner"),
                 3,
@@ -466,7 +467,7 @@ impl NextState for Random {
     fn like_clients(&self) -> &[Vec<u8>] {
         &self.like_clients
     }
-    fn like_servers(&self) -> &[u8] {
+    fn like_servers(&self) -> &[ServiceId] {
         &self.like_servers
     }
     fn derived(&self) -> &[u16] {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_compiler::with_servers_in_step;
-use fencepost_language::program::Program;
+use fencepost_language::program::{Program, ServiceId};
 use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::CheckSet;
 use fencepost_semantics::property::Property::{BeliefOverlap, GrantOverlap, LostUpdate};
@@ -35,7 +35,7 @@ fn violations(program: Arc<Program>) -> CheckSet {
 fn one_server_shows_the_harm_of_a_pause() {
     let model = redlock("as-specified", &[]);
     let in_step = with_servers_in_step(&model).unwrap();
-    assert_eq!(in_step.services[0].servers, 1);
+    assert_eq!(in_step.services[ServiceId(0)].servers, 1);
     let expected = CheckSet::from_iter([LostUpdate]);
     assert_eq!(
         [violations(Arc::new(in_step)), violations(model)],

@@ -374,16 +374,19 @@ fn faster_steps_reach_every_state_in_lockstep() {
 
 /// The names of the variables that the compiler does not store.
 fn unread_names(program: &Program) -> Vec<&str> {
-    let of_each = (0..).zip(&program.services).flat_map(|(id, service)| {
-        program
-            .unread_variables(id)
-            .into_iter()
-            .map(|base| match base {
-                Base::Server(index) => &*service.state[usize::from(index)].name,
-                Base::Shared(index) => &*service.shared[usize::from(index)].name,
-                _ => unreachable!("a service has no other variables"),
-            })
-    });
+    let of_each = program
+        .services
+        .iter_enumerated()
+        .flat_map(|(id, service)| {
+            program
+                .unread_variables(id)
+                .into_iter()
+                .map(|base| match base {
+                    Base::Server(index) => &*service.state[usize::from(index)].name,
+                    Base::Shared(index) => &*service.shared[usize::from(index)].name,
+                    _ => unreachable!("a service has no other variables"),
+                })
+        });
     of_each.collect()
 }
 

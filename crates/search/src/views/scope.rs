@@ -241,8 +241,7 @@ fn check_grants(program: &Program, sites: &[Site<'_>]) -> Result<(), Unsupported
                 .locks_of(place)
                 .map(|it| &program.locks[usize::from(it)]);
             let has_one_field = locks.all(|it| {
-                it.quorum <= 1
-                    && (it.shared || program.services[usize::from(it.service)].servers == 1)
+                it.quorum <= 1 && (it.shared || program.services[it.service].servers == 1)
             });
             require(has_one_field, "a lock on several servers")
                 .and(require(

@@ -134,7 +134,7 @@ pub(super) fn repeated_in_a_step(
                 let called = line.request().map_or(0, |call| {
                     let servers = match call.to {
                         CallTarget::One(_) | CallTarget::AnyOne => 1,
-                        _ => program.services[usize::from(call.service)].servers,
+                        _ => program.services[call.service].servers,
                     };
                     let callee = &totals[usize::from(program.callee(call).code)];
                     callee.first().map_or(0, |it| it * usize::from(servers))

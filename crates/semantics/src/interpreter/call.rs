@@ -19,7 +19,7 @@ impl Run<'_> {
 
     /// The target servers of a call, in order.
     pub(super) fn targets(&mut self, frame: &mut Frame, call: &Call) -> Fallible<Vec<ServerId>> {
-        let all = 0..self.program().services[usize::from(call.service)].servers;
+        let all = 0..self.program().services[call.service].servers;
         Ok(match &call.to {
             CallTarget::All => all.collect(),
             CallTarget::Others => {
@@ -318,7 +318,7 @@ impl Run<'_> {
 
     /// One value for each server.
     fn each(&self, call: &Call, at: usize, outcomes: &[(ServerId, Outcome)]) -> Value {
-        let service = &self.program().services[usize::from(call.service)];
+        let service = &self.program().services[call.service];
         let is_plain = self.program().callee(call).answers.is_empty();
         let nothing = if is_plain {
             Value::YesNo(false)

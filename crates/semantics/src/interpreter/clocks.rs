@@ -17,7 +17,7 @@ use crate::exact_rates;
 
 pub(super) fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
-    for (service, it) in (0..).zip(&program.services) {
+    for (service, it) in program.services.iter_enumerated() {
         owners.extend((0..it.servers).map(|server| ClockOwner::Server(service, server)));
         if it.servers > 1 {
             owners.push(ClockOwner::Shared(service));
@@ -155,8 +155,8 @@ impl Run<'_> {
     /// Advances the state and the rules of one server, or else those that the servers share.
     fn pass_at_service(&mut self, service: ServiceId, server: Option<ServerId>, elapsed: Elapsed) {
         let program = self.program();
-        let it = &program.services[usize::from(service)];
-        let state = &mut self.state.services[usize::from(service)];
+        let it = &program.services[service];
+        let state = &mut self.state.services[service];
         let mut expired = Vec::new();
         let (variables, values) = match server {
             Some(server) => (&it.state, &mut state.servers[usize::from(server)]),
@@ -208,7 +208,7 @@ impl Run<'_> {
         let links = program.network.links.iter().zip(&mut self.state.letters);
         let links = links.filter(|(link, _)| (link.service, link.server) == (service, server));
         for message in links.flat_map(|(_, messages)| messages) {
-            let operations = &program.services[usize::from(service)].operations;
+            let operations = &program.services[service].operations;
             let code = operations[usize::from(message.operation)].code;
             message.pass_at_server(&program.codes[code].locals, elapsed);
         }
@@ -261,7 +261,7 @@ impl Run<'_> {
         let links = program.network.links.iter().zip(&mut self.state.letters);
         let links = links.filter(|(link, _)| program.node_of(link.from.thread) == node);
         for (link, messages) in links {
-            let operations = &program.services[usize::from(link.service)].operations;
+            let operations = &program.services[link.service].operations;
             for message in messages {
                 message
                     .pass_at_sender(&operations[usize::from(message.operation)].answers, elapsed);

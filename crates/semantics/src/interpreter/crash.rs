@@ -71,8 +71,8 @@ impl<'a> Run<'a> {
         match machine {
             Machine::Server(service, server) => {
                 self.clear_volatile_locks(service, server);
-                let variables = &program.services[usize::from(service)].state;
-                let value = &mut self.state.services[usize::from(service)].servers;
+                let variables = &program.services[service].state;
+                let value = &mut self.state.services[service].servers;
                 lose(program, variables, &mut value[usize::from(server)]);
                 self.silence(service, server);
             }
@@ -101,8 +101,8 @@ impl<'a> Run<'a> {
     /// Emits `Cleared` for each volatile lock field that is set.
     fn clear_volatile_locks(&mut self, service: ServiceId, server: ServerId) {
         let mut forgotten = Vec::new();
-        let variables = &self.program().services[usize::from(service)].state;
-        let value = &self.state.services[usize::from(service)].servers[usize::from(server)];
+        let variables = &self.program().services[service].state;
+        let value = &self.state.services[service].servers[usize::from(server)];
         for (variable, value) in variables.iter().zip(value) {
             if !variable.survives {
                 promised(self.program(), &variable.ty, value, 0, &mut forgotten);
@@ -121,7 +121,7 @@ impl<'a> Run<'a> {
 
     /// At how many servers the field of a lock names a client.
     pub(super) fn fields_naming(&self, lock: LockId, client: ClientId) -> usize {
-        let service = usize::from(self.program().locks[usize::from(lock)].service);
+        let service = self.program().locks[usize::from(lock)].service;
         let (known, state) = (
             &self.program().services[service],
             &self.state.services[service],
@@ -196,7 +196,7 @@ impl<'a> Run<'a> {
         self.choose_initial(&program.open_after_restart(machine))?;
         match machine {
             Machine::Server(service, server) => {
-                let code = self.program().services[usize::from(service)].on_restart;
+                let code = self.program().services[service].on_restart;
                 let Some(code) = code else {
                     return Ok(());
                 };

@@ -155,7 +155,7 @@ impl State {
         if pending.left > 0 {
             return None;
         }
-        let known = &program.services[usize::from(service)];
+        let known = &program.services[service];
         let code = known.operations[usize::from(operation)].code;
         match &program.codes[code].lines[usize::from(pending.pc)] {
             Instruction::Wait { most: max, .. } => Some(max.is_some()),

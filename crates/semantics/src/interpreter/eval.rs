@@ -1,8 +1,8 @@
 //! Expression evaluation, and bounds-checked loads and stores of variables.
 
 use fencepost_language::program::{
-    Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, Type,
-    Variable,
+    Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, ServiceId,
+    Type, Variable,
 };
 use fencepost_language::resolve::{can_be_none, how_to_avoid_none, type_name};
 
@@ -480,12 +480,12 @@ impl<'a> Run<'a> {
     }
 }
 
-fn server_of(executor: Executor) -> (usize, usize) {
+fn server_of(executor: Executor) -> (ServiceId, usize) {
     match executor {
         Executor::Server {
             service, server, ..
-        } => (usize::from(service), usize::from(server)),
-        Executor::Thread(_) => (0, 0),
+        } => (service, usize::from(server)),
+        Executor::Thread(_) => (ServiceId(0), 0),
     }
 }
 

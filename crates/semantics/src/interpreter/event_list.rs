@@ -3,7 +3,9 @@
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
-use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId, ThreadId};
+use fencepost_language::program::{
+    ClientId, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+};
 
 use super::Interpreter;
 use super::cutoff::Cutoffs;
@@ -164,11 +166,11 @@ impl<'a> EventList<'a> {
     /// The instances of all services that pass a test, which also gets their position in the service.
     fn instances<I: Iterator<Item = Instance>>(
         &self,
-        of: impl Fn(&'a Program, u8) -> I,
+        of: impl Fn(&'a Program, ServiceId) -> I,
         test: impl Fn(usize, &Instance) -> bool,
     ) -> Vec<Instance> {
         let mut found = Vec::new();
-        for service in (0..).take(self.program().services.len()) {
+        for service in self.program().services.keys() {
             let all = of(self.program(), service).enumerate();
             all.filter(|it| test(it.0, &it.1))
                 .for_each(|it| found.push(it.1));
@@ -182,7 +184,7 @@ impl<'a> EventList<'a> {
     }
 
     fn is_due(&self, at: usize, instance: &Instance) -> bool {
-        let service = &self.program().services[usize::from(instance.service)];
+        let service = &self.program().services[instance.service];
         match service.acts[usize::from(instance.number)].within {
             0 => {
                 !instance.is_optional(self.program())
@@ -193,7 +195,7 @@ impl<'a> EventList<'a> {
     }
 
     fn countdown(&self, at: usize, instance: &Instance) -> Option<u16> {
-        self.state.services[usize::from(instance.service)].countdowns[at]
+        self.state.services[instance.service].countdowns[at]
     }
 
     fn clients(&mut self) {
@@ -350,7 +352,7 @@ impl<'a> EventList<'a> {
 
     fn faults(&mut self) {
         let is_allowed = |_, it: &Instance| {
-            let state = &self.state.services[usize::from(it.service)];
+            let state = &self.state.services[it.service];
             state.faults_left[usize::from(it.number)] != Some(0)
         };
         for instance in self.instances(faults, is_allowed) {

@@ -33,7 +33,7 @@ impl Instance {
 
     /// For an internal action, whether it is an `action` and not a rule.
     pub(super) fn is_optional(&self, program: &Program) -> bool {
-        let service = &program.services[usize::from(self.service)];
+        let service = &program.services[self.service];
         service.acts[usize::from(self.number)].is_optional
     }
 }
@@ -46,7 +46,7 @@ pub(super) fn actions(
     program: &Program,
     service: ServiceId,
 ) -> impl Iterator<Item = Instance> + '_ {
-    let it = &program.services[usize::from(service)];
+    let it = &program.services[service];
     (0..).zip(&it.acts).flat_map(move |(number, act)| {
         let servers = if act.of_each_server { it.servers } else { 1 };
         instances(program, service, number, servers, &act.binders)
@@ -54,7 +54,7 @@ pub(super) fn actions(
 }
 
 pub(super) fn faults(program: &Program, service: ServiceId) -> impl Iterator<Item = Instance> + '_ {
-    let it = &program.services[usize::from(service)];
+    let it = &program.services[service];
     (0..).zip(&it.faults).flat_map(move |(number, fault)| {
         let servers = if fault.of_each_server { it.servers } else { 1 };
         instances(program, service, number, servers, &fault.binders)

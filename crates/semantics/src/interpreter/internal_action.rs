@@ -34,7 +34,7 @@ impl Run<'_> {
     /// Whether the server is up; for a service-wide instance, whether any is.
     fn is_up(&self, instance: &Instance, of_each_server: bool) -> bool {
         let is_up = |server| self.state.is_up(Machine::Server(instance.service, server));
-        let servers = self.program().services[usize::from(instance.service)].servers;
+        let servers = self.program().services[instance.service].servers;
         match of_each_server {
             true => is_up(instance.server),
             false => (0..servers).any(is_up),
@@ -43,7 +43,7 @@ impl Run<'_> {
 
     /// Whether an internal action is enabled.
     pub(super) fn is_action_enabled(&mut self, instance: &Instance) -> Fallible<bool> {
-        let service = &self.program().services[usize::from(instance.service)];
+        let service = &self.program().services[instance.service];
         let act = &service.acts[usize::from(instance.number)];
         if !self.is_up(instance, act.of_each_server) {
             return Ok(false);
@@ -54,7 +54,7 @@ impl Run<'_> {
 
     /// Whether a declared fault is enabled.
     pub(super) fn can_fault(&mut self, instance: &Instance) -> Fallible<bool> {
-        let service = &self.program().services[usize::from(instance.service)];
+        let service = &self.program().services[instance.service];
         let fault = &service.faults[usize::from(instance.number)];
         if !self.is_up(instance, fault.of_each_server) {
             return Ok(false);
@@ -65,14 +65,14 @@ impl Run<'_> {
     }
 
     pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
-        let service = &self.program().services[usize::from(instance.service)];
+        let service = &self.program().services[instance.service];
         let act = &service.acts[usize::from(instance.number)];
         if self.program().timing.is_some()
             && let Some(at) =
                 actions(self.program(), instance.service).position(|it| it == *instance)
         {
             // An action that stays enabled gets a new deadline.
-            self.state.services[usize::from(instance.service)].countdowns[at] = None;
+            self.state.services[instance.service].countdowns[at] = None;
         }
         self.emit(Observation::Acted {
             service: instance.service,
@@ -86,9 +86,9 @@ impl Run<'_> {
     }
 
     pub(super) fn fault(&mut self, instance: &Instance) -> Fallible<()> {
-        let service = &self.program().services[usize::from(instance.service)];
+        let service = &self.program().services[instance.service];
         let fault = &service.faults[usize::from(instance.number)];
-        let state = &mut self.state.services[usize::from(instance.service)];
+        let state = &mut self.state.services[instance.service];
         let left = &mut state.faults_left[usize::from(instance.number)];
         *left = left.map(|left| left - 1);
         self.output.faults += 1;
@@ -107,8 +107,7 @@ impl Run<'_> {
 
     /// Starts the deadline of each newly enabled action, and clears those of disabled ones.
     pub(super) fn count_down(&mut self) -> Fallible<()> {
-        for service in 0..self.state.services.len() {
-            let id = u8::try_from(service).unwrap_or(u8::MAX);
+        for service in self.program().services.keys() {
             if self.program().services[service]
                 .acts
                 .iter()
@@ -116,7 +115,7 @@ impl Run<'_> {
             {
                 continue;
             }
-            for (at, instance) in actions(self.program(), id).enumerate() {
+            for (at, instance) in actions(self.program(), service).enumerate() {
                 let it = &self.program().services[service].acts[usize::from(instance.number)];
                 if it.within == 0 {
                     continue;

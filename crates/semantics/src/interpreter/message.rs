@@ -192,7 +192,7 @@ impl State {
             self.letters[at][usize::from(id - link.first)].way,
             DeliveryStage::Answers { .. }
         ) && matches!(line, Some(Instruction::Call(call)) if call.within.is_none() && is_of(link, link.from.thread, call))
-            && program.services[usize::from(link.service)].servers == 1
+            && program.services[link.service].servers == 1
             && program.adversary.crashes.is_empty()
             && program.adversary.partitions().is_none()
     }
@@ -408,7 +408,7 @@ impl Run<'_> {
     }
 
     fn frame_of(&self, link: Link, operation: u8, id: ThreadId, locals: Vec<Value>) -> Frame {
-        let service = &self.program().services[usize::from(link.service)];
+        let service = &self.program().services[link.service];
         Frame {
             code: service.operations[usize::from(operation)].code,
             locals,

@@ -74,7 +74,7 @@ impl State {
             }
         }
         for (link, messages) in program.network.links.iter().zip(&mut self.letters) {
-            let operations = &program.services[usize::from(link.service)].operations;
+            let operations = &program.services[link.service].operations;
             for message in messages {
                 let operation = &operations[usize::from(message.operation)];
                 match &mut message.way {

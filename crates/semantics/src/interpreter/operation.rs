@@ -41,7 +41,7 @@ impl Run<'_> {
         thread: Option<ThreadId>,
         args: &[Value],
     ) -> Fallible<Outcome> {
-        let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
+        let it = &self.program().services[service].operations[usize::from(operation)];
         let locals = self.initial_locals(it.code, args)?;
         let executor = Executor::Server {
             service,
@@ -269,7 +269,7 @@ impl Run<'_> {
         read: &[DataId],
         refuses_write: bool,
     ) {
-        let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
+        let it = &self.program().services[service].operations[usize::from(operation)];
         let is_here = |data: &DataId| {
             let of = self.program().data[usize::from(*data)].server;
             of.is_none_or(|of| of == server)

@@ -27,7 +27,7 @@ impl State {
         server: ServerId,
     ) -> bool {
         let of = |server| Machine::Server(service, server);
-        let servers = program.services[usize::from(service)].servers;
+        let servers = program.services[service].servers;
         let reaching = (0..servers).filter(|other| self.reaches(program, of(*other), of(server)));
         self.is_up(of(server)) && 2 * reaching.count() > usize::from(servers)
     }

@@ -1,7 +1,7 @@
 //! Records the [journal](super::journal) of an event.
 
-use fencepost_language::program::Base;
 use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Base, ServiceId};
 
 use super::journal::{Entry, Location, Scope};
 use super::run::{Executor, Frame, ModelError, Run};
@@ -37,7 +37,7 @@ impl Run<'_> {
             Executor::Server {
                 service, server, ..
             } => (service, server),
-            Executor::Thread(_) => (0, 0),
+            Executor::Thread(_) => (ServiceId(0), 0),
         };
         let (scope, variable) = match base {
             Base::Server(it) => (Scope::State(VariableOwner::Server(service, server)), it),

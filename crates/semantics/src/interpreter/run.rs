@@ -8,7 +8,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{
-    ClassId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ThreadId,
+    ClassId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ServiceId, ThreadId,
 };
 use fencepost_language::syntax::ast::Span;
 use fencepost_language::transform::notifications::NotificationQueue;
@@ -150,7 +150,7 @@ pub(super) enum Executor {
     Thread(ThreadId),
     /// A server, on behalf of a thread.
     Server {
-        service: u8,
+        service: ServiceId,
         server: u8,
         /// The caller; `None` for internal actions, faults and restarts.
         thread: Option<ThreadId>,

@@ -6,7 +6,7 @@
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     Bound, ClientId, Code, CodeId, DataId, Instruction, Literal, Machine, PauseTarget, Pc, Program,
-    ServerId, ServiceId, Ticks, Type, Variable,
+    ServerId, ServiceId, TiVec, Ticks, Type, Variable,
 };
 
 use super::clock_state::ClocksState;
@@ -16,7 +16,7 @@ use super::timed::stamp::Stamp;
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct State {
     /// The services, in the order of the program.
-    pub services: Vec<ServiceState>,
+    pub services: TiVec<ServiceId, ServiceState>,
     /// The clients, in the order of the program.
     pub clients: Vec<ClientState>,
     /// The variables of each node.
@@ -278,7 +278,7 @@ impl Value {
 
 impl State {
     pub(super) fn initial(program: &Program) -> State {
-        let services = (0..).zip(&program.services);
+        let services = program.services.iter_enumerated();
         State {
             services: services
                 .map(|(id, it)| ServiceState::initial(program, id, it))
@@ -335,9 +335,9 @@ impl State {
     #[must_use]
     pub fn of(&self, owner: VariableOwner) -> &[Value] {
         match owner {
-            VariableOwner::Service(service) => &self.services[usize::from(service)].shared,
+            VariableOwner::Service(service) => &self.services[service].shared,
             VariableOwner::Server(service, server) => {
-                &self.services[usize::from(service)].servers[usize::from(server)]
+                &self.services[service].servers[usize::from(server)]
             }
             VariableOwner::Node(node) => &self.nodes[usize::from(node)],
             VariableOwner::Client(client) => &self.clients[usize::from(client)].state,
@@ -346,9 +346,9 @@ impl State {
 
     pub(super) fn of_mut(&mut self, owner: VariableOwner) -> &mut [Value] {
         match owner {
-            VariableOwner::Service(service) => &mut self.services[usize::from(service)].shared,
+            VariableOwner::Service(service) => &mut self.services[service].shared,
             VariableOwner::Server(service, server) => {
-                &mut self.services[usize::from(service)].servers[usize::from(server)]
+                &mut self.services[service].servers[usize::from(server)]
             }
             VariableOwner::Node(node) => &mut self.nodes[usize::from(node)],
             VariableOwner::Client(client) => &mut self.clients[usize::from(client)].state,

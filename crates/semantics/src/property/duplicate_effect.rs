@@ -95,11 +95,11 @@ impl JobSlots {
             jobs.servers
                 .into_iter()
                 .flat_map(|service| {
-                    let servers = program.services[usize::from(service)].servers;
+                    let servers = program.services[service].servers;
                     (0..servers).map(move |server| (service, server))
                 })
                 .map(|(service, server): (_, ServerId)| {
-                    let name = &program.services[usize::from(service)].name;
+                    let name = &program.services[service].name;
                     bit(
                         format!(" for {name}[{}]", server + 1),
                         Owner::Server(service, server),

@@ -3,8 +3,8 @@
 use fencepost_language::program::*;
 use fencepost_language::program::{CodeId, LockId, ServiceId};
 
-pub(crate) const LOCK: ServiceId = 0;
-pub(crate) const STORE: ServiceId = 1;
+pub(crate) const LOCK: ServiceId = ServiceId(0);
+pub(crate) const STORE: ServiceId = ServiceId(1);
 pub(crate) const ACQUIRE: u8 = 0;
 pub(crate) const RELEASE: u8 = 1;
 pub(crate) const READ: u8 = 0;
@@ -222,7 +222,7 @@ impl Small {
         };
         Program {
             sharing: Sharing::default(),
-            services: vec![lock, store],
+            services: vec![lock, store].into(),
             clients: each(&self.clients, |at, name| Client {
                 name: name.to_owned(),
                 kind: 0,

@@ -213,7 +213,7 @@ impl LateCalls {
 pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&'a Link> {
     let clearing = uses.clearing(lock);
     let service = program.locks[usize::from(lock)].service;
-    let known = &program.services[usize::from(service)];
+    let known = &program.services[service];
     let waits = clearing.iter().any(|operation| {
         let code = known.operations[usize::from(*operation)].code;
         let mut lines = program.codes[code].lines.iter();

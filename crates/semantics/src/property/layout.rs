@@ -112,7 +112,7 @@ pub(crate) fn of_lock(program: &Program, lock: LockId) -> String {
 /// The display name of a lock's server: `lock[2]`, or the service for a single or shared field.
 pub(crate) fn server_name(program: &Program, lock: LockId, server: ServerId) -> String {
     let lock = &program.locks[usize::from(lock)];
-    let service = &program.services[usize::from(lock.service)];
+    let service = &program.services[lock.service];
     if lock.shared || service.servers == 1 {
         return service.name.clone();
     }

@@ -519,7 +519,7 @@ impl LockLedger {
         let servers = if lock.shared {
             1
         } else {
-            program.services[usize::from(lock.service)].servers
+            program.services[lock.service].servers
         };
         let clients = 0..count(program.clients.len());
         let clients: Vec<_> = clients

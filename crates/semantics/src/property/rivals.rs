@@ -101,7 +101,7 @@ impl Rivals {
                 let servers = if has_one_claim {
                     1
                 } else {
-                    program.services[usize::from(known.service)].servers
+                    program.services[known.service].servers
                 };
                 let claims = (0..servers).filter(|_| has_claims).map(|server| {
                     let name = format!(

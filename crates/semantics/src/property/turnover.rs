@@ -27,7 +27,7 @@ impl Turnover {
             return Turnover { released };
         }
         for (id, lock) in (0..).zip(&program.locks) {
-            let servers = program.services[usize::from(lock.service)].servers;
+            let servers = program.services[lock.service].servers;
             let is_delayed = program.network.delay(lock.service).is_some();
             if lock.shared || !is_delayed || !(2..servers).contains(&lock.quorum) {
                 continue;

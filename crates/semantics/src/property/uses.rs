@@ -136,7 +136,7 @@ impl<'a> Uses<'a> {
         let clears = |line: &Instruction| {
             Uses::cleared(line).is_some_and(|place| self.program.locks_of(&place).contains(&lock))
         };
-        let operations = &self.program.services[usize::from(service)].operations;
+        let operations = &self.program.services[service].operations;
         let clearing = (0..).zip(operations).filter(|(_, operation)| {
             let mut lines = self.code(operation.code).lines.iter();
             lines.any(clears)
@@ -147,7 +147,7 @@ impl<'a> Uses<'a> {
     /// The operations of a service that can clear a lock, directly or through a `send`.
     pub fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
         let of = self.program.locks[usize::from(lock)].service;
-        let known = &self.program.services[usize::from(of)].operations;
+        let known = &self.program.services[of].operations;
         let clearing = self.clearing(lock).into_iter();
         let clearing: BTreeSet<CodeId> = clearing
             .map(|operation| known[usize::from(operation)].code)
@@ -156,7 +156,7 @@ impl<'a> Uses<'a> {
             let codes = self.program.with_callees([code].into_set());
             !codes.is_disjoint(&clearing)
         };
-        let operations = &self.program.services[usize::from(service)].operations;
+        let operations = &self.program.services[service].operations;
         let clearing = (0..).zip(operations).filter(|(_, it)| clears(it.code));
         clearing.map(|(operation, _)| operation).collect()
     }
@@ -169,9 +169,7 @@ impl<'a> Uses<'a> {
             .get(usize::from(place.first))
             .map(|data| data.service);
         let servers = match service {
-            Some(service) if place.of_each_server => {
-                self.program.services[usize::from(service)].servers
-            }
+            Some(service) if place.of_each_server => self.program.services[service].servers,
             _ => 1,
         };
         place.first
@@ -194,7 +192,7 @@ impl<'a> Uses<'a> {
     /// Whether a message on a link can write this value or, unless `writes`, read it.
     pub fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
         let known = &self.program.data[usize::from(data)];
-        let service = &self.program.services[usize::from(link.service)];
+        let service = &self.program.services[link.service];
         let codes = service.operations.iter().map(|operation| operation.code);
         let codes = self.program.with_callees(codes.into_set());
         let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);

@@ -26,7 +26,7 @@ pub(super) fn of(execution: &Execution<'_>, line: LineId) -> Vec<String> {
     let services = &execution.trace.program().services;
     let join = |(text, servers): (String, Vec<Option<(ServiceId, ServerId)>>)| {
         let servers = servers.into_iter().flatten();
-        let servers = servers.filter(|it| services[usize::from(it.0)].servers > 1);
+        let servers = servers.filter(|it| services[it.0].servers > 1);
         let mut servers: Vec<_> = servers.map(|it| it.1).collect();
         servers.sort_unstable();
         servers.dedup();
@@ -204,7 +204,7 @@ impl Execution<'_> {
         let (program, step) = (trace.program(), &trace.steps[position]);
         let first = &program.data[usize::from(place.first)];
         let servers = match place.of_each_server {
-            true => program.services[usize::from(first.service)].servers,
+            true => program.services[first.service].servers,
             false => 1,
         };
         let count = usize::from(place.count) * usize::from(servers);

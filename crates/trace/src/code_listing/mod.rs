@@ -195,7 +195,7 @@ fn who(trace: &Trace, position: usize) -> String {
     if let Some(rule) = Rule::of(program, event) {
         return phrase::plain(&match rule.server {
             Some(server) => program.machine_name(Machine::Server(rule.service, server)),
-            None => program.services[usize::from(rule.service)].name.clone(),
+            None => program.services[rule.service].name.clone(),
         });
     }
     phrase::plain(&match *event {

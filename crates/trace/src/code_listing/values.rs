@@ -56,11 +56,7 @@ impl Execution<'_> {
     /// Whether a location is in the variable that a routine calls `base`.
     fn is_in(&self, location: &Location, code: CodeId, base: Base) -> bool {
         let program = self.trace.program();
-        let runs = |service: ServiceId| {
-            program.services[usize::from(service)]
-                .codes()
-                .any(|it| it == code)
-        };
+        let runs = |service: ServiceId| program.services[service].codes().any(|it| it == code);
         let variable = match (location.scope, base) {
             (Scope::State(VariableOwner::Server(service, _)), Base::Server(it))
             | (Scope::State(VariableOwner::Service(service)), Base::Shared(it))

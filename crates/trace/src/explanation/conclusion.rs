@@ -164,9 +164,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             "{} {} calls `{}` again and again, and that write always fails.",
             context.loop_start(),
             context.name(*client),
-            plain(
-                &program.services[usize::from(*service)].operations[usize::from(*operation)].name
-            )
+            plain(&program.services[*service].operations[usize::from(*operation)].name)
         ),
         Witness::LeakedLock(it) => format!(
             "{} {} keeps {} without being a healthy holder.{}",

@@ -130,7 +130,7 @@ fn effects(context: &Context<'_>, position: usize) -> String {
     if context.has_storage() {
         return String::new();
     }
-    let services = (0..).take(context.program.services.len());
+    let services = context.program.services.keys();
     let changes = services.flat_map(|it| changes::of_service(context.trace, position, it));
     let changes = changes.filter(|it| !matches!(it.ty, Type::Grant(_)));
     let changes: Vec<_> = changes

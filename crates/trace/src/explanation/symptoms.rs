@@ -145,7 +145,7 @@ pub(super) fn of(
 /// Whether time can end a grant: the trace has one with an expiry, or the service has a rule that waits for a timer.
 fn has_leases(context: &Context<'_>, of: LockId) -> bool {
     let program = context.program;
-    let service = &program.services[usize::from(program.locks[usize::from(of)].service)];
+    let service = &program.services[program.locks[usize::from(of)].service];
     let mut seen = context.trace.steps.iter().flat_map(|step| &step.seen);
     seen.any(
         |seen| matches!(*seen, Observation::Granted { lock, lease: Some(_), .. } if lock == of),
@@ -248,7 +248,7 @@ fn lacks_expiry(context: &Context<'_>, stuck: &Contention) -> bool {
         return false;
     };
     // A rule can end a grant that has no expiry of its own, as with a session.
-    let has_rules = !program.services[usize::from(lock.service)].acts.is_empty();
+    let has_rules = !program.services[lock.service].acts.is_empty();
     !has_rules
         && stuck.holders.iter().any(|holder| {
             let seen = context.trace.steps.iter().flat_map(|step| &step.seen);

@@ -160,8 +160,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
         Some(store) => {
             let call = context.trace.instruction(place)?.request();
             let call = call.filter(|call| call.service != store)?;
-            let operation = &program.services[usize::from(call.service)].operations
-                [usize::from(call.operation)];
+            let operation = &program.services[call.service].operations[usize::from(call.operation)];
             let client = context.name(program.client_of(thread));
             format!(
                 "{client}'s `{}` waits for an answer {period}",

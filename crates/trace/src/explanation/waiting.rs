@@ -120,7 +120,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
         (acquired + 1..from).rfind(|it| context.executed(*it).first().is_some_and(releases))
     else {
         // A rule can end a grant that has no expiry of its own.
-        if !program.services[usize::from(program.locks[usize::from(lock)].service)]
+        if !program.services[program.locks[usize::from(lock)].service]
             .acts
             .is_empty()
         {
@@ -172,9 +172,7 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
         !matches!(place.base, Base::Local(_))
             && test.condition.places().any(|it| it.base == place.base)
     };
-    let mut rules = program.services[usize::from(request.call.service)]
-        .acts
-        .iter();
+    let mut rules = program.services[request.call.service].acts.iter();
     rules.find_map(|rule| {
         let code = &program.codes[rule.code];
         let mut run = context.trace.steps[from..].iter().flat_map(|it| &it.lines);

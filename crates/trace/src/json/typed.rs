@@ -49,7 +49,7 @@ pub(super) fn call(program: &Program, tracked: &Tracked) -> Json {
         "stage": stage,
         "client": program.clients[usize::from(thread.client)].name,
         "thread": thread.name,
-        "service": program.services[usize::from(call.service)].name,
+        "service": program.services[call.service].name,
         "server": u16::from(call.server) + 1,
         "operation": callee.name,
         "arguments": arguments.collect::<Json>(),
@@ -65,7 +65,7 @@ pub(super) fn rule(program: &Program, rule: &Rule<'_>) -> Json {
         .map(|(name, value)| named(program, name, value));
     json!({
         "kind": rule.kind.keyword(),
-        "service": program.services[usize::from(rule.service)].name,
+        "service": program.services[rule.service].name,
         "server": rule.server.map(|it| u16::from(it) + 1),
         "name": rule.name,
         "bindings": bindings.collect::<Json>(),

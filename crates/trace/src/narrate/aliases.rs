@@ -14,7 +14,7 @@ pub(super) fn with_former_numbers(program: &Program, mut wordings: Vec<String>) 
         let mut text = text.clone();
         for data in &program.data {
             if let Some(server) = data.server {
-                let service = &program.services[usize::from(data.service)].name;
+                let service = &program.services[data.service].name;
                 let [old, new] = [server, server + 1].map(|it| format!("{service}[{it}]"));
                 text = text.replace(&data.name, &data.name.replacen(&new, &old, 1));
             }

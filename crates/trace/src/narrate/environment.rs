@@ -167,8 +167,7 @@ impl Narrator<'_> {
         for (service, servers) in grouped(servers.into_iter()) {
             let name = phrase::service(self.program, service);
             let some = phrase::some(self.program, " ", service, &servers);
-            let is_role =
-                some.is_empty() && name != self.program.services[usize::from(service)].name;
+            let is_role = some.is_empty() && name != self.program.services[service].name;
             let article = if is_role { "the " } else { "" };
             names.push(format!("{article}{name}{some}"));
         }
@@ -209,7 +208,7 @@ impl Narrator<'_> {
                     VariableOwner::Node(node) => at(Machine::Node(node)),
                     VariableOwner::Service(service) => {
                         out.cell(service, text);
-                        program.services[usize::from(service)].name.clone()
+                        program.services[service].name.clone()
                     }
                     VariableOwner::Client(client) => {
                         out.row.act(client, &text, TextStyle::Plain);

@@ -95,7 +95,7 @@ impl Narration {
 
     fn styled_cell(&mut self, service: ServiceId, text: String, style: TextStyle) {
         if !text.is_empty() {
-            self.row.services[usize::from(service)].push(text, style);
+            self.row.services[service].push(text, style);
         }
     }
 

@@ -122,7 +122,7 @@ impl Guard<'_> {
             std::mem::swap(&mut one, &mut other);
         }
         if self.is_clause && one.is_argument && !other.name.is_empty() {
-            let service = &self.trace.program().services[usize::from(self.call.service)];
+            let service = &self.trace.program().services[self.call.service];
             let subject = match is_recorded && !other.is_argument {
                 true => format!("the {} has seen", plain(&service.name)),
                 false => format!("`{}` is", other.name),

@@ -178,8 +178,10 @@ impl Narrator<'_> {
             Event::Deliver { .. } | Event::Proceed { .. } => out.row.service,
             _ => None,
         };
-        for service in (0..)
-            .take(self.program.services.len())
+        for service in self
+            .program
+            .services
+            .keys()
             .filter(|it| Some(*it) != delivered)
         {
             out.cell(service, self.assignments(out, service).join(", "));

@@ -82,7 +82,7 @@ pub(crate) fn is_plain(program: &Program, location: &Location) -> bool {
 
 fn read_by_rules(program: &Program) -> Vec<Location> {
     let mut all = Vec::new();
-    for (id, service) in (0..).zip(&program.services) {
+    for (id, service) in program.services.iter_enumerated() {
         for server in 0..service.servers {
             let (own, shared) = (
                 VariableOwner::Server(id, server),

@@ -63,7 +63,7 @@ impl Actor {
     }
 
     pub(super) fn servers(program: &Program, service: ServiceId) -> Vec<Actor> {
-        let servers = 0..program.services[usize::from(service)].servers;
+        let servers = 0..program.services[service].servers;
         servers.map(|it| Actor::Server(service, it)).collect()
     }
 }

@@ -154,7 +154,7 @@ impl Lanes {
                 client_lanes(rows, figures, &timers, it),
             )
         });
-        let services = (0..).take(program.services.len()).map(|it| {
+        let services = program.services.keys().map(|it| {
             let lanes = server_lanes(rows, figures, &timers, &Actor::servers(program, it));
             (phrase::service(program, it), lanes)
         });

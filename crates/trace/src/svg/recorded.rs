@@ -2,6 +2,7 @@
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::counted;
+use fencepost_language::program::ServiceId;
 
 use super::Diagram;
 use super::elements::{Actor, Condition, Fate, Symbol};
@@ -125,7 +126,11 @@ impl<'a> Scene<'a> {
         let clients = distinct(steps.iter().flat_map(|it| &it.client));
         // An actor only selects the colour here.
         let owners = clients.iter().zip((0..=u8::MAX).cycle().map(Actor::Client));
-        let owners = owners.chain(servers.iter().map(|it| (it, Actor::Server(0, 0))));
+        let owners = owners.chain(
+            servers
+                .iter()
+                .map(|it| (it, Actor::Server(ServiceId(0), 0))),
+        );
         let times = steps.iter().map(|it| text_width(&it.time));
         let lanes = Lanes::named(
             owners.map(|(name, actor)| (name.to_string(), actor)),

@@ -227,7 +227,7 @@ impl<'a> Rows<'a> {
                 None => Text::about(&phrase::name(program, *client), text),
             });
         }
-        for (service, Cell(cell)) in (0..).zip(&row.services) {
+        for (service, Cell(cell)) in row.services.iter_enumerated() {
             let is_action = |style: TextStyle| !style.is_mark() && style != TextStyle::Idle;
             let parts = cell.iter().filter(|it| is_action(it.1)).map(|it| &it.0);
             let parts = parts.chain(additions.tokens.get(&(index, service)));

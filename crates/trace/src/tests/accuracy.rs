@@ -30,7 +30,7 @@ fn fault_word<'a>(program: &'a Program, step: &Step) -> &'a str {
         Event::Jump { .. } => "jumps",
         Event::Fault {
             instance: ref it, ..
-        } => &program.services[usize::from(it.service)].faults[usize::from(it.number)].name,
+        } => &program.services[it.service].faults[usize::from(it.number)].name,
         _ if step
             .seen
             .iter()

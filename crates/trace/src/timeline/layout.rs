@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, ServiceId};
 
 use super::cell::{Cell, TextStyle, non_breaking, padded, width};
 use super::row::Row;
@@ -27,7 +27,7 @@ pub(super) struct Layout {
     /// The skewed clocks, shown beside the tick.
     clocks: Vec<usize>,
     /// The services in whose column anything stands.
-    services: Vec<usize>,
+    services: Vec<ServiceId>,
     /// The source line of each step that has one, by position. Without any, there is no such column.
     source_lines: BTreeMap<usize, usize>,
     has_words: bool,
@@ -44,7 +44,7 @@ impl Layout {
         source_lines: BTreeMap<usize, usize>,
     ) -> Layout {
         let clients = trace.active_clients();
-        let is_used = |service: &usize| {
+        let is_used = |service: &ServiceId| {
             lines
                 .iter()
                 .any(|it| matches!(it, Line::Row(row) if !row.services[*service].0.is_empty()))
@@ -57,9 +57,7 @@ impl Layout {
             has_words: clients.len() <= MAX_TEXT_LANES,
             clients,
             clocks: clocks::skewed(trace),
-            services: (0..trace.program().services.len())
-                .filter(is_used)
-                .collect(),
+            services: trace.program().services.keys().filter(is_used).collect(),
         }
     }
 
@@ -166,8 +164,7 @@ impl Layout {
             titles.push(title("what happens"));
         }
         for service in &self.services {
-            let service = u8::try_from(*service).unwrap_or(u8::MAX);
-            titles.push(title(&phrase::service(trace.program(), service)));
+            titles.push(title(&phrase::service(trace.program(), *service)));
         }
         titles
     }
@@ -312,7 +309,7 @@ fn list_entry(trace: &Trace, row: &Row) -> [Cell; 2] {
         .iter()
         .map(|(client, text, style)| (phrase::name(program, *client), text.clone(), *style));
     let (mut parts, mut marks) = (clients.collect::<Vec<_>>(), Vec::new());
-    for (service, Cell(texts)) in (0..).zip(&row.services) {
+    for (service, Cell(texts)) in row.services.iter_enumerated() {
         let is_mark = |it: &(String, TextStyle)| it.1.is_mark();
         let (own_marks, texts): (Vec<_>, Vec<_>) = texts.iter().cloned().partition(is_mark);
         marks.extend(own_marks);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Machine, Program, ServiceId, ThreadId};
+use fencepost_language::program::{ClientId, Machine, Program, ServiceId, ThreadId, TiVec};
 
 use super::cell::{Cell, TextStyle};
 use crate::narrate::network::Delivery;
@@ -39,7 +39,7 @@ pub(crate) struct Row {
     pub down: Vec<ClientId>,
     pub delivery: Option<Delivery>,
     /// One cell per service.
-    pub services: Vec<Cell>,
+    pub services: TiVec<ServiceId, Cell>,
 }
 
 /// The "renewal: " of "renewal: extends".
@@ -61,7 +61,7 @@ impl Row {
             down: clients()
                 .filter(|it| !now.node.state.is_up(node(*it)))
                 .collect(),
-            services: vec![Cell::default(); program.services.len()],
+            services: vec![Cell::default(); program.services.len()].into(),
             ..Row::default()
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use fencepost_language::program::{LockId, Program};
+use fencepost_language::program::{LockId, Program, ServiceId};
 
 use super::cell::{Cell, TextStyle};
 use super::row::Row;
@@ -84,7 +84,10 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
 pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
     let (program, now) = (trace.program(), trace.before(row.position));
     let style = row.folded.map_or(TextStyle::Plain, |_| TextStyle::Idle);
-    let first = program.locks.first().map_or(0, |lock| lock.service);
+    let first = program
+        .locks
+        .first()
+        .map_or(ServiceId(0), |lock| lock.service);
     let end = row.tick + row.folded.unwrap_or(0);
     let is_constant = |lock: &LockId| {
         let mut during = trace.steps[row.position..]
@@ -93,7 +96,7 @@ pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
         let holders = queries::holders(program, now, *lock);
         during.all(|it| queries::holders(program, &it.after, *lock) == holders)
     };
-    for (service, cell) in (0..).zip(&mut row.services) {
+    for (service, cell) in row.services.iter_mut_enumerated() {
         let length = row
             .folded
             .filter(|_| service == first)
@@ -131,7 +134,7 @@ pub(super) fn merge(program: &Program, last: Option<&mut Line>, row: &Row) -> bo
     };
     old.servers.extend(&new.servers);
     old.servers.sort_unstable();
-    let service = usize::from(new.service);
+    let service = new.service;
     let Cell(paragraphs) = &mut last.services[service];
     paragraphs[0].0 = old.text(program);
     paragraphs.extend_from_slice(&row.services[service].0[1..]);

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use fencepost_document::collections::{IntoTree, OrderBy};
-use fencepost_language::program::Instruction;
+use fencepost_language::program::{Instruction, ServiceId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
 
@@ -115,8 +115,7 @@ impl<'a> Selection<'a> {
         }
         let mut row = Narration::of(trace, position).row;
         if let Some(run) = self.losses.starting_at(position) {
-            row.services[usize::from(run.call.service)] =
-                Cell::new(run.text(trace), TextStyle::Refused);
+            row.services[run.call.service] = Cell::new(run.text(trace), TextStyle::Refused);
             row.delivery = None;
         }
         let own = self.slice.iter().map(|it| (trace, it));
@@ -220,7 +219,7 @@ pub(super) fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
         false => TextStyle::Violation,
     };
     (row.is_marked, row.is_poll) = (true, false);
-    if let Some(cell) = row.services.get_mut(usize::from(row.service.unwrap_or(0))) {
+    if let Some(cell) = row.services.get_mut(row.service.unwrap_or(ServiceId(0))) {
         cell.push(format!("<--{NBSP}{text}"), style);
     }
     if !info.has_examples() {

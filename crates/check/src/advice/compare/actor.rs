@@ -1,6 +1,6 @@
 //! [`Actor`]: who or what takes a step, by names that two configurations of a model share.
 
-use fencepost_language::program::{Program, ThreadId};
+use fencepost_language::program::{Program, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{DeliveryStage, Event, Instance, State, TimeEvent};
 
@@ -38,7 +38,7 @@ pub(super) fn thread_name(program: &Program, thread: ThreadId) -> String {
 }
 
 fn name(program: &Program, state: &State, event: &Event) -> String {
-    let service = |id: u8| &program.services[usize::from(id)];
+    let service = |id: ServiceId| &program.services[id];
     let place =
         |it: &Instance| format!("{} {} {:?}", service(it.service).name, it.server, it.bound);
     let notice = |id: u8| &program.notices[usize::from(id)].name;
@@ -100,7 +100,7 @@ fn message(program: &Program, state: &State, letter: ThreadId) -> Option<String>
         "{stage} {} {:?} {} {}",
         thread_name(program, link.from.thread),
         link.from.server.map(|it| it.1),
-        program.services[usize::from(link.service)].name,
+        program.services[link.service].name,
         link.server
     ))
 }

@@ -236,7 +236,7 @@ fn of_observation(
         Seen::Faulted {
             service, fault: id, ..
         } => {
-            let faults = &program.services[usize::from(service)].faults;
+            let faults = &program.services[service].faults;
             fault("fault", &faults[usize::from(id)].name)
         }
         Seen::ClockSet {

@@ -75,7 +75,7 @@ pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
             copies.map(|it| Machine::Node(it.node)).collect(),
         ));
     }
-    for (id, service) in (0..).zip(&program.services) {
+    for (id, service) in program.services.iter_enumerated() {
         let servers = (0..service.servers).map(|it| Machine::Server(id, it));
         all.extend(crashes(&service.name, servers.collect()));
         if !program.clients.is_empty() {
@@ -133,7 +133,7 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
 
 /// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
 fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
-    let service = &program.services[usize::from(id)];
+    let service = &program.services[id];
     let mut lines = service.codes().flat_map(|it| &program.codes[it].lines);
     let (size, value) = if lines.any(|it| matches!(it, Instruction::Notify { .. })) {
         let (words, most) = time(program, 2 * lease(program));
@@ -272,8 +272,9 @@ impl Kind {
             Kind::Message(service, _) | Kind::Delay(service) => *service == id,
             Kind::Partition | Kind::Drift | Kind::Offset | Kind::Jump => true,
         };
-        let affected = (0..)
-            .zip(&program.services)
+        let affected = program
+            .services
+            .iter_enumerated()
             .filter(|(id, _)| is_affected(*id));
         affected.map(|(_, it)| it.servers.into()).max().unwrap_or(1)
     }

@@ -442,7 +442,7 @@ fn caveats(
     };
     if let Kind::Crash(of) | Kind::Restart(of) = kind
         && let [Machine::Server(service, _), ..] = of[..]
-        && let service = &model.program.services[usize::from(service)]
+        && let service = &model.program.services[service]
         && service.on_restart.is_none()
         && service.state.iter().all(|it| it.survives)
     {

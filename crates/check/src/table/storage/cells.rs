@@ -417,7 +417,7 @@ fn fixed_late_delay(plan: &CheckPlan) -> Option<String> {
 /// The settings that fix each of the lock's ranges of delays at its minimum, which only removes executions.
 fn shortest_delays(plan: &CheckPlan) -> Vec<String> {
     let program = &plan.model.program;
-    let services = (0..).zip(&program.services);
+    let services = program.services.iter_enumerated();
     let of_lock = services.filter(|(id, _)| Some(*id) != program.storage);
     let settings = of_lock.filter_map(|(id, service)| {
         let delay = program.network.delay(id)?;

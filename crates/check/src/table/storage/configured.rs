@@ -1,7 +1,7 @@
 //! The row for the configured faults, which keeps the table from contradicting the check.
 
-use fencepost_language::program::Program;
 use fencepost_language::program::faults::FaultKind::*;
+use fencepost_language::program::{Program, ServiceId};
 use fencepost_loader::{FENCING, STORE, SingleFault};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
@@ -68,7 +68,7 @@ pub(crate) fn with_rule(
 
 /// The rows whose kind of fault the program allows.
 fn own_rows(program: &Program) -> Vec<SingleFault> {
-    let is_store = |id| program.services[usize::from(id)].name == STORE;
+    let is_store = |id: ServiceId| program.services[id].name == STORE;
     let is_endless = |id| program.network.delay(id).is_some_and(|delay| delay.endless);
     let row = |kind, service| match (kind, service) {
         (Pause, _) => Some(SingleFault::Pause),

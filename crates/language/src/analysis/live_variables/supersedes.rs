@@ -95,7 +95,7 @@ pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss:
 /// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `fresh` by a new grant.
 fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
     let (known, operation) = (&program.locks[usize::from(lock)], program.callee(call));
-    let servers = program.services[usize::from(call.service)].servers;
+    let servers = program.services[call.service].servers;
     // Answers of several servers make a quorum only if they are given at one instant.
     let is_atomic = servers == 1 || !operation.waits && !known.shared;
     is_atomic

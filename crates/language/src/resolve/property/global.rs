@@ -228,7 +228,7 @@ impl<'a> Lower<'a, '_> {
             Subject::Service(service, Some(server)) => {
                 program.machine_name(Machine::Server(service, server))
             }
-            Subject::Service(service, None) => program.services[usize::from(service)].name.clone(),
+            Subject::Service(service, None) => program.services[service].name.clone(),
         };
         let (mut found, others): (Vec<_>, Vec<_>) = self
             .variables(subject)
@@ -265,36 +265,40 @@ impl<'a> Lower<'a, '_> {
     fn variables(&mut self, subject: Subject) -> Vec<(String, Variable, Probe)> {
         let program = self.global().program;
         let mut all = Vec::new();
-        let mut add = |owner, variable: fn(usize, usize) -> Variable, of: u8| {
+        let mut add = |owner, variable: fn(usize, usize) -> Variable, of: usize| {
             for (index, it) in (0..).zip(program.variables_of(owner)) {
                 all.push((
                     it.name.clone(),
-                    variable(of.into(), usize::from(index)),
+                    variable(of, usize::from(index)),
                     Probe::Variable(owner, index),
                 ));
             }
         };
         match subject {
-            Subject::Node(node) => add(VariableOwner::Node(node), Variable::Node, node),
+            Subject::Node(node) => add(VariableOwner::Node(node), Variable::Node, node.into()),
             Subject::Service(service, server) => {
                 add(
                     VariableOwner::Server(service, server.unwrap_or(0)),
                     Variable::State,
-                    service,
+                    service.into(),
                 );
-                add(VariableOwner::Service(service), Variable::Shared, service);
+                add(
+                    VariableOwner::Service(service),
+                    Variable::Shared,
+                    service.into(),
+                );
             }
             Subject::Client(client) => {
                 let declared = &program.clients[usize::from(client)];
                 add(
                     VariableOwner::Client(client),
                     Variable::Client,
-                    declared.kind,
+                    declared.kind.into(),
                 );
                 add(
                     VariableOwner::Node(declared.node),
                     Variable::Node,
-                    declared.node,
+                    declared.node.into(),
                 );
                 for thread in declared.threads.clone() {
                     let code = program.threads[usize::from(thread)].code.into();

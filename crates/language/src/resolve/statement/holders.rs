@@ -4,7 +4,7 @@ use fencepost_document::help::Help;
 use fencepost_document::wording::{listed, quoted};
 
 use super::lock_indices::NamedLock;
-use crate::program::{Instruction, Lock, LockId, Snapshot, Type};
+use crate::program::{Instruction, Lock, LockId, ServiceId, Snapshot, Type};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
@@ -28,7 +28,7 @@ impl Lower<'_, '_> {
     fn declare_implicit_lock(&mut self) {
         self.env.locks.push(Lock {
             name: "lock".to_owned(),
-            service: 0,
+            service: ServiceId(0),
             shared: true,
             quorum: 1,
             longest: Some(0),

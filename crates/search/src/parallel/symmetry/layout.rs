@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use fencepost_document::collections::OrderBy;
+use fencepost_language::program::ServiceId;
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 use foldhash::fast::FixedState;
 
@@ -96,7 +97,7 @@ impl Layout {
         system: &dyn NextState,
         packing: &Packing,
         classes: &[Vec<u8>],
-        services: &[u8],
+        services: &[ServiceId],
     ) -> Option<Layout> {
         let slots = system.slots();
         let mut orbits: BTreeMap<_, BTreeMap<Owner, Vec<u16>>> = BTreeMap::new();
@@ -120,7 +121,7 @@ impl Layout {
         let service_at = |service| services.iter().position(|it| *it == service);
         let is_plain = |slot: u16| match slots[usize::from(slot)].meaning {
             SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => true,
-            SlotType::Server(service, _) => service_at(service).is_none(),
+            SlotType::Server(service, _) => service_at(ServiceId(service)).is_none(),
             SlotType::Client(_) | SlotType::Clients | SlotType::Id(_) | SlotType::WeakId(_) => {
                 false
             }
@@ -159,7 +160,12 @@ impl Layout {
     }
 
     /// Cells must be added in the order of their owners, so that rows and columns correspond.
-    fn add_cell(&mut self, cell: Cell, spans: &[Span], service_at: impl Fn(u8) -> Option<usize>) {
+    fn add_cell(
+        &mut self,
+        cell: Cell,
+        spans: &[Span],
+        service_at: impl Fn(ServiceId) -> Option<usize>,
+    ) {
         if let Owner::Server(service, server) | Owner::ServerOfClient(service, server, _) =
             cell.owner
             && let Some(at) = service_at(service)
@@ -185,13 +191,13 @@ impl Layout {
         field: Field,
         meaning: SlotType,
         salt: u64,
-        service_at: impl Fn(u8) -> Option<usize>,
+        service_at: impl Fn(ServiceId) -> Option<usize>,
     ) {
         let (list, offset) = match meaning {
             SlotType::Client(offset) => (&mut self.clients_in, offset),
             SlotType::Clients => (&mut self.sets_in, 0),
             SlotType::Id(offset) | SlotType::WeakId(offset) => (&mut self.ids_in, offset),
-            SlotType::Server(service, offset) => match service_at(service) {
+            SlotType::Server(service, offset) => match service_at(ServiceId(service)) {
                 Some(at) => (&mut self.services[at].references, offset),
                 None => return,
             },
@@ -206,7 +212,7 @@ impl Layout {
 }
 
 /// Equal for owners that a permutation can exchange.
-fn orbit(owner: Owner, classes: &[Vec<u8>], services: &[u8]) -> (Owner, bool) {
+fn orbit(owner: Owner, classes: &[Vec<u8>], services: &[ServiceId]) -> (Owner, bool) {
     let first = |client: u8| {
         let class = classes.iter().find(|class| class.contains(&client));
         class.map_or(client, |class| class[0])

@@ -17,6 +17,7 @@ mod swap;
 #[cfg(test)]
 mod tests;
 
+use fencepost_language::program::ServiceId;
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 
 use self::keys::Keys;
@@ -250,10 +251,9 @@ fn sort(class: &[usize], keys: &mut [Keys], all: &[u8], mut swap: impl FnMut([us
 
 /// Whether sorting a service's columns gives all states of an orbit the same representative, which rebuilding
 /// counterexamples relies on. It does not if a column refers to its servers, because that changes as they move.
-fn is_sortable(system: &dyn NextState, service: u8) -> bool {
+fn is_sortable(system: &dyn NextState, service: ServiceId) -> bool {
     !system.slots().iter().any(|slot| {
-        matches!(slot.meaning, SlotType::Server(it, _) if it == service)
-            && matches!(slot.owner, Owner::Server(it, _) | Owner::ServerOfClient(it, ..) if system.like_servers().contains(&it))
+        matches!(slot.meaning, SlotType::Server(it, _) if ServiceId(it) == service) && matches!(slot.owner, Owner::Server(it, _) | Owner::ServerOfClient(it, ..) if system.like_servers().contains(&it))
     })
 }
 

@@ -5,6 +5,7 @@ use std::mem::take;
 use std::sync::Arc;
 
 use fencepost_language::program::timing::Nanos;
+use fencepost_language::program::{ServiceId, TiVec};
 use fencepost_semantics::interpreter::timed::{Site, Timer};
 use fencepost_semantics::interpreter::{
     ClientState, Message, ProductState, ServiceState, State, ThreadState,
@@ -34,7 +35,7 @@ pub(super) struct States {
 struct Lists {
     timers: Vec<Timer>,
     threads: Vec<ThreadState>,
-    services: Vec<ServiceState>,
+    services: TiVec<ServiceId, ServiceState>,
     clients: Vec<ClientState>,
     links: Vec<Vec<Message>>,
 }
@@ -44,7 +45,7 @@ impl Lists {
         Lists {
             timers: take(&mut state.timers),
             threads: take(&mut state.threads),
-            services: take(&mut state.services),
+            services: take(&mut state.services.raw).into(),
             clients: take(&mut state.clients),
             links: take(&mut state.letters),
         }
@@ -137,7 +138,7 @@ impl States {
         key.push(narrow(timers));
         key.push(number(&mut self.memories, &memory, similar.get(2)));
         self.threads.insert(&lists.threads, &mut key, similar);
-        self.services.insert(&lists.services, &mut key, similar);
+        self.services.insert(&lists.services.raw, &mut key, similar);
         self.clients.insert(&lists.clients, &mut key, similar);
         self.links.insert(&lists.links, &mut key, similar);
         lists.restore(&mut node.state);
@@ -152,7 +153,7 @@ impl States {
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
         node.state.threads = self.threads.get(&mut key);
-        node.state.services = self.services.get(&mut key);
+        node.state.services = self.services.get(&mut key).into();
         node.state.clients = self.clients.get(&mut key);
         node.state.letters = self.links.get(&mut key);
         node
@@ -184,7 +185,7 @@ impl States {
         node.memory.clone_from(&self.memories[key[2] as usize]);
         let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
         self.threads.update(&mut state.threads, &mut numbers);
-        self.services.update(&mut state.services, &mut numbers);
+        self.services.update(&mut state.services.raw, &mut numbers);
         self.clients.update(&mut state.clients, &mut numbers);
         self.links.update(&mut state.letters, &mut numbers);
         node

@@ -88,7 +88,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
 
     fn services(&mut self, state: &mut State) {
         let program = self.program;
-        for (id, service) in (0..).zip(&mut state.services) {
+        for (id, service) in state.services.iter_mut_enumerated() {
             for (server, values) in (0..).zip(&mut service.servers) {
                 self.values(ClockOwner::Server(id, server), values);
             }
@@ -97,8 +97,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
                 continue;
             }
             for (left, act) in service.countdowns.iter_mut().zip(actions(program, id)) {
-                let owner = match program.services[usize::from(id)].acts[usize::from(act.number)]
-                    .of_each_server
+                let owner = match program.services[id].acts[usize::from(act.number)].of_each_server
                 {
                     true => ClockOwner::Server(id, act.server),
                     false => program.clock_of_shared(id),

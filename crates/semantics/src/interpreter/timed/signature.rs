@@ -4,7 +4,7 @@
 //! signatures; that only leaves several representatives.
 
 use fencepost_language::program::PauseTarget;
-use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
+use fencepost_language::program::{Domain, Machine, Program, ServiceId, Type, Variable};
 use smallvec::SmallVec;
 
 use crate::interpreter::{DeliveryStage, Message, ProductState, State, Value};
@@ -96,7 +96,7 @@ impl SignatureBuilder<'_> {
         self.enter(place, &Domain::Client, client)
     }
 
-    fn server(&self, place: Place, service: u8, server: u8) -> Place {
+    fn server(&self, place: Place, service: ServiceId, server: u8) -> Place {
         self.enter(place.then(service), &Domain::Server(service), server)
     }
 
@@ -186,7 +186,7 @@ impl SignatureBuilder<'_> {
     }
 
     fn services(&mut self, state: &State) {
-        for ((id, service), state) in (0_u8..).zip(&self.program.services).zip(&state.services) {
+        for ((id, service), state) in self.program.services.iter_enumerated().zip(&state.services) {
             self.variables(Place::root(1).then(id), &service.shared, &state.shared);
             for (server, values) in (0..).zip(&state.servers) {
                 self.variables(
@@ -275,8 +275,8 @@ impl SignatureBuilder<'_> {
         }
     }
 
-    fn message(&mut self, place: Place, service: u8, message: &Message) {
-        let operations = &self.program.services[usize::from(service)].operations;
+    fn message(&mut self, place: Place, service: ServiceId, message: &Message) {
+        let operations = &self.program.services[service].operations;
         let operation = &operations[usize::from(message.operation)];
         let locals = &self.program.codes[operation.code].locals;
         let (stage, is_request) = match message.way {

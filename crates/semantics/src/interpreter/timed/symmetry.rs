@@ -50,7 +50,7 @@ impl Symmetry {
         }
         let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
         let servers = alike.services.iter().map(|it| {
-            let servers = program.services[usize::from(*it)].servers;
+            let servers = program.services[*it].servers;
             (Domain::Server(*it), (0..servers).collect())
         });
         let (mut classes, mut transpositions) = (Vec::new(), Vec::new());

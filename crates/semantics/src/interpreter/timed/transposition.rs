@@ -126,7 +126,7 @@ impl Pair {
             .map(|it| (it.number, it.server, it.bound))
             .collect();
         swaps(&all, |(number, server, bound)| {
-            let act = &program.services[usize::from(service)].acts[usize::from(*number)];
+            let act = &program.services[service].acts[usize::from(*number)];
             let server = match act.of_each_server {
                 true => self.server(service, *server),
                 false => *server,
@@ -194,8 +194,9 @@ impl Transposition {
             clocks: swaps(&Vec::from_iter((0..clocks.all.len()).map(Some)), |it| {
                 clocks.of(pair.clock(program, clocks.all[(*it)?].of))
             })?,
-            actions: (0..)
-                .take(program.services.len())
+            actions: program
+                .services
+                .keys()
                 .map(|it| pair.actions(program, it))
                 .collect::<Option<_>>()?,
             slots: swaps(&places(slots), |it| (pair.owner(it.0), it.1))?,
@@ -249,9 +250,7 @@ impl Transposition {
     fn move_parts(&self, state: &mut State) {
         let [one, other] = self.pair.members.map(usize::from);
         match self.pair.domain {
-            Domain::Server(service) => state.services[usize::from(service)]
-                .servers
-                .swap(one, other),
+            Domain::Server(service) => state.services[service].servers.swap(one, other),
             _ => state.clients.swap(one, other),
         }
         exchange(&mut state.nodes, &self.nodes);

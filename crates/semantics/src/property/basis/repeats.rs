@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_document::collections::IntoTree;
-use fencepost_language::program::{DataId, Machine, Program, ThreadId};
+use fencepost_language::program::{DataId, Machine, Program, ServiceId, ThreadId};
 
 use super::rows::{get, put_number};
 use super::store::{Store, Term};
@@ -25,7 +25,7 @@ pub(super) struct Repeats {
     /// The thread and the messages that can write.
     parties: Vec<ThreadId>,
     /// The services and operations that can write.
-    operations: Vec<(u8, u8)>,
+    operations: Vec<(ServiceId, u8)>,
     /// The number of the write that the thread would repeat, or 0.
     number: SlotIndex,
     /// Whether two parties have the same write. The lower id comes first.

@@ -183,7 +183,7 @@ fn checks_writes(asked: CheckSet) -> bool {
 }
 
 fn operations(program: &Program, is_kind: impl Fn(CodeId) -> bool) -> BTreeSet<(ServiceId, u8)> {
-    let services = (0..).zip(&program.services);
+    let services = program.services.iter_enumerated();
     let all = services.flat_map(|(id, it)| {
         (0..)
             .zip(&it.operations)

@@ -1,6 +1,6 @@
 //! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
-use fencepost_language::program::{Base, Expr, Instruction, Link, Type};
+use fencepost_language::program::{Base, Expr, Instruction, Link, ServiceId, Type};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
 
@@ -71,7 +71,7 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
     let mut below = |limit: usize| u8::try_from(rng.below(limit)).unwrap();
     let (lock, server) = (
         below(program.locks.len()),
-        below(program.services[0].servers.into()),
+        below(program.services[ServiceId(0)].servers.into()),
     );
     let (thread, data) = (
         below(program.threads_and_letters()),
@@ -330,7 +330,7 @@ fn unmonitored_observations_have_an_empty_footprint() {
         Started(0),
         Paused(fencepost_language::program::PauseTarget::Node(0)),
         Acted {
-            service: 0,
+            service: ServiceId(0),
             server: 0,
             act: 0,
         },
@@ -406,7 +406,11 @@ fn slots_have_a_range_an_owner_and_a_type() {
     };
     assert_eq!(
         slot("promise lock.owner0 lock[3] to A: left"),
-        Some((10, Owner::ServerOfClient(0, 2, 0), SlotType::Plain))
+        Some((
+            10,
+            Owner::ServerOfClient(ServiceId(0), 2, 0),
+            SlotType::Plain
+        ))
     );
     assert_eq!(
         slot("highest token lock.owner0"),

@@ -1,7 +1,7 @@
 //! Tests of what an in-flight message inherits from its sender: the grant and the
 //! lease that a release targets.
 
-use fencepost_language::program::CodeId;
+use fencepost_language::program::{CodeId, ServiceId, ThreadId};
 
 use super::*;
 use crate::interpreter::Observation::*;
@@ -130,7 +130,7 @@ fn leases_of_different_servers_are_released_separately() {
 
     let message = program
         .network
-        .link(fencepost_language::program::Sender::of(B), 0, 1)
+        .link(fencepost_language::program::Sender::of(B), ServiceId(0), 1)
         .map(|at| program.network.links[at].first);
     let lease = || granted_by(1, B, Some(1));
     let release = Cleared {
@@ -219,7 +219,7 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
     assert_eq!(tracked(|_| ()), 0);
     assert_eq!(tracked(give_up), 2);
     assert_eq!(
-        tracked(|it| it.network.links[1].from.server = Some((0, 0))),
+        tracked(|it| it.network.links[1].from.server = Some((ServiceId(0), 0))),
         0,
         "a second route to another service"
     );
@@ -229,7 +229,7 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
     );
     assert_eq!(
         tracked(|it| it.adversary.losses.push(LossRule {
-            service: 0,
+            service: ServiceId(0),
             operation: None,
             what: LossKind::Nothing,
             budget: Some(1)
@@ -249,14 +249,14 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
         "two threads of one client"
     );
     assert_eq!(
-        tracked(|it| it.network.links[0].from.server = Some((1, 0))),
+        tracked(|it| it.network.links[0].from.server = Some((ServiceId(1), 0))),
         1,
         "sent by a server"
     );
     assert_eq!(
         tracked(|it| it.codes[CodeId(4)]
             .lines
-            .push(fixtures::call(0, RELEASE, None))),
+            .push(fixtures::call(ServiceId(0), RELEASE, None))),
         2,
         "forwarded by the store"
     );

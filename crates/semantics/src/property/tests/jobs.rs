@@ -1,6 +1,6 @@
 //! Tests that `duplicate-effect` tracks every value of a job expression, or reports that it cannot.
 
-use fencepost_language::program::{Base, Expr, Literal, Type};
+use fencepost_language::program::{Base, Expr, Literal, ServiceId, Type};
 
 use super::*;
 use crate::interpreter::ObservedValue as Job;
@@ -90,9 +90,9 @@ fn values_of_different_types_are_distinct_jobs() {
             Job::Choice(0),
         ),
         (
-            Type::Server(0),
-            Type::Server(0),
-            Type::Server(1),
+            Type::Server(ServiceId(0)),
+            Type::Server(ServiceId(0)),
+            Type::Server(ServiceId(1)),
             Job::Server(0),
         ),
         (

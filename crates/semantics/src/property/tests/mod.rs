@@ -10,7 +10,9 @@ mod reads;
 mod scenarios;
 mod uses;
 
-use fencepost_language::program::{ClientId, Delay, Instruction, Program, ThreadId, Ticks};
+use fencepost_language::program::{
+    ClientId, Delay, Instruction, Program, ServiceId, ThreadId, Ticks,
+};
 use fencepost_language::resolve::declaration::{
     ClientDecl, CopyDecl, ModelDecl, ServiceDecl, SourceCode,
 };
@@ -174,7 +176,7 @@ fn sent(thread: ThreadId, message: ThreadId, operation: u8) -> Observation {
     Observation::Sent {
         letter: message,
         thread,
-        service: 0,
+        service: ServiceId(0),
         operation,
         server: 0,
         args: Values::new(),

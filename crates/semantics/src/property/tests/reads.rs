@@ -5,6 +5,7 @@ use crate::interpreter::Observation::*;
 use crate::interpreter::Provenance;
 use crate::interpreter::observation::Window;
 use crate::interpreter::signal::{Agent, Invocation, Signal};
+use fencepost_language::program::{ServiceId, ThreadId};
 
 /// The threads of the client A are 0 and 1, and B has thread 2.
 const OTHER: ThreadId = 2;
@@ -22,7 +23,7 @@ impl Harness {
     fn call(&mut self, thread: ThreadId, during: &[Observation], is_answered: bool) -> bool {
         let call = Invocation {
             thread,
-            service: 0,
+            service: ServiceId(0),
             operation: 0,
         };
         self.monitors

@@ -1,6 +1,6 @@
 //! Tests each safety monitor on short histories: a violation, and the nearest non-violation.
 
-use fencepost_language::program::{Base, Expr, Instruction, Type};
+use fencepost_language::program::{Base, ClientId, Expr, Instruction, ServiceId, Type};
 
 use super::*;
 use crate::interpreter::observation::Observation::*;
@@ -448,7 +448,7 @@ fn a_repeated_job_is_a_duplicate_effect() {
         ObservedValue::Client(B),
     );
     twice(
-        Type::Server(0),
+        Type::Server(ServiceId(0)),
         ObservedValue::Server(0),
         ObservedValue::None,
     );

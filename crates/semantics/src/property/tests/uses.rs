@@ -1,6 +1,6 @@
 //! Tests of the analysis that decides which slots the monitors allocate, and their ranges.
 
-use fencepost_language::program::{Base, Domain, Expr, Literal, PathStep, Place, Type};
+use fencepost_language::program::{Base, Domain, Expr, Literal, PathStep, Place, ServiceId, Type};
 
 use super::*;
 use crate::property::fixtures::{
@@ -98,7 +98,7 @@ fn unused_locks_and_values_need_no_slots() {
         ..Small::default()
     }
     .program();
-    program.services[1].servers = 2;
+    program.services[ServiceId(1)].servers = 2;
     let uses = Uses::of(&program);
     assert!(!uses.can_write(A, 1));
     assert!(uses.clearing(1).is_empty());

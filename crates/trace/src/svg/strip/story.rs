@@ -140,7 +140,7 @@ impl<'a> Story<'a> {
         for client in trace.client_ids() {
             story.add_client(client);
         }
-        for (service, it) in (0..).zip(&program.services) {
+        for (service, it) in program.services.iter_enumerated() {
             for server in 0..it.servers {
                 story.add_absence(
                     Actor::Server(service, server),

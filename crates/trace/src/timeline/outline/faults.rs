@@ -31,7 +31,7 @@ impl Outline<'_> {
             for (client, text, style) in row.actions {
                 self.add(start, Column::Client(client), text).style = style;
             }
-            for (service, cell) in (0..).zip(row.services) {
+            for (service, cell) in row.services.into_iter_enumerated() {
                 for (text, style) in cell.0 {
                     self.add(start, Column::Service(service), text).style = style;
                 }

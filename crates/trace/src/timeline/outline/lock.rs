@@ -334,8 +334,7 @@ impl Outline<'_> {
     /// nobody gets it.
     fn lock_delay(&self, position: usize, lock: LockId) -> Option<u64> {
         let step = &self.trace.steps[position];
-        let service =
-            &self.program.services[usize::from(self.program.locks[usize::from(lock)].service)];
+        let service = &self.program.services[self.program.locks[usize::from(lock)].service];
         let codes = service
             .operations
             .iter()
@@ -365,7 +364,7 @@ impl Outline<'_> {
 
     /// Whether an instruction of a service grants a lease, or starts a timer at whose end a rule revokes one.
     fn extends(&self, service: ServiceId, line: &Instruction) -> bool {
-        let rules = self.program.services[usize::from(service)].acts.iter();
+        let rules = self.program.services[service].acts.iter();
         let mut revoking = rules.filter(|rule| {
             self.lines(rule.code)
                 .iter()

@@ -118,7 +118,7 @@ fn add_mark(trace: &Trace, row: &mut Row, property: CheckId, store: ServiceId) {
     };
     row.service = Some(service);
     mark(trace, row, property);
-    let paragraphs = &mut row.services[usize::from(service)].0;
+    let paragraphs = &mut row.services[service].0;
     if let [.., (text, _), (mark, style)] = &paragraphs[..] {
         let joined = (format!("{text} {mark}"), *style);
         paragraphs.splice(paragraphs.len() - 2.., [joined]);
@@ -214,7 +214,7 @@ impl Outline<'_> {
             match note.column {
                 Column::Client(client) => row.act(client, &note.text, note.style),
                 Column::Service(service) => {
-                    row.services[usize::from(service)].push(&note.text, note.style);
+                    row.services[service].push(&note.text, note.style);
                 }
             }
         }

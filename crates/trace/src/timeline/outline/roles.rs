@@ -14,7 +14,7 @@ impl Outline<'_> {
     pub(super) fn add_changes_of_role(&mut self) {
         let (trace, program) = (self.trace, self.program);
         for position in 0..trace.steps.len() {
-            for service in (0..).take(program.services.len()) {
+            for service in program.services.keys() {
                 for change in changes::of_service(trace, position, service) {
                     if change.owner == VariableOwner::Service(service)
                         && matches!(change.ty, Type::Server(_))

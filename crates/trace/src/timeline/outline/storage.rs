@@ -166,7 +166,7 @@ impl Outline<'_> {
 
     /// Whether the storage's rule uses the lock's token.
     pub(super) fn uses_tokens(&self) -> bool {
-        let operations = &self.program.services[usize::from(self.store)].operations;
+        let operations = &self.program.services[self.store].operations;
         operations.iter().any(|operation| {
             let code = &self.program.codes[operation.code];
             let mut operands = code.lines.iter().flat_map(Instruction::operands);
