@@ -136,7 +136,7 @@ impl Export {
         if self.repeat_notices {
             program = program.with_repeated_handlers().unwrap_or(program);
         }
-        for class in (0..=u8::MAX).take(program.classes.len()) {
+        for class in program.classes.keys() {
             program.add_counter_keys(class);
         }
         if self.bound_counters {

@@ -5,7 +5,7 @@
 use fencepost_analyses::study::experiment::{A, B, Experiment};
 use fencepost_analyses::study::grid::{self, Outcome};
 use fencepost_analyses::study::{GuideSection, SearchOptions};
-use fencepost_language::program::{ClientId, PauseTarget, ServiceId};
+use fencepost_language::program::{ClientId, LockId, PauseTarget, ServiceId};
 use fencepost_loader::Fencing;
 use fencepost_report::{Invocation, ReportOptions};
 use fencepost_schedule::Execution;
@@ -70,7 +70,7 @@ fn interval(lease: &LeaseInterval) -> String {
 
 /// Who holds the lock at this tick, by name.
 fn holder(execution: &Execution, tick: u64) -> String {
-    let holders = execution.trace.holders_at(0, tick);
+    let holders = execution.trace.holders_at(LockId(0), tick);
     let names: Vec<_> = holders
         .iter()
         .map(|client| execution.model.client_name(*client))

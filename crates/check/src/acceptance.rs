@@ -97,7 +97,7 @@ fn blind_writes(
         if !matches!(access.line(program), Instruction::Write(_, Basis::Blind))
             || values
                 .iter()
-                .all(|data| program.data[usize::from(*data)].guard.is_none())
+                .all(|data| program.data[*data].guard.is_none())
         {
             continue;
         }
@@ -135,7 +135,10 @@ fn blind_writes(
 /// `stale-overwrite` ignores the values that no lock guards.
 fn guarding_only(plan: &CheckPlan, values: &[DataId]) -> CheckPlan {
     let mut plan = plan.clone();
-    for (data, field) in (0..).zip(&mut Arc::make_mut(&mut plan.model.program).data) {
+    for (data, field) in Arc::make_mut(&mut plan.model.program)
+        .data
+        .iter_mut_enumerated()
+    {
         field.guard = field.guard.filter(|_| values.contains(&data));
     }
     plan

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use fencepost_language::program::{Program, ServiceId, ThreadId};
+use fencepost_language::program::{ClassId, Program, ServiceId, ThreadId};
 use fencepost_semantics::fairness::IDLE_HANDLERS_BIT;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
@@ -449,7 +449,7 @@ impl NextState for Compiled {
         }
     }
 
-    fn key_stride(&self, class: u8) -> u16 {
+    fn key_stride(&self, class: ClassId) -> u16 {
         self.system
             .key_strides
             .get(&class)

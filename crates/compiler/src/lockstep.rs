@@ -33,9 +33,9 @@ pub fn lockstep(
     let result = compare(&compiled, program, asked, max_states);
     if compiled.has_lagged() {
         let classes = compiled.bounded(program).classes;
-        let mut classes = (0..=u8::MAX).zip(classes.iter().zip(&program.classes));
-        let finer = classes.find(|(_, (after, before))| after != before);
-        let finer = finer.and_then(|(class, _)| program.with_finer_counters(class));
+        let mut classes = classes.iter_enumerated().zip(&program.classes);
+        let finer = classes.find(|((_, after), before)| after != before);
+        let finer = finer.and_then(|((class, _), _)| program.with_finer_counters(class));
         let finer = Arc::new(finer.ok_or("no class has lagged")?);
         return lockstep(&finer, asked, options, max_states);
     }

@@ -85,7 +85,7 @@ pub(crate) fn clients(
 /// Whether snapshots or the monitors' rows of others have a flag for a client's request, which permutations do not move.
 fn has_named_requests(program: &Program, client: &Client) -> bool {
     let requests = &program.annotations.requests;
-    let mut values = (0..).take(program.data.len());
+    let mut values = program.data.keys();
     client
         .threads
         .clone()
@@ -144,8 +144,9 @@ fn distinguishes_clients(program: &Program) -> bool {
 /// Whether a write to replicated data can be in progress between steps. The monitors then have entries for pairs of
 /// clients, which permutations do not move.
 fn has_pending_replicated_writes(program: &Program) -> bool {
-    let mut values = (0..)
-        .take(program.data.len())
+    let mut values = program
+        .data
+        .keys()
         .filter(|it| program.replicas(*it).len() > 1);
     values.any(|data| {
         let mut threads = (0..).take(program.threads.len());

@@ -1,5 +1,6 @@
 //! The types of scalars, all of which are stored as integers.
 
+use fencepost_language::program::{ClassId, DataId, ServiceId};
 use fencepost_semantics::interpreter::observation::ObservedValue;
 
 /// The type of a scalar.
@@ -14,19 +15,19 @@ pub enum Sort {
     /// A client.
     Client,
     /// A server of this service.
-    Server(u8),
+    Server(ServiceId),
     /// A unique id.
     Id,
     /// A counter of this class.
-    Counter(u8),
+    Counter(ClassId),
     /// The remaining ticks of a timer.
     Timer,
     /// A clock reading, relative to true time.
     Instant,
     /// A snapshot of this protected value: 1 if it is current.
-    Copy(u8),
+    Copy(DataId),
     /// A version of this protected value: 1 if it is current.
-    Version(u8),
+    Version(DataId),
 }
 
 impl Sort {

@@ -36,7 +36,7 @@ impl Model {
         );
         Some(error.help([format!(
             "name the lock, as in `indefinitely {}`; separate several with commas",
-            self.program.locks[usize::from(lock)].name
+            self.program.locks[lock].name
         )]))
     }
 

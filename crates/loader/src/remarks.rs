@@ -74,7 +74,7 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
         let thread = declaration
             .as_ref()
             .map_or_else(|| name(code), |it| quoted(&it.name));
-        let lock = &program.locks[usize::from(lock)].name;
+        let lock = &program.locks[lock].name;
         let no_work = || "this `under` begins no work".to_owned();
         let (title, label, help) = match why {
             Unclear::Background => (

@@ -1,7 +1,7 @@
 //! Durations with units: what they resolve to, and the errors for their misuse.
 
 use fencepost_document::duration;
-use fencepost_language::program::{Expr, Instruction, Literal, Program, ServiceId};
+use fencepost_language::program::{Expr, Instruction, Literal, LockId, Program, ServiceId};
 use fencepost_loader::{Model, ModelFile, Override};
 
 const LONG: &str = r#"
@@ -177,7 +177,10 @@ fn the_short_form_takes_durations() {
     .unwrap();
     assert_eq!(waits(&model.program), ["2 s"]);
     assert_eq!(
-        shown(&model.program, model.program.locks[0].longest.unwrap()),
+        shown(
+            &model.program,
+            model.program.locks[LockId(0)].longest.unwrap()
+        ),
         "30 s"
     );
     assert!(model.line().contains("1 pause of up to 8 s"));
@@ -199,7 +202,10 @@ fn copies_and_components_take_durations() {
         + "copies = [{ name = 'B', nap = 'ttl / 4' }]\n[service.other]\nuse = 'library/lock'\nttl = '2 * ttl'";
     let program = load(&text, &[]).unwrap().program;
     assert_eq!(waits(&program), ["7.5 s"]);
-    assert_eq!(shown(&program, program.locks[1].longest.unwrap()), "60 s");
+    assert_eq!(
+        shown(&program, program.locks[LockId(1)].longest.unwrap()),
+        "60 s"
+    );
 }
 
 #[test]

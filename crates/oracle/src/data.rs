@@ -40,7 +40,7 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
             Observation::WriteRefused(thread, data) if !accepted => (thread, data),
             _ => return None,
         };
-        let lock = history.program.data[usize::from(data)].guard?;
+        let lock = history.program.data[data].guard?;
         let client = history.program.client_of(thread);
         Some(Write {
             at,

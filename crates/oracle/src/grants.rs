@@ -36,8 +36,10 @@ impl<'a> Grants<'a> {
             if let What::Seen(seen) = record.what {
                 grants.follow(&agents, &mut fields, at, seen);
             }
-            (0..)
-                .take(history.program.locks.len())
+            history
+                .program
+                .locks
+                .keys()
                 .for_each(|lock| agents.follow(&grants.leases, lock, at));
         }
         Grants { agents, ..grants }

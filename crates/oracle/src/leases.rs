@@ -29,7 +29,7 @@ pub(super) struct Leases<'a> {
 
 impl<'a> Leases<'a> {
     pub(super) fn new(history: &'a History<'a>) -> Leases<'a> {
-        let locks = (0..).take(history.program.locks.len());
+        let locks = history.program.locks.keys();
         Leases {
             history,
             is_replicated: locks.map(|it| is_replicated(history.program, it)).collect(),
@@ -73,10 +73,7 @@ impl<'a> Leases<'a> {
     }
 
     pub(super) fn quorum(&self, lock: LockId) -> usize {
-        self.history.program.locks[usize::from(lock)]
-            .quorum
-            .max(1)
-            .into()
+        self.history.program.locks[lock].quorum.max(1).into()
     }
 
     /// The leases of a client that run just before a position.
@@ -147,10 +144,7 @@ impl<'a> Leases<'a> {
     /// Whether a quorum of servers could promise the lock to a client just before a position, without an overlap.
     pub(super) fn is_free(&self, lock: LockId, client: ClientId, at: Position) -> bool {
         let (history, program) = (self.history, self.history.program);
-        let (new, known) = (
-            history.claim(client, lock, at),
-            &program.locks[usize::from(lock)],
-        );
+        let (new, known) = (history.claim(client, lock, at), &program.locks[lock]);
         let servers = if known.shared {
             1
         } else {
@@ -204,7 +198,7 @@ impl<'a> Leases<'a> {
 
 /// Whether servers copy one another's promises. A release at one of them then ends all.
 fn is_replicated(program: &Program, lock: LockId) -> bool {
-    let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
+    let field = |lock: LockId| program.locks[lock].name.split('[').next();
     program.reachable_lines().any(|line| {
             matches!(line, Instruction::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
         })

@@ -127,7 +127,7 @@ impl<'a> Cycle<'a> {
     /// quorum.
     fn releases_quorum(&self, client: ClientId, lock: LockId) -> bool {
         let (program, leases) = (self.history.program, &self.grants.leases);
-        let service = program.locks[usize::from(lock)].service;
+        let service = program.locks[lock].service;
         let is_kept = |server: &u8| {
             !leases.all.iter().any(|lease| {
                 let ends_it = |at| at >= self.begin && self.history.tick(at) < lease.expires;
@@ -432,6 +432,6 @@ impl<'a> Cycle<'a> {
     }
 
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
-        (0..).take(self.history.program.locks.len())
+        self.history.program.locks.keys()
     }
 }

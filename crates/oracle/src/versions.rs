@@ -24,7 +24,7 @@ pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
 /// The steps that acknowledge a write which lacks the previous acknowledged one.
 pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = (usize, Witness)> {
     let program = history.program;
-    let values = (0..).take(program.data.len());
+    let values = program.data.keys();
     let replicated =
         values.filter(|it| matches!(program.replicas(*it)[..], [first, _, ..] if first == *it));
     replicated.flat_map(move |data| {
@@ -47,7 +47,7 @@ pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
 pub(super) fn outdated_uses<'a>(
     history: &'a History<'a>,
 ) -> impl Iterator<Item = (&'a Observation, OutdatedUse)> {
-    let values = (0..).take(history.program.data.len());
+    let values = history.program.data.keys();
     values.flat_map(move |data| {
         let replicas = history.program.replicas(data);
         let records = if replicas[0] == data {
@@ -282,7 +282,7 @@ impl<'a> Versions<'a> {
             } => {
                 let (program, data) = (self.history.program, self.replicas[0]);
                 let serving = self.serving.get_mut(&program.sender(thread))?;
-                if service == program.data[usize::from(data)].service
+                if service == program.data[data].service
                     && program
                         .operations_with(data)
                         .contains_key(&(service, operation))
@@ -389,7 +389,7 @@ impl<'a> Versions<'a> {
             Signal::ReplyArrives(call, server) => {
                 let runner = self.runner(call.thread);
                 self.answered = self.requests.get(&Holder::Call(runner)).map(|it| it.call);
-                let service = self.history.program.data[usize::from(self.replicas[0])].service;
+                let service = self.history.program.data[self.replicas[0]].service;
                 if self.replicas.len() > 1 && call.service == service {
                     let answer = self.bases.get(&Holder::Answer(runner, server.into()));
                     self.answers.extend(answer.cloned());

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::{BinOp, Expr, System, Var};
+use fencepost_language::program::ClassId;
 use fencepost_semantics::next_state::SlotType;
 
 use crate::normalise::{Class, classify};
@@ -40,7 +41,7 @@ pub(crate) enum Temp {
     Scratch(usize),
     Old(String),
     /// The highest counter of a class and key that the monitors hold in the source state.
-    Highest(u8, u16),
+    Highest(ClassId, u16),
     /// The result of a query, by a unique number.
     Query(usize),
     /// The call site to which the subroutine at a depth returns.

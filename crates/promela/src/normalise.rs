@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::System;
+use fencepost_language::program::ClassId;
 use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
 
 use crate::syntax::{Block, for_range, set, set_if, ternary, unknown, when};
@@ -31,7 +32,7 @@ impl Member<'_> {
 /// Variables that are renumbered together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Class {
-    Counter(u8),
+    Counter(ClassId),
     Ids,
 }
 

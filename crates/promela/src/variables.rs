@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::MAX_RAISES;
+use fencepost_language::program::ClassId;
 use fencepost_semantics::next_state::{Slot, SlotType};
 
 use crate::identifiers::Identifiers;
@@ -21,7 +22,7 @@ pub(crate) struct Variables {
     pub(crate) all: Vec<Variable>,
     identifiers: Identifiers,
     /// For each class of counters, a bound on its stored ranks before they are normalised.
-    rank_bounds: BTreeMap<u8, u32>,
+    rank_bounds: BTreeMap<ClassId, u32>,
 }
 
 impl Variables {

@@ -283,7 +283,7 @@ impl<'a> Translator<'a> {
                 server,
                 client,
             } => {
-                let (index, _) = self.server((program.locks[usize::from(lock)].service, server));
+                let (index, _) = self.server((program.locks[lock].service, server));
                 self.actions.push(Action::Expire(index, self.name(client)));
             }
             Observation::Faulted {

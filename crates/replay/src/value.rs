@@ -146,9 +146,12 @@ mod tests {
             (0, 3, 39, false),
         ] {
             let mut tokens = Tokens::default();
-            assert!(tokens.bind(&Value::Counter(0, 2), &Value::Number(40)));
-            assert_eq!(tokens.translate(&Value::Counter(0, 2)), Value::Number(40));
-            let model = Answer::results(vec![Value::Counter(class, count)]);
+            assert!(tokens.bind(&Value::Counter(ClassId(0), 2), &Value::Number(40)));
+            assert_eq!(
+                tokens.translate(&Value::Counter(ClassId(0), 2)),
+                Value::Number(40)
+            );
+            let model = Answer::results(vec![Value::Counter(ClassId(class), count)]);
             assert_eq!(
                 tokens.agree(&model, &Answer::number(token)),
                 agrees,

@@ -147,6 +147,11 @@ impl Until {
     }
 }
 
+/// Serialises a [`ClassId`], whose crate does not wait for serde to be built.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "ClassId")]
+struct ClassNumber(u8);
+
 /// Why a search must be repeated. `docs/internals/soundness.md` has a table of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Restart {
@@ -157,7 +162,7 @@ pub enum Restart {
     /// More ids were live than the compiled model has room for.
     TooManyIds,
     /// A counter of this class was raised although it was not the highest, or different keys were compared.
-    InexactRanks(ClassId),
+    InexactRanks(#[serde(with = "ClassNumber")] ClassId),
     /// A proof may depend on merged notices.
     MergedNotices,
     /// A client may have used a grant that was assumed to be dead.

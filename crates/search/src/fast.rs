@@ -236,8 +236,8 @@ fn inexact_class(pass: &Pass, compiled: &Compiled) -> Option<ClassId> {
         return None;
     }
     let bounded = compiled.bounded(&pass.program);
-    let mut classes = (0..=u8::MAX).zip(bounded.classes.iter().zip(&pass.program.classes));
-    classes.find_map(|(class, (after, before))| (after.ranks != before.ranks).then_some(class))
+    let mut classes = bounded.classes.iter_enumerated().zip(&pass.program.classes);
+    classes.find_map(|((class, after), before)| (after.ranks != before.ranks).then_some(class))
 }
 
 /// Adds the cutoffs and the coverage, which the compiled model records while it runs.

@@ -6,6 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::next_state::{IDS_PER_POOL, NextState, Slot, SlotType, Slots, TransitionLabel};
+use fencepost_language::program::ClassId;
 
 /// The result of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -141,7 +142,7 @@ pub fn rename(model: &dyn NextState, state: &mut Slots) {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Class {
     /// A class, and the first value of a key.
-    Counter(u8, u16),
+    Counter(ClassId, u16),
     Pool(u16),
 }
 

@@ -7,7 +7,7 @@
 pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet};
 pub use crate::slots::{IDS_PER_POOL, Owner, Slot, SlotSet, SlotType, Slots, TickPart};
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClassId, ServiceId};
 
 /// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,7 +115,7 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
 
     /// The distance between the keys of a counter class. The values of a [`SlotType::Rank`] slot, counted from its
     /// offset, are normalised separately in each block of this length.
-    fn key_stride(&self, _: u8) -> u16 {
+    fn key_stride(&self, _: ClassId) -> u16 {
         u16::MAX
     }
 

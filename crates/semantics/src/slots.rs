@@ -1,6 +1,6 @@
 //! The elements of a state vector.
 
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClassId, ServiceId};
 /// A state vector.
 pub type Slots = [u16];
 
@@ -49,9 +49,9 @@ pub enum SlotType {
     Clients,
     /// A counter of this class. Values from the offset up are normalised to offset + rank; lower
     /// ones are unchanged.
-    Rank(u8, u16),
+    Rank(ClassId, u16),
     /// A weak [`SlotType::Rank`]: it becomes 0 when no strong slot holds the value.
-    WeakRank(u8, u16),
+    WeakRank(ClassId, u16),
     /// An id, stored as offset + pool × [`IDS_PER_POOL`] + number. Numbers start at 1 and are
     /// normalised per pool. The clients' pools come first and are permuted with the clients; the
     /// services' pools follow.

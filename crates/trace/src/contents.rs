@@ -88,7 +88,7 @@ impl Tracker<'_> {
                 letter: message,
                 thread,
             } => {
-                for (data, value) in (0..=DataId::MAX).zip(self.memory(message).clone()) {
+                for (data, value) in DataId(0).onwards().zip(self.memory(message).clone()) {
                     self.learn(thread, data, value.as_ref());
                 }
             }

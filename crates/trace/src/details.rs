@@ -209,7 +209,7 @@ impl Trace {
         for seen in &step.seen {
             if let Observation::Wrote { data, .. } = *seen {
                 all.push(Binding {
-                    name: plain(&program.data[usize::from(data)].name),
+                    name: plain(&program.data[data].name),
                     old: Some(self.show(self.value_before(position, data))),
                     value: self.show(&step.after.values[usize::from(data)]),
                 });

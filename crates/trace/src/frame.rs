@@ -38,8 +38,9 @@ impl Frame {
             node,
             values: vec![DataValue::new(); data],
             memory: vec![vec![None; data]; threads],
-            holders: (0..)
-                .zip(&program.locks)
+            holders: program
+                .locks
+                .iter_enumerated()
                 .map(|(id, lock)| vec![None; servers(lock) * Frame::fields(program, id)])
                 .collect(),
             tokens: vec![vec![None; locks]; clients],

@@ -192,7 +192,7 @@ impl LeaseTracker {
             });
             let lease = self.intervals[first..].iter_mut().rev().find(|lease| {
                 (lease.server, lease.client) == (*server, client)
-                    && program.locks[usize::from(lease.lock)].service == *service
+                    && program.locks[lease.lock].service == *service
             });
             if let Some(lease) = lease {
                 lease.token = lease.token.or(token);

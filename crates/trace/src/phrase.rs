@@ -99,7 +99,7 @@ pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
 
 /// The number of servers that can grant a lock.
 pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
-    let it = &program.locks[usize::from(lock)];
+    let it = &program.locks[lock];
     match it.shared {
         true => 1,
         false => program.services[it.service].servers,
@@ -147,7 +147,7 @@ pub(super) fn bracketed(items: &[String]) -> String {
 pub(super) fn lock_suffix(program: &Program, lock: LockId) -> String {
     match program.locks.len() {
         1 => String::new(),
-        _ => format!(" {}", printable(&program.locks[usize::from(lock)].name)),
+        _ => format!(" {}", printable(&program.locks[lock].name)),
     }
 }
 
@@ -163,14 +163,14 @@ pub(super) fn data_suffix(program: &Program, id: DataId) -> String {
 pub(super) fn data(program: &Program, id: DataId) -> String {
     match program.data.len() {
         1 => "the value".to_string(),
-        _ => printable(&program.data[usize::from(id)].name),
+        _ => printable(&program.data[id].name),
     }
 }
 
 /// Like [`data`], but the same for each replica of a value.
 pub(super) fn value(program: &Program, id: DataId) -> String {
     let name = data(program, id);
-    match program.data[usize::from(id)].server {
+    match program.data[id].server {
         Some(server) => name.replacen(&format!("[{}].", u16::from(server) + 1), ".", 1),
         None => name,
     }

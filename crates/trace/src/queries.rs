@@ -201,7 +201,7 @@ impl Trace {
 
     /// The lock of which a client loses its quorum in a step, according to the servers.
     pub(crate) fn lost_lock(&self, position: usize, client: ClientId) -> Option<LockId> {
-        let mut locks = (0..).take(self.program().locks.len());
+        let mut locks = self.program().locks.keys();
         locks.find(|it| {
             self.has_quorum(position, client, *it) && !self.has_quorum(position + 1, client, *it)
         })
@@ -424,7 +424,7 @@ pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<Clien
             .filter_map(|(client, it)| it[0].then_some(client))
             .collect();
     }
-    let quorum = usize::from(program.locks[usize::from(lock)].quorum);
+    let quorum = usize::from(program.locks[lock].quorum);
     let named = |client: ClientId| {
         let fields = now.holders[usize::from(lock)].iter();
         fields.filter(|holder| **holder == Some(client)).count()
@@ -436,8 +436,9 @@ pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<Clien
 }
 
 pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<Item = LockId> {
-    (0..)
-        .zip(&program.locks)
+    program
+        .locks
+        .iter_enumerated()
         .filter(move |(_, lock)| lock.service == service && !program.sharing.is_implicit())
         .map(|(id, _)| id)
 }

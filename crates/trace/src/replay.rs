@@ -214,7 +214,7 @@ impl<'a> Replay<'a> {
 
     /// Per lock, the clients with a quorum of live leases that satisfy `counts`.
     fn holding(&self, counts: fn(&LeaseInterval) -> bool) -> Vec<Vec<ClientId>> {
-        let locks = (0..).zip(&self.program.locks);
+        let locks = self.program.locks.iter_enumerated();
         let holds = |lock: LockId, quorum: u8, client: ClientId| {
             self.leases
                 .live(lock, client, self.tick)
@@ -235,7 +235,7 @@ impl<'a> Replay<'a> {
     fn began(&self, position: usize, before: &[Vec<Vec<ClientId>>; 2]) -> Vec<Grant> {
         let mut began = Vec::new();
         let now = QUORUMS.map(|counts| self.holding(counts));
-        for (lock, holders) in (0..).zip(&now[0]) {
+        for (lock, holders) in LockId(0).onwards().zip(&now[0]) {
             let at = usize::from(lock);
             let is_new = |client: &ClientId| {
                 now.iter()

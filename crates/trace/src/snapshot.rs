@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Machine, Ticks};
+use fencepost_language::program::{ClientId, DataId, LockId, Machine, Ticks};
 use serde::Serialize;
 
 use super::{Frame, Trace, clocks, variables};
@@ -91,7 +91,7 @@ impl Trace {
             clients: self.client_ids().map(|id| self.client(now, id)).collect(),
             resource: ResourceState {
                 value: self.client_names(value),
-                bar: variables::bar(self.program(), now, 0),
+                bar: variables::bar(self.program(), now, DataId(0)),
             },
             variables: variables::all(self, now)
                 .into_iter()
@@ -106,7 +106,7 @@ impl Trace {
         let Some(holders) = now
             .holders
             .first()
-            .filter(|_| !sharing.is_shared(0) && !sharing.is_implicit())
+            .filter(|_| !sharing.is_shared(LockId(0)) && !sharing.is_implicit())
         else {
             return Vec::new();
         };
@@ -116,7 +116,7 @@ impl Trace {
             remaining: variables::lease_left(self.program(), now, server)
                 .filter(|_| self.program().timing.is_none())
                 .and_then(|it| it.try_into().ok()),
-            token: variables::count(self.program(), now, 0, server),
+            token: variables::count(self.program(), now, LockId(0), server),
         };
         (0..).zip(holders).map(state).collect()
     }

@@ -286,8 +286,7 @@ pub(super) fn describe_index(program: &Program, table: &Type, index: usize) -> S
 
 /// The index of a server's first value of a data field that has `count` values per server.
 fn data_index(program: &Program, first: DataId, server: ServerId, count: usize) -> usize {
-    let first = usize::from(first);
-    first
+    usize::from(first)
         + program.data[first]
             .server
             .map_or(0, |_| usize::from(server) * count)
@@ -520,7 +519,7 @@ pub(super) fn has_bar(program: &Program) -> bool {
 
 /// The `bar` of the service that stores `data`, if it is tested.
 pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
-    let it = program.data.get(usize::from(data))?;
+    let it = program.data.get(data)?;
     fields(program, now, it.service, it.server.unwrap_or(0)).find_map(|(variable, value)| {
         match value {
             Value::Counter(number)
@@ -537,7 +536,7 @@ pub(super) fn bar(program: &Program, now: &Frame, data: DataId) -> Option<u16> {
 pub(super) fn lease_left(program: &Program, now: &Frame, server: ServerId) -> Option<u64> {
     let fields = fields(program, now, program.locks.first()?.service, server);
     let mut entries = fields.flat_map(|(it, value)| leaves(program, String::new(), &it.ty, value));
-    match entries.find(|(_, ty, _)| **ty == Type::Grant(0))? {
+    match entries.find(|(_, ty, _)| **ty == Type::Grant(LockId(0)))? {
         (.., Value::Grant { to: Some(_), left }) => left.map(|it| time::left(program, now, it)),
         _ => None,
     }
@@ -561,17 +560,12 @@ fn fields<'a>(
 
 /// A server's first counter, taken as its latest token.
 pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: ServerId) -> u16 {
-    fields(
-        program,
-        now,
-        program.locks[usize::from(lock)].service,
-        server,
-    )
-    .find_map(|(_, value)| match value {
-        Value::Counter(number) => Some(*number),
-        _ => None,
-    })
-    .unwrap_or(0)
+    fields(program, now, program.locks[lock].service, server)
+        .find_map(|(_, value)| match value {
+            Value::Counter(number) => Some(*number),
+            _ => None,
+        })
+        .unwrap_or(0)
 }
 
 /// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals

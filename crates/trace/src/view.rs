@@ -1,6 +1,6 @@
 //! Serialisable steps, leases and observations, shared by JSON reports and JSON traces.
 
-use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
 use serde::Serialize;
 
@@ -115,7 +115,7 @@ pub fn leases(trace: &Trace) -> Vec<LeaseView> {
             .name
             .clone(),
         token: lease.token,
-        lock: trace.program().locks[usize::from(lease.lock)].name.clone(),
+        lock: trace.program().locks[lease.lock].name.clone(),
         start: lease.start,
         end: lease.end,
     };
@@ -141,8 +141,8 @@ impl<'a> ObservationView<'a> {
             what: Some(what.to_string()),
             ..view
         };
-        let lock = |lock: u8| program.locks[usize::from(lock)].name.as_str();
-        let data = |data: u8| program.data[usize::from(data)].name.as_str();
+        let lock = |lock: LockId| program.locks[lock].name.as_str();
+        let data = |data: DataId| program.data[data].name.as_str();
         let alone = |kind| ObservationView {
             kind,
             ..ObservationView::default()

@@ -48,7 +48,7 @@ impl Trace {
         let (thread, data, refused) = match seen {
             Observation::Wrote { thread, data, .. } => (*thread, *data, None),
             Observation::WriteRefused(thread, data) => {
-                let service = self.program().data[usize::from(*data)].service;
+                let service = self.program().data[*data].service;
                 let reason = refusal::reason(self, position, service);
                 (*thread, *data, Some(reason.unwrap_or_default()))
             }

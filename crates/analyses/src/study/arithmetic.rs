@@ -1,6 +1,6 @@
 //! Study guide 6.2: a tick-by-tick table of the baseline run, and the arithmetic behind its lease intervals.
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, LockId};
 use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::{Trace, describe_event};
@@ -23,7 +23,9 @@ pub(super) fn render() -> Result<Body, StudyError> {
         holder(&execution, written(&execution, A)?)
     );
     let text = format!("{ticks}\n{sums}\n{}", paragraph(&commentary));
-    let holders = execution.trace.holders_at(0, written(&execution, A)?);
+    let holders = execution
+        .trace
+        .holders_at(LockId(0), written(&execution, A)?);
     Ok(Body::new(text).claim(
         "Nobody holds the lock when the late write lands",
         holders.is_empty(),
@@ -66,7 +68,7 @@ fn events(trace: &Trace, tick: u64) -> Vec<String> {
 }
 
 pub(super) fn holder(execution: &Execution, tick: u64) -> String {
-    let holders = execution.trace.holders_at(0, tick);
+    let holders = execution.trace.holders_at(LockId(0), tick);
     let names = holders
         .iter()
         .map(|client| execution.model.client_name(*client).to_string());

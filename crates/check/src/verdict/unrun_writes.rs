@@ -36,7 +36,7 @@ impl Search {
         let program = &self.query.model.program;
         let (uses, ran) = (Uses::of(program), accesses(&executed));
         let takes_lock = |access: &Access| {
-            let mut locks = (0..).take(program.locks.len());
+            let mut locks = program.locks.keys();
             locks.any(|lock| {
                 uses.can_hold(access.client, lock) || uses.can_be_granted(access.client, lock)
             })

@@ -239,7 +239,7 @@ impl Allocator<'_> {
                 let name = format!(
                     "{}: belief timer for {}{}",
                     program.clients[usize::from(client)].name,
-                    program.locks[usize::from(lock)].name,
+                    program.locks[lock].name,
                     thread
                 );
                 let slot = self.slot(name, to_u16(timers.len()), owner);

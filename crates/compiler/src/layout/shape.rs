@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::program::DataId;
 use fencepost_semantics::next_state::SlotType;
 
 use crate::ir::Sort;
@@ -100,7 +101,7 @@ impl Shape {
     }
 
     /// Visits the protected value and the cell of each snapshot or version, counting cells from `first`.
-    pub(crate) fn each_snapshot(&self, first: u16, visit: &mut dyn FnMut(u8, u16)) {
+    pub(crate) fn each_snapshot(&self, first: u16, visit: &mut dyn FnMut(DataId, u16)) {
         match self {
             Shape::Scalar(Scalar {
                 sort: Sort::Copy(data) | Sort::Version(data),

@@ -117,7 +117,7 @@ impl Shapes<'_> {
                 SlotType::Client(1),
             ),
             Type::Server(it) => (
-                Sort::Server(it.into()),
+                Sort::Server(it),
                 0,
                 last(Domain::Server(it)),
                 true,
@@ -130,7 +130,7 @@ impl Shapes<'_> {
                 true,
                 SlotType::Id(0),
             ),
-            Type::Counter(class) => match &self.program.classes[usize::from(class)] {
+            Type::Counter(class) => match &self.program.classes[class] {
                 it if !it.ranks => (Sort::Counter(class), 0, it.bound.into(), true, Plain),
                 _ => {
                     let high = i32::from(self.last_key(class) + self.key_stride(class)) - 1;

@@ -21,7 +21,7 @@ impl Builder<'_> {
             return self.fail("`raise` needs a counter");
         };
         let address = self.address(scope, place);
-        if !self.program.classes[usize::from(class)].ranks {
+        if !self.program.classes[class].ranks {
             let raised = self.load(&address).number_or(0).plus(1);
             return self.store(&address, &Value::number(raised, 1, i32::MAX));
         }

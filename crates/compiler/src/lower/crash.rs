@@ -133,11 +133,11 @@ impl Builder<'_> {
             self.clear_thread(thread);
             self.reset_locals(thread, true);
             self.set_label(thread, None);
-            for (data, _) in (0..).zip(&self.program.data) {
+            for (data, _) in self.program.data.iter_enumerated() {
                 self.observe(Observation::Forgot(thread, data));
             }
         }
-        for (lock, _) in (0..).zip(&self.program.locks) {
+        for (lock, _) in self.program.locks.iter_enumerated() {
             self.drop_belief(client, lock);
         }
     }

@@ -39,14 +39,14 @@ impl Builder<'_> {
             for (thread, location, dead) in &threads {
                 let has_moved = Expr::Changed(Arc::new(location.clone()))
                     .or(moved.is_none_or(|it| it == *thread));
-                for (data, _) in (0..).zip(&program.data) {
+                for (data, _) in program.data.iter_enumerated() {
                     let is_dead = location.select(dead.iter().map(|it| it.reads.contains(&data)));
                     b.when(has_moved.and(is_dead), |b| {
                         b.observe(Observation::Forgot(*thread, data));
                     });
                 }
             }
-            for (lock, _) in (0..).zip(&program.locks) {
+            for (lock, _) in program.locks.iter_enumerated() {
                 b.when(in_all_threads(&|it| it.grants.contains(&lock)), |b| {
                     b.observe(Observation::Idle(client, lock));
                 });

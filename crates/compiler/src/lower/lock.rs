@@ -99,7 +99,7 @@ impl Builder<'_> {
                 it.lock == field.lock && it.holder != field.offset && it.can_name(client)
             });
         let names_client = |slot| self.get(slot).is(client + 1);
-        let quorum = self.program.locks[usize::from(field.lock)].quorum.max(1);
+        let quorum = self.program.locks[field.lock].quorum.max(1);
         names_client(field.offset)
             .not()
             .and(sum(others.map(|it| names_client(it.holder))).is(quorum - 1))
@@ -107,9 +107,7 @@ impl Builder<'_> {
 
     /// The server that the monitors see. A shared field belongs to server 0.
     fn grantor(&self, actor: Actor, lock: LockId) -> ServerId {
-        let server = actor
-            .server
-            .filter(|_| !self.program.locks[usize::from(lock)].shared);
+        let server = actor.server.filter(|_| !self.program.locks[lock].shared);
         server.map_or(0, |(_, server)| server)
     }
 

@@ -245,7 +245,7 @@ impl<'a> Builder<'a> {
         let thread = scope.actor.thread(self.program);
         let refuses_write = self.refuses_write(scope, outcome);
         let is_here = |data: &&DataId| {
-            let stored_at = self.program.data[usize::from(**data)].server;
+            let stored_at = self.program.data[**data].server;
             stored_at.is_none() || stored_at == scope.actor.server.map(|(_, server)| server)
         };
         let has_ended = outcome.lt(status::WAITING).or(!operation.waits);

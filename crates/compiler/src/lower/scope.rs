@@ -136,7 +136,7 @@ impl Address {
             cells,
             offset: 0,
             indices: Vec::new(),
-            lock: 0,
+            lock: LockId(0),
             record: None,
         }
     }

@@ -306,7 +306,7 @@ impl<'a> Builder<'a> {
             .as_ref()
             .map_or(Value::int(0), |it| self.value(scope, it, None));
         let index = self.index(
-            &self.program.data[usize::from(first)].name,
+            &self.program.data[first].name,
             &index,
             0,
             place.count.into(),

@@ -54,7 +54,7 @@ impl Builder<'_> {
 
     /// At the end of a thread.
     pub(super) fn forget_work_timers(&mut self, thread: ThreadId) {
-        for lock in (0..).take(self.program.locks.len()) {
+        for lock in self.program.locks.keys() {
             self.set_work_timer(thread, lock, None);
         }
     }

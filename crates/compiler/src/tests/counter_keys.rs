@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::naive::walk;
 use fencepost_semantics::next_state::NextState;
 use fencepost_test_support::effort::scale;
@@ -17,7 +17,7 @@ const PER_KEY: &str = include_str!("../../../../tests/soundness/token-per-key.to
 
 /// The program that a search tries after its first restart.
 fn refined(text: &str) -> Arc<Program> {
-    Arc::new(load(text).unwrap().with_finer_counters(0).unwrap())
+    Arc::new(load(text).unwrap().with_finer_counters(ClassId(0)).unwrap())
 }
 
 fn lags(program: &Arc<Program>) -> bool {
@@ -31,7 +31,7 @@ fn lags(program: &Arc<Program>) -> bool {
 fn keys_are_exact_where_one_sequence_of_ranks_is_not() {
     assert!(lags(&load(PER_KEY).unwrap()));
     let program = refined(PER_KEY);
-    assert_eq!(program.counter_keys(0), 2);
+    assert_eq!(program.counter_keys(ClassId(0)), 2);
     assert!(!lags(&program));
     assert!(lockstep(&program, all(), whole(), 500).unwrap() > 500);
     let compiled = Compiled::new(&program, all(), whole()).unwrap();
@@ -50,7 +50,7 @@ fn mixed_keys_and_a_lagging_entry_are_detected() {
         let program = refined(&PER_KEY.replace(right, wrong));
         assert!(lags(&program), "{wrong}");
         lockstep(&program, all(), whole(), 300).unwrap();
-        assert!(!program.with_finer_counters(0).unwrap().classes[0].ranks);
+        assert!(!program.with_finer_counters(ClassId(0)).unwrap().classes[ClassId(0)].ranks);
     }
 }
 
@@ -67,7 +67,7 @@ fn a_class_with_an_unchecked_comparison_gets_no_keys() {
         let text = PER_KEY
             .replace("  bar:  ", &format!("{declaration}  bar:  "))
             .replace("  bar[i] = t", &format!("  bar[i] = t\n  {statement}"));
-        assert!(!refined(&text).classes[0].ranks, "{statement}");
+        assert!(!refined(&text).classes[ClassId(0)].ranks, "{statement}");
     }
 }
 
@@ -86,8 +86,14 @@ fn clients_that_are_keys_are_not_permuted() {
         compiled.like_clients().len()
     };
     let program = load(&text).unwrap();
-    assert_eq!(symmetric(program.with_finer_counters(0).unwrap()), 1);
-    assert_eq!(symmetric(program.with_finer_counters(1).unwrap()), 0);
+    assert_eq!(
+        symmetric(program.with_finer_counters(ClassId(0)).unwrap()),
+        1
+    );
+    assert_eq!(
+        symmetric(program.with_finer_counters(ClassId(1)).unwrap()),
+        0
+    );
 }
 
 #[test]
@@ -100,7 +106,7 @@ fn random_programs_with_keys_match_the_interpreter() {
         .take(scale(4, 100))
     {
         let mut program = Program::clone(&load(&text).unwrap());
-        for class in (0..).take(program.classes.len()) {
+        for class in program.classes.keys() {
             keyed += usize::from(program.add_counter_keys(class));
         }
         lockstep(&Arc::new(program), all(), whole(), 300)

@@ -124,7 +124,7 @@ impl Program {
         let gets_snapshot =
             !call.results.is_empty() && self.has_snapshot_or_version(&operation.answers);
         let mut written = operation.can_write.iter();
-        let writes_shared = written.any(|data| self.data[usize::from(*data)].server.is_none());
+        let writes_shared = written.any(|data| self.data[*data].server.is_none());
         writes_shared && (gets_snapshot || self.passes_snapshot_or_version(call))
     }
 

@@ -102,7 +102,7 @@ impl Program {
                     .map(|it| (it.code, &self.codes[it.code]))
             };
             let wants = |code: &Code, lock| code.lines.contains(&Instruction::Want(lock));
-            for (lock, known) in (0..).zip(&self.locks) {
+            for (lock, known) in self.locks.iter_enumerated() {
                 let askers =
                     codes().filter(|it| self.sharing.family(lock).any(|lock| wants(it.1, lock)));
                 let has_rivals = askers.count() > 1;
@@ -171,8 +171,7 @@ impl Program {
     /// The `want` of a thread that has no `hold`, and a rival without one. Nothing says which of them gets the lock.
     pub fn unclear_holder(&self) -> Option<Site> {
         let clients = (0..).take(self.clients.len());
-        let mut pairs =
-            clients.flat_map(|it| (0..).take(self.locks.len()).map(move |lock| (it, lock)));
+        let mut pairs = clients.flat_map(|it| self.locks.keys().map(move |lock| (it, lock)));
         pairs.find_map(|(client, lock)| {
             let lines = |thread| &self.thread_code(thread).lines;
             let rivals = self.rivals(client, lock);

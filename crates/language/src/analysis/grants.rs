@@ -46,7 +46,7 @@ impl Program {
     /// The locks that a `grant` field in code can be.
     pub fn locks_of(&self, place: &Place) -> Range<LockId> {
         let Type::Grant(first) = place.ty else {
-            return 0..0;
+            return LockId(0)..LockId(0);
         };
         let sizes = place.path.iter().map(|step| match step {
             PathStep::Index(_, Domain::Client) => self.clients.len(),
@@ -75,7 +75,7 @@ impl Program {
             .filter_map(Instruction::assigned_grant);
         assignments
             .filter(|it| counts(it.1))
-            .flat_map(|it| self.locks_of(it.0))
+            .flat_map(|it| LockId::each(self.locks_of(it.0)))
             .into_set()
     }
 
@@ -101,9 +101,7 @@ impl Program {
             Instruction::Write(place, _) => place.values(&self.data),
             _ => Vec::new(),
         });
-        written
-            .filter_map(|it| self.data[usize::from(it)].guard)
-            .into_set()
+        written.filter_map(|it| self.data[it].guard).into_set()
     }
 
     /// Whether a lock can be granted to a client other than by its own call.

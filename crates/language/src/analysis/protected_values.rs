@@ -50,9 +50,9 @@ impl Program {
 
     /// The copies of a value on all servers of its service, in their order. A `shared` value has only itself.
     pub fn replicas(&self, data: DataId) -> Vec<DataId> {
-        let field = &self.data[usize::from(data)];
+        let field = &self.data[data];
         let stored_at = |server| {
-            let all = (0..=DataId::MAX).zip(&self.data);
+            let all = self.data.iter_enumerated();
             all.filter(move |(_, it)| (it.service, it.server) == (field.service, Some(server)))
                 .map(|(id, _)| id)
         };

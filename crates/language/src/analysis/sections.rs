@@ -25,7 +25,7 @@ impl Program {
     pub(super) fn lines_of_holder(&self, client: ClientId, id: CodeId) -> Vec<bool> {
         let code = self.code(id);
         let mut all = vec![false; code.lines.len()];
-        for lock in (0..).take(self.locks.len()) {
+        for lock in self.locks.keys() {
             let holds = |other| self.code(other).lines.iter().any(|line| line.holds(lock));
             let is_held_elsewhere = self
                 .codes_of(client)
@@ -53,7 +53,7 @@ impl Program {
     pub(super) fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
         let mut all = BTreeSet::new();
         for client in (0..).take(self.clients.len()) {
-            for lock in (0..).take(self.locks.len()) {
+            for lock in self.locks.keys() {
                 let (mut askers, helpers): (Vec<_>, Vec<_>) = self
                     .codes_of(client)
                     .partition(|it| self.code(*it).has(Instruction::Want(lock)));

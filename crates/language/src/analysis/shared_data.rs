@@ -25,7 +25,7 @@ impl SharedData {
     #[must_use]
     pub fn of(program: &Program) -> SharedData {
         let has_contenders = |client| {
-            let mut locks = (0..).take(program.locks.len());
+            let mut locks = program.locks.keys();
             locks.any(|lock| program.rivals(client, lock).next().is_some())
         };
         let accesses = accesses(program);

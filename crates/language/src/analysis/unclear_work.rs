@@ -42,7 +42,7 @@ impl Program {
 
     /// The threads that work under one lock of their client, each with a lock that it does not name.
     fn unstated_locks(&self, kind: &ClientKind) -> Vec<(CodeId, LockId)> {
-        let locks = Vec::from_iter((0..).take(self.locks.len()));
+        let locks = Vec::from_iter(self.locks.keys());
         let jobs = locks.chunks(1).chain([&locks[..]]);
         let jobs = HashSet::<_>::from_iter(jobs.flat_map(|it| self.jobs(kind, it)));
         let undeclared = self.undeclared_threads(kind);
@@ -162,7 +162,7 @@ impl Program {
 
     /// Whether two locks are entries of one table, or the sides of a read-write lock.
     fn are_parts_of_one_lock(&self, one: LockId, other: LockId) -> bool {
-        let field = |it: LockId| self.locks[usize::from(it)].name.split('[').next();
+        let field = |it: LockId| self.locks[it].name.split('[').next();
         self.sharing.family(one).any(|it| field(it) == field(other))
     }
 }

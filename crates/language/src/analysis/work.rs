@@ -89,7 +89,7 @@ impl Program {
         let first_belief = self.locks.len() + self.annotations.contenders.len();
         for kind in &self.kinds {
             work.undeclared.extend(self.undeclared_threads(kind));
-            for lock in (0..).take(self.locks.len()) {
+            for lock in self.locks.keys() {
                 let handlers = kind.other_codes().filter(|it| self.joins(*it, lock));
                 for id in self.working_threads(kind, lock).into_iter().chain(handlers) {
                     work.workers.insert((id, lock));
@@ -172,7 +172,7 @@ impl Program {
 
     /// In a client that holds, the threads that have no annotation and are no [jobs](Program::jobs).
     pub(super) fn undeclared_threads(&self, kind: &ClientKind) -> Vec<CodeId> {
-        let locks: Vec<LockId> = (0..).take(self.locks.len()).collect();
+        let locks: Vec<LockId> = self.locks.keys().collect();
         let mut lines = kind.codes().flat_map(|it| &self.code(it).lines);
         let holds = lines.any(|it| matches!(it, Instruction::Hold { .. }));
         let mut threads: Vec<CodeId> = kind.threads.iter().map(|it| it.code).collect();
@@ -269,7 +269,8 @@ impl Program {
 pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
     let locks = |code| {
         let all = &program.annotations.work.workers;
-        all.range((code, 0)..=(code, LockId::MAX)).map(|it| it.1)
+        all.range((code, LockId(0))..=(code, LockId::MAX))
+            .map(|it| it.1)
     };
     let threads = (0..)
         .zip(&program.threads)

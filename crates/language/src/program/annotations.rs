@@ -87,7 +87,7 @@ impl Program {
         match self.annotations.marked_locks.get(&(code, pc)) {
             Some(named) => named.clone(),
             None if self.annotations.is_marked(code, pc) => {
-                vec![(0..).take(self.locks.len()).collect()]
+                vec![self.locks.keys().collect()]
             }
             None => Vec::new(),
         }
@@ -103,8 +103,9 @@ impl Program {
         unnamed.find_map(|&(code, pc)| {
             let client = self.threads.iter().find(|it| it.code == code)?.client;
             let lines = || self.codes_of(client).flat_map(|it| &self.codes[it].lines);
-            let mut held = (0..)
-                .take(self.locks.len())
+            let mut held = self
+                .locks
+                .keys()
                 .filter(|lock| lines().any(|it| it.holds(*lock)));
             let first = held.next()?;
             held.next().map(|_| (code, pc, first))

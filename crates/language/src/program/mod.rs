@@ -34,7 +34,7 @@ pub use typed_index_collections::{TiSlice, TiVec};
 
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
-pub use ids::{CodeId, ServiceId};
+pub use ids::{ClassId, CodeId, DataId, LockId, ServiceId};
 use properties::Properties;
 pub use sharing::Sharing;
 
@@ -46,14 +46,8 @@ pub type ClientId = u8;
 pub type ServerId = u8;
 /// A thread, by its position in [`Program::threads`].
 pub type ThreadId = u8;
-/// A lock (a `grant` field), by its position in [`Program::locks`].
-pub type LockId = u8;
-/// A `data` field, by its position in [`Program::data`].
-pub type DataId = u8;
 /// A program counter: a position in [`Code::lines`].
 pub type Pc = u16;
-/// A class of counters that are compared with one another, by its position in [`Program::classes`].
-pub type ClassId = u8;
 /// A number that may be unlimited; `None` means without bound.
 pub type Bound = Option<u16>;
 
@@ -73,17 +67,17 @@ pub struct Program {
     /// All routines: operations, internal actions, faults, threads and handlers.
     pub codes: TiVec<CodeId, Code>,
     /// The locks: `grant` fields, one for each index if they have any.
-    pub locks: Vec<Lock>,
+    pub locks: TiVec<LockId, Lock>,
     /// Which clients may have them at the same time.
     pub sharing: Sharing,
     /// The protected values: `data` fields, one for each index if they have any.
-    pub data: Vec<DataField>,
+    pub data: TiVec<DataId, DataField>,
     /// The notifications.
     pub notices: Vec<Notification>,
     /// The effects, by name.
     pub effects: Vec<String>,
     /// The classes of counters.
-    pub classes: Vec<CounterClass>,
+    pub classes: TiVec<ClassId, CounterClass>,
     /// The allowed faults.
     pub adversary: Adversary,
     /// The durations, if the program runs in continuous time.
@@ -784,8 +778,8 @@ pub struct DataPlace {
 
 impl DataPlace {
     /// The protected values that it may refer to.
-    pub(crate) fn values(&self, data: &[DataField]) -> Vec<DataId> {
-        let service = data.get(usize::from(self.first)).map(|field| field.service);
+    pub(crate) fn values(&self, data: &TiSlice<DataId, DataField>) -> Vec<DataId> {
+        let service = data.get(self.first).map(|field| field.service);
         let servers: HashSet<_> = data
             .iter()
             .filter(|field| Some(field.service) == service)
@@ -798,7 +792,7 @@ impl DataPlace {
         };
         let count = usize::from(self.count) * blocks;
         (usize::from(self.first)..usize::from(self.first) + count)
-            .filter_map(|id| DataId::try_from(id).ok())
+            .filter_map(|id| u8::try_from(id).map(DataId).ok())
             .filter(|id| usize::from(*id) < data.len())
             .collect()
     }

@@ -47,12 +47,12 @@ macro_rules! traversal {
                     | Instruction::NextTick
                     | Instruction::Stop
                     | Instruction::End => Vec::new(),
-                    Instruction::Want(_id)
-                    | Instruction::Under(_id)
-                    | Instruction::Drop(_id)
-                    | Instruction::Serve(Snapshot::LastRead(_id))
-                    | Instruction::StartThread(_id)
-                    | Instruction::StopThread(_id) => Vec::new(),
+                    Instruction::Want(_)
+                    | Instruction::Under(_)
+                    | Instruction::Drop(_)
+                    | Instruction::Serve(Snapshot::LastRead(_))
+                    | Instruction::StartThread(_)
+                    | Instruction::StopThread(_) => Vec::new(),
                     Instruction::Jump(target) => vec![Self::Target(target)],
                     Instruction::Branch(condition, target) => {
                         vec![Self::Expr(condition), Self::Target(target)]

@@ -114,7 +114,7 @@ impl Ghost {
             Ghost::At(thread, label) => format!("{} at {label}", program.thread_name(*thread)),
             Ghost::Holds(client, lock) => {
                 let client = &program.clients[usize::from(*client)].name;
-                match &program.locks[..] {
+                match &program.locks.raw[..] {
                     [_] => format!("{client} holds"),
                     locks => format!("{client} holds {}", locks[usize::from(*lock)].name),
                 }

@@ -72,6 +72,8 @@ impl Program {
             true => position / self.clients.len(),
             false => position,
         };
-        LockId::try_from(usize::from(first) + offset).expect("a program has at most 254 locks")
+        u8::try_from(usize::from(first) + offset)
+            .map(LockId)
+            .expect("a program has at most 254 locks")
     }
 }

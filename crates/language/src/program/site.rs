@@ -8,6 +8,6 @@ use super::{CodeId, LockId, Pc};
 pub type Site = (CodeId, Pc, LockId);
 
 pub(super) fn locks_at(all: &BTreeSet<Site>, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
-    all.range((code, pc, 0)..=(code, pc, LockId::MAX))
+    all.range((code, pc, LockId(0))..=(code, pc, LockId::MAX))
         .map(|it| it.2)
 }

@@ -27,7 +27,7 @@ impl Work {
     pub fn changes_of(&self, code: CodeId, lock: LockId) -> impl Iterator<Item = Change> {
         let own = self
             .changes
-            .range((code, 0, 0)..=(code, Pc::MAX, LockId::MAX));
+            .range((code, 0, LockId(0))..=(code, Pc::MAX, LockId::MAX));
         own.filter(move |it| it.0.2 == lock).map(|it| *it.1)
     }
 

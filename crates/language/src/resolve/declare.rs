@@ -16,7 +16,7 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
 use super::{sharing, size};
-use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
+use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, TiVec, Type};
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, StateKind};
 use crate::syntax::limits;
@@ -33,9 +33,9 @@ pub(super) fn declare<'p>(
         kinds: Vec::new(),
         nodes: Vec::new(),
         clients: Vec::new(),
-        locks: Vec::new(),
+        locks: TiVec::new(),
         sharing: Sharing::default(),
-        data: Vec::new(),
+        data: TiVec::new(),
         shapes: BTreeMap::new(),
         notices: Vec::new(),
         effects: Vec::new(),
@@ -510,10 +510,12 @@ fn variable(
     check_name(&field.name, &type_exprs::parameters(env, owner), report);
     check_shadowing(env, owner, &field.name, report);
     let mut ty = match field.ty.node {
-        ast::TypeExpr::SharedGrant { .. } => Type::Table(Domain::Client, Box::new(Type::Grant(0))),
+        ast::TypeExpr::SharedGrant { .. } => {
+            Type::Table(Domain::Client, Box::new(Type::Grant(LockId(0))))
+        }
         _ => type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?,
     };
-    if field.guarded_by.is_some() && ty != Type::Data(0) {
+    if field.guarded_by.is_some() && ty != Type::Data(DataId(0)) {
         report
             .error(&field.name.span, "only `data` is guarded by a lock")
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
@@ -605,7 +607,11 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                     .help("give both the same `per` clause, or name one lock that guards all");
                 continue;
             }
-            for (position, data) in env.data[first..].iter_mut().take(total).enumerate() {
+            for (position, data) in env.data[DataId::from(first)..]
+                .iter_mut()
+                .take(total)
+                .enumerate()
+            {
                 let offset = if locks > 1 { position % count } else { 0 };
                 data.guard = Some(to_id(usize::from(lock) + offset));
             }
@@ -622,7 +628,7 @@ fn guard(
     report: &mut Diagnostics,
 ) -> Option<(LockId, usize)> {
     let Some(guarded_by) = &field.guarded_by else {
-        let locks = (0..).take(env.locks.len());
+        let locks = env.locks.keys();
         let for_writing: Vec<LockId> = locks.filter(|it| !env.sharing.is_read_lock(*it)).collect();
         return match for_writing[..] {
             [] => None,
@@ -631,9 +637,9 @@ fn guard(
                 let title = format!("which lock guards {}?", quoted(&field.name.node));
                 let names = env.locks.iter().map(|lock| lock.name.as_str());
                 // A table of values usually has a table of locks, and not one lock of that table.
-                let example = match env.locks[0].name.split_once('[') {
+                let example = match env.locks[LockId(0)].name.split_once('[') {
                     Some((table, _)) if is_table => table,
-                    _ => &env.locks[0].name,
+                    _ => &env.locks[LockId(0)].name,
                 };
                 report
                     .error(&field.name.span, title)

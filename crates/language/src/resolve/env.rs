@@ -10,7 +10,7 @@ use super::number::to_id;
 use super::types::{can_be_none, duration, is_zero, optional};
 use crate::program::{
     ClassId, CrashRule, DataField, DataId, Domain, Literal, Lock, LockId, Machine, PartitionRule,
-    ServiceId, Sharing, Ticks, Type,
+    ServiceId, Sharing, TiVec, Ticks, Type,
 };
 use crate::resolve::declaration::{ModelDecl, PropertyDecl};
 use crate::syntax::ast::{self, Span};
@@ -23,9 +23,9 @@ pub(super) struct Env<'p> {
     pub kinds: Vec<KindEnv<'p>>,
     pub nodes: Vec<NodeEnv>,
     pub clients: Vec<ClientEnv>,
-    pub locks: Vec<Lock>,
+    pub locks: TiVec<LockId, Lock>,
     pub sharing: Sharing,
-    pub data: Vec<DataField>,
+    pub data: TiVec<DataId, DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,
     pub notices: Vec<NotificationEnv>,
@@ -310,7 +310,7 @@ impl Env<'_> {
 
     /// The names of the service and the variable whose first protected value this is.
     pub(super) fn data_name(&self, first: DataId) -> (&str, &str) {
-        let service = usize::from(self.data[usize::from(first)].service);
+        let service = usize::from(self.data[first].service);
         let mut fields = self.fields(service);
         let field = fields.find(|field| *innermost(&field.ty) == Type::Data(first));
         (
@@ -458,7 +458,7 @@ pub(super) struct Counters {
 impl Counters {
     /// `None` if the class ids have run out.
     pub(super) fn add(&mut self, name: impl Into<String>) -> Option<ClassId> {
-        let class = ClassId::try_from(self.parents.len()).ok()?;
+        let class = u8::try_from(self.parents.len()).map(ClassId).ok()?;
         self.parents.push(class);
         self.names.push(name.into());
         Some(class)
@@ -490,10 +490,10 @@ impl Counters {
         let mut numbers: HashMap<ClassId, ClassId> = HashMap::new();
         let mut map = Vec::new();
         for (position, name) in self.names.iter().enumerate() {
-            let root = self.find(ClassId::try_from(position).unwrap_or(ClassId::MAX));
+            let root = self.find(ClassId::from(position));
             let number = *numbers.entry(root).or_insert_with(|| {
                 members.push(Vec::new());
-                ClassId::try_from(members.len() - 1).unwrap_or(ClassId::MAX)
+                ClassId::from(members.len() - 1)
             });
             let class = &mut members[usize::from(number)];
             if !class.contains(name) {
@@ -502,7 +502,7 @@ impl Counters {
             map.push(number);
         }
         // Each class is now its own representative.
-        self.parents = (0..=ClassId::MAX).take(members.len()).collect();
+        self.parents = ClassId(0).onwards().take(members.len()).collect();
         (map, members)
     }
 

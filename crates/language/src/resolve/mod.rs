@@ -56,7 +56,7 @@ pub use types::{can_be_none, how_to_avoid_none, type_name};
 use fencepost_document::wording::quoted;
 
 use crate::analysis::live_variables;
-use crate::program::{ClassId, CounterClass, Lock, Program, Type};
+use crate::program::{ClassId, CounterClass, Lock, LockId, Program, TiVec, Type};
 use declaration::{Dependency, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
 use diagnostics::Diagnostics;
 use duration_table::DurationTable;
@@ -188,12 +188,12 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
 }
 
 /// Gives the classes of counters their final numbers.
-fn close(env: &mut Env<'_>) -> Vec<CounterClass> {
+fn close(env: &mut Env<'_>) -> TiVec<ClassId, CounterClass> {
     let (map, members) = env.counters.close();
 
     env.for_each_type(|ty| {
         env::for_each_class(ty, &mut |class: &mut ClassId| {
-            *class = map.get(usize::from(*class)).copied().unwrap_or(0);
+            *class = map.get(usize::from(*class)).copied().unwrap_or(ClassId(0));
         });
     });
     members
@@ -206,7 +206,7 @@ fn close(env: &mut Env<'_>) -> Vec<CounterClass> {
         .collect()
 }
 
-fn locks(env: &Env<'_>) -> Vec<Lock> {
+fn locks(env: &Env<'_>) -> TiVec<LockId, Lock> {
     let mut locks = env.locks.clone();
     for service in 0..env.services.len() {
         for variable in env.fields(service) {

@@ -93,7 +93,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         data: env.data.clone(),
         notices: notices.collect(),
         effects: env.effects.clone(),
-        classes: Vec::new(),
+        classes: TiVec::new(),
         adversary,
         timing: env.durations.map(|it| it.timing.clone()),
         network,

@@ -59,7 +59,7 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
         ) else {
             continue;
         };
-        let is_agreed = |lock: LockId| env.locks.get(usize::from(lock)).map(|it| it.shared);
+        let is_agreed = |lock: LockId| env.locks.get(lock).map(|it| it.shared);
         let both = format!("{} and {}", quoted(&field.name.node), quoted(&name.node));
         if own == other {
             report
@@ -78,7 +78,7 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
                 .error(&name.span, format!("only one of {both} is kept per server"))
                 .help("declare both under `state`, or both under `shared`");
         } else {
-            let pairs = (own..=LockId::MAX).zip(other..=LockId::MAX);
+            let pairs = own.onwards().zip(other.onwards());
             env.sharing.excluded.extend(pairs.take(count));
         }
     }

@@ -52,7 +52,7 @@ pub(super) fn check_promises(env: &Env<'_>, program: &Program, report: &mut Diag
     let mut total = 0;
     for (source, variable, declared) in declared(env) {
         if let Type::Grant(first) = innermost(&declared.ty)
-            && program.locks[usize::from(*first)].longest != Some(0)
+            && program.locks[*first].longest != Some(0)
         {
             total += env.lock_count(&declared.ty) * owners(env, &variable) * env.clients.len();
             report.source = Some(source);

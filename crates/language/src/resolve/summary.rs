@@ -63,7 +63,7 @@ fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
         })
         .product();
     (usize::from(first)..usize::from(first) + count)
-        .filter_map(|lock| LockId::try_from(lock).ok())
+        .filter_map(|lock| u8::try_from(lock).map(LockId).ok())
         .collect()
 }
 

@@ -245,13 +245,17 @@ fn token_and_snapshot_are_dead_after_the_write() {
             read.forget.state.is_empty(),
             "the token is shown by the read"
         );
-        assert_eq!(read.forget.reads, [0], "the read replaces what was read");
+        assert_eq!(
+            read.forget.reads,
+            [DataId(0)],
+            "the read replaces what was read"
+        );
         assert!(write.forget.state.is_empty());
         assert!(write.forget.reads.is_empty());
         assert!(write.forget.grants.is_empty());
         assert_eq!(release.forget.state, [0]);
-        assert_eq!(release.forget.reads, [0]);
-        assert_eq!(release.forget.grants, [0]);
+        assert_eq!(release.forget.reads, [DataId(0)]);
+        assert_eq!(release.forget.grants, [LockId(0)]);
     }
 }
 
@@ -274,7 +278,7 @@ fn parameters_are_folded_and_compared_counters_share_a_class() {
     );
     assert_eq!(reads.classes.len(), 1);
     assert_eq!(
-        reads.classes[0].members,
+        reads.classes[ClassId(0)].members,
         [
             "porter.number",
             "archive.newest",
@@ -282,10 +286,10 @@ fn parameters_are_folded_and_compared_counters_share_a_class() {
             "reader.ticket"
         ]
     );
-    assert_eq!(reads.locks[0].quorum, 3);
-    assert_eq!(reads.locks[0].longest, Some(10));
-    assert_eq!(reads.data[0].name, "archive.page");
-    assert_eq!(reads.data[0].guard, Some(0));
+    assert_eq!(reads.locks[LockId(0)].quorum, 3);
+    assert_eq!(reads.locks[LockId(0)].longest, Some(10));
+    assert_eq!(reads.data[DataId(0)].name, "archive.page");
+    assert_eq!(reads.data[DataId(0)].guard, Some(LockId(0)));
 }
 
 #[test]
@@ -299,8 +303,11 @@ fn a_lease_shorter_than_the_work_resolves() {
     let sign = yield_point(&program, 0, "sign");
     assert!(sign.forget.reads.is_empty());
     // A read that cannot fail kills the previous one, even if its reply is ignored.
-    assert_eq!(yield_point(&program, 0, "inspect").forget.reads, [0]);
-    assert_eq!(yield_point(&program, 0, "leave").forget.reads, [0]);
+    assert_eq!(
+        yield_point(&program, 0, "inspect").forget.reads,
+        [DataId(0)]
+    );
+    assert_eq!(yield_point(&program, 0, "leave").forget.reads, [DataId(0)]);
 }
 
 #[test]
@@ -501,12 +508,12 @@ fn a_reply_carries_a_snapshot_if_its_target_is_a_copy() {
     );
     let program = program(&decl);
     let read = &program.services[ServiceId(0)].operations[0];
-    assert_eq!(read.answers, [Type::Copy(0)]);
+    assert_eq!(read.answers, [Type::Copy(DataId(0))]);
     let code = &program.codes[read.code];
     assert_matches!(&code.lines[1], Instruction::Return(values) if matches!(values[..], [Expr::SnapshotOf(_)])
     );
     assert!(program.locks.is_empty());
-    assert_eq!(program.data[0].guard, None);
+    assert_eq!(program.data[DataId(0)].guard, None);
 }
 
 #[test]
@@ -585,7 +592,7 @@ fn collections_choices_and_several_locks_resolve() {
         .map(|lock| lock.name.as_str())
         .collect();
     assert_eq!(names, ["s.slot[0]", "s.slot[1]"]);
-    assert_eq!(program.data[1].guard, Some(1));
+    assert_eq!(program.data[DataId(1)].guard, Some(LockId(1)));
     assert_eq!(
         program.services[ServiceId(0)].state[0].initial,
         Literal::Choice(1)
@@ -601,7 +608,7 @@ fn collections_choices_and_several_locks_resolve() {
     );
     assert_eq!(
         program.services[ServiceId(0)].operations[1].can_write,
-        [0, 1]
+        [DataId(0), DataId(1)]
     );
 }
 

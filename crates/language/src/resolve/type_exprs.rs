@@ -145,7 +145,7 @@ pub(super) fn type_of(
         }
         TypeExpr::Timer => Some(Type::Timer(0)),
         TypeExpr::Instant => Some(Type::Instant { past: 0, ahead: 0 }),
-        TypeExpr::Grant => Some(Type::Grant(0)),
+        TypeExpr::Grant => Some(Type::Grant(LockId(0))),
         TypeExpr::SharedGrant { .. } => {
             report
                 .error(
@@ -155,7 +155,7 @@ pub(super) fn type_of(
                 .help("declare it under `state`");
             None
         }
-        TypeExpr::Data => Some(Type::Data(0)),
+        TypeExpr::Data => Some(Type::Data(DataId(0))),
         TypeExpr::Copy(of) => named_data(env, owner, of, report).map(Type::Copy),
         TypeExpr::Queue(member, max) => {
             let max = at_most(env, owner, ty, max.as_deref(), "queue", report);

@@ -22,8 +22,7 @@ impl Program {
     #[inline]
     pub fn counter_keys(&self, class: ClassId) -> u16 {
         let keys = self.mode.counter_keys.get(&class).copied();
-        keys.filter(|_| self.classes[usize::from(class)].ranks)
-            .unwrap_or(1)
+        keys.filter(|_| self.classes[class].ranks).unwrap_or(1)
     }
 
     /// The classes that have several keys.
@@ -36,10 +35,10 @@ impl Program {
     /// with real numbers up to a bound. `None` if it has no ranks.
     #[must_use]
     pub fn with_finer_counters(&self, class: ClassId) -> Option<Program> {
-        self.classes.get(usize::from(class)).filter(|it| it.ranks)?;
+        self.classes.get(class).filter(|it| it.ranks)?;
         let mut program = self.clone();
         if self.counter_keys(class) > 1 || !program.add_counter_keys(class) {
-            program.classes[usize::from(class)].ranks = false;
+            program.classes[class].ranks = false;
         }
         Some(program)
     }
@@ -88,7 +87,10 @@ impl Program {
                     if lock == other && token.counter_class() == Some(class))
             })
         };
-        (0..lock).filter(has_tokens).map(|_| 1).sum()
+        LockId::each(LockId(0)..lock)
+            .filter(has_tokens)
+            .map(|_| 1)
+            .sum()
     }
 
     fn all_lines(&self) -> impl Iterator<Item = &Instruction> {

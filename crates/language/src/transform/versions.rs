@@ -73,9 +73,10 @@ impl Program {
 
 impl Counters {
     fn declare(program: &mut Program, data: &DataPlace) -> Counters {
-        let field = &program.data[usize::from(data.first)];
-        let class =
-            ClassId::try_from(program.classes.len()).expect("the number of counters is limited");
+        let field = &program.data[data.first];
+        let class = u8::try_from(program.classes.len())
+            .map(ClassId)
+            .expect("the number of counters is limited");
         let name = field.name.rsplit('.').next().unwrap_or_default();
         let name = name.split('[').next().unwrap_or_default();
         program.classes.push(CounterClass {

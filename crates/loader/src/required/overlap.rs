@@ -47,7 +47,7 @@ impl Model {
             })
         };
         let guards = |lock| {
-            let mut all = (0..).zip(&program.data);
+            let mut all = program.data.iter_enumerated();
             all.any(|(data, field)| field.guard == Some(lock) && counts(data))
         };
         let is_idle =
@@ -59,6 +59,6 @@ impl Model {
             Property::FalseRejection,
         ];
         checks.into_iter().any(shows)
-            && !(program.locks.len() > 1 && (0..).take(program.locks.len()).any(is_idle))
+            && !(program.locks.len() > 1 && program.locks.keys().any(is_idle))
     }
 }

@@ -37,7 +37,7 @@ pub(super) fn missing(analysis: &Analysis) -> Vec<Missing> {
         .map(|it| (it, "under", false));
     let mut found: Vec<Missing> = Vec::new();
     for (site, word, is_certain) in certain.into_iter().chain(wants).chain(unders) {
-        let annotation = match &program.locks[..] {
+        let annotation = match &program.locks.raw[..] {
             [_] => word.to_owned(),
             locks => format!("{word} {}", locks[usize::from(site.2)].name),
         };

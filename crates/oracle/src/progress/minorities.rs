@@ -15,7 +15,7 @@ impl Cycle<'_> {
             let mut parties = history.clients().flat_map(|it| history.parties(it, lock));
             parties.any(|it| self.says_want(it, lock))
         });
-        if is_tried && history.program.locks[usize::from(lock)].longest.is_some() {
+        if is_tried && history.program.locks[lock].longest.is_some() {
             return None;
         }
         let mut holders = BTreeMap::new();
@@ -35,7 +35,7 @@ impl Cycle<'_> {
     /// The leases of such clients after a step of the loop; `None` if they leave a quorum free.
     fn blocking_leases(&self, lock: LockId, step: usize) -> Option<Vec<Claim>> {
         let (program, leases, at) = (self.history.program, &self.grants.leases, self.ends[step]);
-        let service = &program.services[program.locks[usize::from(lock)].service];
+        let service = &program.services[program.locks[lock].service];
         let (mut blocking, mut free) = (Vec::new(), 0);
         for server in 0..service.servers {
             let mut kept = Vec::new();

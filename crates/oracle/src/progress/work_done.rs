@@ -26,11 +26,7 @@ impl Cycle<'_> {
             .locks()
             .filter(|lock| !program.sharing.is_read_lock(*lock));
         locks.find_map(|lock| {
-            let all = Vec::from_iter(
-                (0..)
-                    .take(program.data.len())
-                    .filter(|data| self.is_work(lock, *data)),
-            );
+            let all = Vec::from_iter(program.data.keys().filter(|data| self.is_work(lock, *data)));
             let can_write =
                 |(client, thread): Party| program.asker_can_write(client, thread, lock, &all);
             let winners = || {
@@ -52,7 +48,7 @@ impl Cycle<'_> {
     fn is_work(&self, lock: LockId, data: DataId) -> bool {
         let all = &self.history.program.data;
         let guards = |data: &DataField| self.family(lock).any(|it| data.guard == Some(it));
-        guards(&all[usize::from(data)]) || !all.iter().any(guards)
+        guards(&all[data]) || !all.iter().any(guards)
     }
 
     /// Some client's writes of these values fail, a holder waits for one, or a holder's reads are refused.

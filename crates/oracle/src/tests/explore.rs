@@ -112,7 +112,7 @@ pub(super) fn concrete_violations(program: &Program, effort: Effort) -> BTreeMap
         }
     }
     let mut ranked = execution.program().clone();
-    for (at, class) in ranked.classes.iter_mut().enumerate() {
+    for (at, class) in ranked.classes.iter_mut_enumerated() {
         class.ranks = program.classes.get(at).is_none_or(|it| it.ranks);
     }
     for seed in 0..effort.walks {

@@ -33,7 +33,7 @@ impl Attempts {
         let agents = clients
             .flat_map(|it| Agent::all_of(program, it.0))
             .filter(|it| it.codes(program).into_iter().any(wants));
-        let name = &program.locks[usize::from(lock)].name;
+        let name = &program.locks[lock].name;
         let flags = agents.map(|it| {
             (
                 it,

@@ -20,7 +20,7 @@ pub(super) struct Beliefs {
 
 impl Beliefs {
     pub(super) fn new(cx: &Context<'_>, lock: LockId, variables: &mut Variables) -> Beliefs {
-        let name = &cx.program.locks[usize::from(lock)].name;
+        let name = &cx.program.locks[lock].name;
         let is_needed = reads_beliefs(cx.program, cx.asked);
         let clients = cx.clients().filter(|_| is_needed);
         let flags = clients

@@ -45,15 +45,13 @@ impl Effects {
         );
         let last_client = cx.clients().last().filter(|_| jobs.clients);
         finite.extend(last_client.map(|it| (Sort::Client, 0..i32::from(it.0) + 1)));
-        finite.extend(jobs.servers.map(|it| {
-            (
-                Sort::Server(it.into()),
-                0..program.services[it].servers.into(),
-            )
-        }));
+        finite.extend(
+            jobs.servers
+                .map(|it| (Sort::Server(it), 0..program.services[it].servers.into())),
+        );
         let mut unbounded = Vec::from_iter(jobs.ids.then_some((Sort::Id, SlotType::WeakId(0))));
         if let Some(id) = jobs.counters {
-            let class = &program.classes[usize::from(id)];
+            let class = &program.classes[id];
             if class.ranks {
                 unbounded.push((Sort::Counter(id), SlotType::WeakRank(id, 1)));
                 effects.highest = Some(variables.declare(

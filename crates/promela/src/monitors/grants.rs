@@ -62,7 +62,7 @@ impl Grants {
         let Some(tracking) = GrantTracking::of(cx.program, &cx.uses, id, cx.asked) else {
             return grants;
         };
-        let lock = &cx.program.locks[usize::from(id)].name;
+        let lock = &cx.program.locks[id].name;
         grants.newest = Some(variables.declare(
             &format!("newest grant of {lock}"),
             MAX_GRANT,
@@ -118,7 +118,7 @@ impl Grants {
             }
         }
         for &data in &tracking.data {
-            let name = &cx.program.data[usize::from(data)].name;
+            let name = &cx.program.data[data].name;
             grants
                 .overtaken
                 .insert(data, declare(format!("overtaken in {name}"), MAX_GRANT));

@@ -51,7 +51,7 @@ struct Release {
 
 impl Leases {
     pub(super) fn new(cx: &Context<'_>, id: LockId, variables: &mut Variables) -> Leases {
-        let lock = &cx.program.locks[usize::from(id)];
+        let lock = &cx.program.locks[id];
         let mut leases = Leases {
             lock: id,
             quorum: lock.quorum.max(1),

@@ -19,7 +19,7 @@ mod tokens;
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::{Event, Expr, System};
-use fencepost_language::program::{ClientId, LockId, ThreadId};
+use fencepost_language::program::{ClientId, LockId, ThreadId, TiVec};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
 use fencepost_semantics::interpreter::signal::Signal;
@@ -39,7 +39,7 @@ use crate::variables::Variables;
 
 pub(crate) struct Monitors<'a> {
     cx: Context<'a>,
-    locks: Vec<Lock>,
+    locks: TiVec<LockId, Lock>,
     reads: Reads,
     effects: Vec<Effects>,
 }
@@ -75,7 +75,7 @@ impl<'a> Monitors<'a> {
             asked,
             flags,
         };
-        let locks = (0..).take(program.locks.len()).map(|lock| {
+        let locks = program.locks.keys().map(|lock| {
             let (leases, grants) = (
                 Leases::new(&cx, lock, variables),
                 Grants::new(&cx, lock, variables),
@@ -290,7 +290,7 @@ impl<'a> Monitors<'a> {
                 when(&is_dead, self.end_grant(lock, client))
             }
             Observation::Wrote { thread, data, .. } | Observation::WriteRefused(thread, data) => {
-                let Some(guard) = program.data[usize::from(data)].guard else {
+                let Some(guard) = program.data[data].guard else {
                     return Vec::new();
                 };
                 let Lock { leases, grants, .. } = self.lock(guard);
@@ -316,7 +316,7 @@ impl<'a> Monitors<'a> {
     }
 
     fn lock(&self, lock: LockId) -> &Lock {
-        &self.locks[usize::from(lock)]
+        &self.locks[lock]
     }
 
     /// Whether other clients have all permits of a lock, or a lock that conflicts with it.
@@ -406,8 +406,9 @@ impl<'a> Monitors<'a> {
 
     /// Ends a client's attempts for the locks of which it has a quorum and no `hold`.
     fn get_by_answer(&self, client: ClientId, thread: Option<ThreadId>) -> Block {
-        let locks = (0..)
-            .zip(&self.locks)
+        let locks = self
+            .locks
+            .iter_enumerated()
             .filter(|it| !self.cx.uses.can_hold(client, it.0));
         locks
             .flat_map(|(_, it)| {

@@ -33,10 +33,10 @@ impl Tokens {
             return Tokens::default();
         }
         let meaning = match shown.iter().find_map(|it| it.counter_class()) {
-            Some(class) if cx.program.classes[usize::from(class)].ranks => SlotType::Rank(class, 2),
+            Some(class) if cx.program.classes[class].ranks => SlotType::Rank(class, 2),
             _ => SlotType::Plain,
         };
-        let lock = &cx.program.locks[usize::from(id)].name;
+        let lock = &cx.program.locks[id].name;
         let highest = variables.declare(&format!("highest token of {lock}"), u32::MAX, 0, meaning);
         let holders = cx.clients().filter(|it| cx.uses.can_hold(it.0, id));
         let intervals = holders.map(|(client, name)| {

@@ -7,6 +7,7 @@ mod names;
 
 use std::assert_matches;
 
+use fencepost_language::program::ClassId;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
@@ -204,7 +205,7 @@ fn a_table_of_counters_is_ranked_per_key() {
     let keyed = |name| {
         let model = soundness_case(name);
         (
-            model.program.with_finer_counters(0).unwrap(),
+            model.program.with_finer_counters(ClassId(0)).unwrap(),
             safety(&model),
         )
     };

@@ -6,7 +6,7 @@ use fencepost_document::wording::quoted;
 /// The values that an accepted `stale-overwrite` can hit, and that `lost-update` does not check.
 pub(crate) fn blind_values(check: &CheckResult) -> Option<String> {
     let sentence = |write: &BlindWrite| {
-        let name = &check.plan.model.program.data[usize::from(write.values[0])].name;
+        let name = &check.plan.model.program.data[write.values[0]].name;
         let (field, _index) = name.split_once('[').unwrap_or((name, ""));
         format!(
             "The accepted stale-overwrite {} hit {}, which is written blind{}, so lost-update does not check it.",

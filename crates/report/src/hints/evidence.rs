@@ -15,7 +15,7 @@ pub(crate) fn witness(program: &Program, trace: &Trace, property: CheckId) -> Op
 }
 
 pub(crate) fn annotation(word: &str, program: &Program, lock: LockId) -> String {
-    match &program.locks[..] {
+    match &program.locks.raw[..] {
         [_] => word.to_owned(),
         locks => format!("{word} {}", locks[usize::from(lock)].name),
     }

@@ -78,7 +78,7 @@ fn split_write(model: &Model, trace: &Trace, data: DataId, missed: &Action) -> O
 /// For a refusal by one of several servers.
 fn redirection(model: &Model, trace: &Trace, data: DataId, write: &Action) -> Option<String> {
     let program = &model.program;
-    let service = &program.services[program.data[usize::from(data)].service];
+    let service = &program.services[program.data[data].service];
     let writes = |code| {
         service
             .operations

@@ -2,7 +2,7 @@
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
-    ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
+    ClientId, CodeId, Instruction, LockId, LossKind, Program, ThreadId, Type,
 };
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
@@ -45,9 +45,7 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
     let jumps_ahead =
         program.timing.is_some() && jumps.any(|it| it.times != Some(0) && it.ahead > 0);
     let renews = Property::ForeignRelease.not_asked(program).is_none()
-        && (0..)
-            .take(program.locks.len())
-            .any(|it| program.may_extend(it));
+        && program.locks.keys().any(|it| program.may_extend(it));
     let rules = [
         (program.has_actions(), ACTIONS),
         (
@@ -95,11 +93,11 @@ fn marks(model: &Model) -> IndexSet<String> {
             .get(mark)
             .into_iter()
             .flatten();
-        let name = |locks: &Vec<u8>| {
+        let name = |locks: &Vec<LockId>| {
             Vec::from_iter(
                 locks
                     .iter()
-                    .map(|it| format!("`{}`", program.locks[usize::from(*it)].name)),
+                    .map(|it| format!("`{}`", program.locks[*it].name)),
             )
             .join(" or ")
         };
@@ -170,7 +168,7 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
 
 fn has_continued_write(program: &Program) -> bool {
     threads(program).any(|thread| {
-        let mut values = (0..).take(program.data.len());
+        let mut values = program.data.keys();
         values.any(|data| !continued_writes(program, thread, data).is_empty())
     })
 }

@@ -66,7 +66,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
     let all = program.annotations.work.unclear.iter();
     all.map(|(&(code, pc, lock), why)| {
         if let (Unclear::Unstated, Some(thread)) = (why, Declaration::of(model, code)) {
-            let lock = &program.locks[usize::from(lock)].name;
+            let lock = &program.locks[lock].name;
             return format!("the thread `{}` does no work under `{lock}`", thread.name);
         }
         let line = line_of(model, code, pc);
@@ -132,7 +132,7 @@ fn shares_permit(program: &Program) -> bool {
 fn has_threads_with_different_locks(program: &Program) -> bool {
     let locks = |code: CodeId| {
         let lines = &program.codes[code].lines;
-        let all = (0..).take(program.locks.len());
+        let all = program.locks.keys();
         Vec::from_iter(all.filter(|lock: &LockId| lines.iter().any(|it| it.holds(*lock))))
     };
     program.kinds.iter().any(|kind| {

@@ -265,7 +265,7 @@ pub(crate) fn brief_violation(id: PropertyId, program: &Program) -> String {
 
 /// The promise and the violation. With a single exclusive lock, they fit beside the longest verdict.
 fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
-    let mut locks = (0..).take(program.locks.len());
+    let mut locks = program.locks.keys();
     let has_shared = locks.any(|it| program.sharing.is_shared(it));
     let has_several = program.locks.len() > 1;
     match property {

@@ -529,7 +529,7 @@ impl<'a> Driver<'a> {
 
     fn with_finer_counters(&mut self, class: ClassId) -> Option<Program> {
         let program = self.task.program.with_finer_counters(class)?;
-        let class = &program.classes[usize::from(class)];
+        let class = &program.classes[class];
         let bound = Bound::Counters(class.members.clone(), class.bound.into());
         self.bounds.extend((!class.ranks).then_some(bound));
         Some(program)

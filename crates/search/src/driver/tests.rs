@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use fencepost_language::program::ClassId;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::catalogue;
@@ -194,7 +195,7 @@ fn a_counterexample_survives_a_restart_that_a_limit_ends() {
             found.unviolated = CheckSet::EMPTY;
             Some(Ok(found))
         }
-        1 => Some(Err(Restart::InexactRanks(0).into())),
+        1 => Some(Err(Restart::InexactRanks(ClassId(0)).into())),
         _ => interrupted(pass),
     });
     let checked = check(&engine, &task, &Limits::default()).unwrap();
@@ -217,7 +218,7 @@ fn a_restart_that_changes_nothing_is_an_internal_error() {
     for reason in [
         Restart::UnderivedPromise,
         Restart::AsymmetricCycle,
-        Restart::InexactRanks(0),
+        Restart::InexactRanks(ClassId(0)),
         Restart::MergedNotices,
     ] {
         let engine = scripted(|_, _| Some(Err(reason.into())));

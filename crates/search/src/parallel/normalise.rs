@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
+use fencepost_language::program::ClassId;
 use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, SlotType, Slots};
 
 use super::pack::narrow;
@@ -56,7 +57,7 @@ pub(super) type Ranks = Vec<Vec<u16>>;
 impl Normaliser {
     pub(super) fn of(system: &dyn NextState) -> Normaliser {
         let slots = system.slots();
-        let mut keys = BTreeMap::<u8, u16>::new();
+        let mut keys = BTreeMap::<ClassId, u16>::new();
         let mut pools = 0;
         for slot in slots {
             match slot.meaning {

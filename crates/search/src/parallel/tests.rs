@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClassId, ServiceId};
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
@@ -194,7 +194,7 @@ impl Random {
             "newest".into(),
             FRESH + 1,
             Owner::World,
-            SlotType::WeakRank(3, 1),
+            SlotType::WeakRank(ClassId(3), 1),
         );
         add("violated".into(), 3, Owner::World, SlotType::Plain);
         add("holders".into(), 9, Owner::World, SlotType::Plain);
@@ -211,7 +211,7 @@ impl Random {
                 format!("server[{server}].number"),
                 FRESH + 1,
                 owner,
-                SlotType::Rank(3, OFFSETS[0]),
+                SlotType::Rank(ClassId(3), OFFSETS[0]),
             );
         }
         for client in 0..u8::try_from(self.clients).unwrap() {
@@ -228,7 +228,7 @@ impl Random {
                 format!("{client}.number"),
                 FRESH + 2,
                 owner,
-                SlotType::Rank(3, OFFSETS[1]),
+                SlotType::Rank(ClassId(3), OFFSETS[1]),
             );
             add(format!("{client}.plain"), 2, owner, SlotType::Plain);
         }
@@ -489,7 +489,7 @@ struct Naive(Arc<dyn NextState>);
 impl Naive {
     fn renamed(&self, state: &Slots) -> Vec<u16> {
         let mut state = state.to_vec();
-        let mut numbers: BTreeMap<u8, BTreeSet<u16>> = BTreeMap::new();
+        let mut numbers: BTreeMap<ClassId, BTreeSet<u16>> = BTreeMap::new();
         for (value, slot) in state.iter().zip(self.0.slots()) {
             if let SlotType::Rank(class, offset) = slot.meaning {
                 numbers

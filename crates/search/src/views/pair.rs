@@ -268,7 +268,7 @@ impl Pair {
         let sites = sites::all(model.program());
         let raise = sites.iter().find(|site| {
             matches!(site.line, Some(Instruction::Raise(place))
-                if matches!(place.ty, Type::Counter(it) if !classes[usize::from(it)].ranks))
+                if matches!(place.ty, Type::Counter(it) if !classes[it].ranks))
         });
         raise.map_or_else(
             || Unsupported::new(CONSTRUCT),

@@ -3,6 +3,7 @@
 //! A field is plain, or holds a value of which only equality or order matters. Such values start at [`FIRST`], and a
 //! [`Normaliser`] renumbers them. So every relation in a state is between two fields.
 
+use fencepost_language::program::ClassId;
 use smallvec::SmallVec;
 
 /// The lowest value that is renumbered. Lower ones are constants: `none`, and the counter that was never raised.
@@ -17,7 +18,7 @@ pub(super) enum Sort {
     Name,
     Id,
     /// A counter of this class.
-    Counter(u8),
+    Counter(ClassId),
     /// A grant, in the order with this index.
     Grant(usize),
     /// A place in the open queue.

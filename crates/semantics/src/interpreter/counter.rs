@@ -46,10 +46,7 @@ impl Run<'_> {
             _ if program.counter_keys(class) > 1 => self.entry(frame, place)? * KEY_STRIDE,
             _ => 0,
         };
-        let (known, next) = (
-            &program.classes[usize::from(class)],
-            before.saturating_add(1),
-        );
+        let (known, next) = (&program.classes[class], before.saturating_add(1));
         let highest = self.highest.get(maximum_index(program, class, before));
         if known.ranks && highest.is_some_and(|it| before < *it) {
             self.output.inexact_class = Some(class);

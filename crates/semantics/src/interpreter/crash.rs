@@ -121,7 +121,7 @@ impl<'a> Run<'a> {
 
     /// At how many servers the field of a lock names a client.
     pub(super) fn fields_naming(&self, lock: LockId, client: ClientId) -> usize {
-        let service = self.program().locks[usize::from(lock)].service;
+        let service = self.program().locks[lock].service;
         let (known, state) = (
             &self.program().services[service],
             &self.state.services[service],
@@ -180,7 +180,7 @@ impl<'a> Run<'a> {
                 locals: initials(program, &code.locals),
                 call: None,
             };
-            for data in (0..).take(program.data.len()) {
+            for data in program.data.keys() {
                 self.emit(Observation::Forgot(thread, data));
             }
         }

@@ -40,7 +40,7 @@ impl Run<'_> {
             return;
         }
         for (thread, place) in &places {
-            for data in (0..).take(program.data.len()) {
+            for data in program.data.keys() {
                 if place.reads.contains(&data) {
                     self.emit(Observation::Forgot(*thread, data));
                 }

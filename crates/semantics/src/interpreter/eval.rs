@@ -1,8 +1,8 @@
 //! Expression evaluation, and bounds-checked loads and stores of variables.
 
 use fencepost_language::program::{
-    Base, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId, ServiceId,
-    Type, Variable,
+    Base, ClassId, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId,
+    ServiceId, Type, Variable,
 };
 use fencepost_language::resolve::{can_be_none, how_to_avoid_none, type_name};
 
@@ -513,7 +513,7 @@ fn left_of(stored: &Value) -> Value {
 fn untyped(value: &fencepost_language::program::Literal) -> Type {
     use fencepost_language::program::Literal;
     match value {
-        Literal::Lowest => Type::Counter(0),
+        Literal::Lowest => Type::Counter(ClassId(0)),
         Literal::Empty => Type::Timer(0),
         _ => Type::Id,
     }

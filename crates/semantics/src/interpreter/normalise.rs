@@ -105,7 +105,7 @@ impl State {
             // With one class the types are not needed, nor a copy of the state.
             1 => self.visit_values(&mut |value| {
                 if let Value::Counter(number) = value {
-                    note_maximum(program, &mut highest, 0, *number);
+                    note_maximum(program, &mut highest, ClassId(0), *number);
                 }
             }),
             _ => return self.clone().highest_in_place(program),
@@ -212,12 +212,10 @@ fn rank(live: &[Ranked], it: Ranked) -> u16 {
 fn ranked<'a>(program: &Program, ty: &Type, value: &'a mut Value) -> Option<(Series, &'a mut u16)> {
     match value {
         Value::Counter(number) => match *ty {
-            Type::Counter(class) if *number > 0 && program.classes[usize::from(class)].ranks => {
-                Some((
-                    Series::Class(class, key_offset(program, class, *number)),
-                    number,
-                ))
-            }
+            Type::Counter(class) if *number > 0 && program.classes[class].ranks => Some((
+                Series::Class(class, key_offset(program, class, *number)),
+                number,
+            )),
             _ => None,
         },
         Value::Id { pool, number } => Some((Series::Pool((*pool).into()), number)),
@@ -230,7 +228,7 @@ fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked>
     match meaning {
         // Counter value 1 is stored as `offset`.
         SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset)
-            if slot >= offset && program.classes[usize::from(class)].ranks =>
+            if slot >= offset && program.classes[class].ranks =>
         {
             let number = slot - offset + 1;
             Some((

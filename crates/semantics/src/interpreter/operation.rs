@@ -271,7 +271,7 @@ impl Run<'_> {
     ) {
         let it = &self.program().services[service].operations[usize::from(operation)];
         let is_here = |data: &DataId| {
-            let of = self.program().data[usize::from(*data)].server;
+            let of = self.program().data[*data].server;
             of.is_none_or(|of| of == server)
         };
         let reads = it.can_read.iter().copied().filter(is_here);

@@ -275,7 +275,7 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
-        (0..).take(self.program().locks.len())
+        self.program().locks.keys()
     }
 }
 

@@ -214,7 +214,7 @@ impl Agent {
             .map(move |lock| Signal::TakesGrant(self, lock));
         // A thread signals its work itself, because that depends on its holds and timers.
         let works = (annotations.work.changes)
-            .range((code, pc, 0)..=(code, pc, LockId::MAX))
+            .range((code, pc, LockId(0))..=(code, pc, LockId::MAX))
             .filter(move |_| thread.is_none())
             .map(move |(site, change)| Signal::Work(self, site.2, *change));
         passes.into_iter().chain(takes).chain(works).chain(issues)

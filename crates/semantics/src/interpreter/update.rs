@@ -177,7 +177,7 @@ impl Run<'_> {
         let named = self.fields_naming(lock, client);
         let to = Some(client);
         self.store(frame, place, Value::Grant { to, left: length })?;
-        let quorum = usize::from(self.program().locks[usize::from(lock)].quorum.max(1));
+        let quorum = usize::from(self.program().locks[lock].quorum.max(1));
         if named < quorum && self.fields_naming(lock, client) == quorum {
             self.signal(Signal::NewGrant);
         }
@@ -245,9 +245,7 @@ impl Run<'_> {
         }
         let lock = self.program().lock_at(first, at);
         let server = match frame.executor {
-            Executor::Server { server, .. } if !self.program().locks[usize::from(lock)].shared => {
-                server
-            }
+            Executor::Server { server, .. } if !self.program().locks[lock].shared => server,
             _ => 0,
         };
         Ok((lock, server))

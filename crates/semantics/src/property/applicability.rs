@@ -77,7 +77,7 @@ fn because(is_true: bool, reason: &str) -> Option<String> {
 
 impl Applicability<'_> {
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
-        0..count(self.program.locks.len())
+        LockId(0).onwards().take(self.program.locks.len())
     }
 
     fn has_line(&self, is_kind: impl Fn(&Instruction) -> bool) -> bool {
@@ -147,11 +147,11 @@ impl Applicability<'_> {
 
     fn no_guarded_write(&self) -> Option<String> {
         let has_guard = |data: DataId| {
-            let guard = self.program.data[usize::from(data)].guard;
+            let guard = self.program.data[data].guard;
             guard.is_some_and(|lock| self.uses.is_granted(lock))
         };
         let is_guarded = self.has_line(|line| match line {
-            Instruction::Write(place, _) => self.uses.data_of(place).any(has_guard),
+            Instruction::Write(place, _) => DataId::each(self.uses.data_of(place)).any(has_guard),
             _ => false,
         });
         self.no_grant().or_else(|| {

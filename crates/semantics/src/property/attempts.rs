@@ -73,10 +73,7 @@ impl Attempts {
     ) -> Attempts {
         let mut attempts = Attempts::default();
         for (client, known) in (0..).zip(&program.clients) {
-            for lock in (0..)
-                .take(program.locks.len())
-                .filter(|it| is_read(client, *it))
-            {
+            for lock in program.locks.keys().filter(|it| is_read(client, *it)) {
                 for agent in Agent::all_of(program, client) {
                     let wants =
                         |code: CodeId| program.codes[code].lines.contains(&Instruction::Want(lock));

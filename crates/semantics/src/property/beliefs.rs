@@ -26,7 +26,7 @@ impl Beliefs {
         let is_read = reads_beliefs(program, asked);
         let mut slots = BTreeMap::new();
         for (client, known) in (0..count(program.clients.len())).zip(&program.clients) {
-            let locks = 0..count(program.locks.len());
+            let locks = program.locks.keys();
             for lock in locks.filter(|it| is_read && uses.can_hold(client, *it)) {
                 let suffix = of_lock(program, lock);
                 let name = format!("{} believes it holds the lock{suffix}", known.name);

@@ -129,7 +129,7 @@ impl JobSlots {
             0..0
         };
         let counters = jobs.counters.map_or(0..0, |class| {
-            let known = &program.classes[usize::from(class)];
+            let known = &program.classes[class];
             match known.ranks {
                 true => list(
                     "counter",
@@ -140,9 +140,7 @@ impl JobSlots {
                 false => list("counter", known.bound, known.bound, SlotType::Plain),
             }
         });
-        let ranked = jobs
-            .counters
-            .filter(|class| program.classes[usize::from(*class)].ranks);
+        let ranked = jobs.counters.filter(|class| program.classes[*class].ranks);
         let highest = ranked.map(|class| {
             layout.add(
                 format!("{effect}: highest job"),

@@ -94,7 +94,7 @@ impl ThreadCode {
                 .filter(|it| it.0 == known.code)
                 .map(|it| (it.1, program.marked_locks(it.0, it.1)))
                 .into_map(),
-            can_get: (0..).take(program.locks.len()).filter(can_get).into_set(),
+            can_get: program.locks.keys().filter(can_get).into_set(),
             has_handlers: !program.kind_of_thread(thread).handlers.is_empty(),
         }
     }
@@ -134,8 +134,9 @@ pub(super) type Work = BTreeSet<(ServiceId, u8, LockId)>;
 pub(super) fn work_data(program: &Program, lock: LockId) -> impl Iterator<Item = DataId> {
     let is_guarded = move |guard| program.sharing.family(lock).any(|it| Some(it) == guard);
     let guards_none = !program.data.iter().any(|it| is_guarded(it.guard));
-    (0..)
-        .zip(&program.data)
+    program
+        .data
+        .iter_enumerated()
         .filter(move |it| guards_none || is_guarded(it.1.guard))
         .map(|it| it.0)
 }
@@ -147,14 +148,14 @@ pub(super) fn work(program: &Program) -> Work {
             .filter(|it| it.1)
             .map(move |((service, operation), _)| (service, operation, lock))
     };
-    (0..).take(program.locks.len()).flat_map(of_lock).into_set()
+    program.locks.keys().flat_map(of_lock).into_set()
 }
 
 /// One state, as facts see it.
 pub(super) struct View<'a> {
     pub(super) ghost: &'a GhostState,
     pub(super) codes: &'a [ThreadCode],
-    pub(super) locks: LockId,
+    pub(super) locks: u8,
     pub(super) memory: &'a [u16],
     pub(super) is_running: &'a dyn Fn(ClientId) -> bool,
     pub(super) activity: &'a dyn Fn(ThreadId) -> Activity,
@@ -185,7 +186,9 @@ impl View<'_> {
                 open.any(is_awake)
             }
             Fact::HasAttempt => open.next().is_some(),
-            Fact::AsksAsHolder => believes() && (0..self.locks).any(|it| self.asks(client, it)),
+            Fact::AsksAsHolder => {
+                believes() && (0..self.locks).map(LockId).any(|it| self.asks(client, it))
+            }
             Fact::StaysAtMark => {
                 is_at(&|code, thread, pc| code.is_at_mark(ghost, memory, (thread, pc), party, lock))
             }
@@ -263,7 +266,7 @@ impl Fact {
     pub(super) fn add_reads(
         self,
         ghost: &GhostState,
-        locks: LockId,
+        locks: u8,
         client: ClientId,
         lock: LockId,
         footprint: &mut Footprint,
@@ -274,10 +277,12 @@ impl Fact {
                 ghost.beliefs.add_reads(client, lock, footprint);
             }
             Fact::AsksAsHolder => {
-                (0..locks).for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint));
+                (0..locks)
+                    .map(LockId)
+                    .for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint));
             }
             Fact::StaysAtMark => {
-                for lock in 0..locks {
+                for lock in (0..locks).map(LockId) {
                     ghost.beliefs.add_reads(client, lock, footprint);
                     ghost.rivals.add_reads(client, lock, footprint);
                 }

@@ -1,7 +1,7 @@
 //! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
 
 use fencepost_language::program::*;
-use fencepost_language::program::{CodeId, LockId, ServiceId};
+use fencepost_language::program::{ClassId, CodeId, DataId, LockId, ServiceId};
 
 pub(crate) const LOCK: ServiceId = ServiceId(0);
 pub(crate) const STORE: ServiceId = ServiceId(1);
@@ -20,12 +20,12 @@ pub(crate) fn place(base: Base, ty: Type) -> Place {
 
 /// The `owner` of a lock server.
 pub(crate) fn owner() -> Place {
-    place(Base::Server(0), Type::Grant(0))
+    place(Base::Server(0), Type::Grant(LockId(0)))
 }
 
 /// The client's `token`.
 pub(crate) fn token() -> Place {
-    place(Base::Client(0), Type::Counter(0))
+    place(Base::Client(0), Type::Counter(ClassId(0)))
 }
 
 /// `owner is nobody`, `owner is caller`.
@@ -39,7 +39,7 @@ pub(crate) fn number(number: i32) -> Expr {
 
 pub(crate) fn value() -> DataPlace {
     DataPlace {
-        first: 0,
+        first: DataId(0),
         count: 1,
         index: None,
         of_each_server: false,
@@ -68,7 +68,7 @@ pub(crate) fn call(service: ServiceId, operation: u8, into: Option<Place>) -> In
 /// `hold with token`.
 pub(crate) fn hold() -> Instruction {
     Instruction::Hold {
-        lock: 0,
+        lock: LockId(0),
         while_: None,
         with: Some(Expr::Load(token())),
     }
@@ -89,7 +89,7 @@ pub(crate) fn grant() -> Instruction {
 pub(crate) fn worker() -> Vec<Instruction> {
     vec![
         Instruction::WaitAny,
-        Instruction::Want(0),
+        Instruction::Want(LockId(0)),
         call(LOCK, ACQUIRE, Some(token())),
         Instruction::Branch(
             Expr::Is(
@@ -105,9 +105,9 @@ pub(crate) fn worker() -> Vec<Instruction> {
         call(STORE, READ, None),
         Instruction::Step,
         call(STORE, WRITE, None),
-        Instruction::Serve(Snapshot::LastRead(0)),
+        Instruction::Serve(Snapshot::LastRead(DataId(0))),
         Instruction::Effect(0, None),
-        Instruction::Drop(0),
+        Instruction::Drop(LockId(0)),
         call(LOCK, RELEASE, None),
         Instruction::Jump(0),
     ]
@@ -115,7 +115,7 @@ pub(crate) fn worker() -> Vec<Instruction> {
 
 /// `refuse unless owner is nobody`, `owner = caller for 10`, `raise last`, `return last`.
 pub(crate) fn acquire() -> Vec<Instruction> {
-    let last = place(Base::Server(1), Type::Counter(0));
+    let last = place(Base::Server(1), Type::Counter(ClassId(0)));
     vec![
         Instruction::Branch(owner_is(Expr::Value(Literal::None)), 4),
         grant(),
@@ -176,7 +176,7 @@ impl Default for Small {
             release: release(),
             write: write(),
             longest: vec![Some(10)],
-            data: vec![Some(0)],
+            data: vec![Some(LockId(0))],
         }
     }
 }
@@ -201,7 +201,7 @@ impl Small {
                 operation("release", CodeId(2)),
             ],
         );
-        lock.operations[usize::from(RELEASE)].can_clear = vec![0];
+        lock.operations[usize::from(RELEASE)].can_clear = vec![LockId(0)];
         let store = service(
             "store",
             1,
@@ -247,20 +247,23 @@ impl Small {
                 shared: false,
                 quorum: self.quorum,
                 longest,
-            }),
+            })
+            .into(),
             data: each(&self.data, |at, guard| DataField {
                 name: format!("store.value{at}"),
                 service: STORE,
                 server: None,
                 guard,
-            }),
+            })
+            .into(),
             notices: Vec::new(),
             effects: vec!["pay".to_owned()],
             classes: vec![CounterClass {
                 members: vec!["last".to_owned()],
                 ranks: true,
                 bound: 9,
-            }],
+            }]
+            .into(),
             adversary: Adversary::default(),
             timing: None,
             network: Network::default(),

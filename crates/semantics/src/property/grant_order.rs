@@ -144,7 +144,7 @@ impl GrantOrder {
         let data = tracking
             .data
             .iter()
-            .map(|it| (*it, program.data[usize::from(*it)].name.as_str()));
+            .map(|it| (*it, program.data[*it].name.as_str()));
         GrantOrder {
             lock,
             ranks: Ranks::new(layout, &of, principals, data),

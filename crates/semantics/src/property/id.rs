@@ -187,9 +187,7 @@ impl PropertyId {
 /// The promise and the violation of a built-in property. With a shared grant, two holders need not be too many, and
 /// holders of different locks never conflict.
 fn sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
-    let has_shared = (0..)
-        .take(program.locks.len())
-        .any(|it| program.sharing.is_shared(it));
+    let has_shared = program.locks.keys().any(|it| program.sharing.is_shared(it));
     match property {
         Property::GrantOverlap if has_shared => (
             "no more leases of one server overlap than their locks allow",

@@ -52,7 +52,7 @@ impl LateCalls {
         uses: &Uses<'_>,
         lock: LockId,
     ) -> LateCalls {
-        let of = &program.locks[usize::from(lock)];
+        let of = &program.locks[lock];
         let mut calls = Vec::new();
         for link in can_be_late(program, uses, lock) {
             let server = match link.service == of.service {
@@ -212,7 +212,7 @@ impl LateCalls {
 /// The links on which a release can arrive after its client has reacquired the lock.
 pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> Vec<&'a Link> {
     let clearing = uses.clearing(lock);
-    let service = program.locks[usize::from(lock)].service;
+    let service = program.locks[lock].service;
     let known = &program.services[service];
     let waits = clearing.iter().any(|operation| {
         let code = known.operations[usize::from(*operation)].code;

@@ -106,12 +106,12 @@ pub(crate) fn of_lock(program: &Program, lock: LockId) -> String {
     if program.locks.len() == 1 {
         return String::new();
     }
-    format!(" {}", program.locks[usize::from(lock)].name)
+    format!(" {}", program.locks[lock].name)
 }
 
 /// The display name of a lock's server: `lock[2]`, or the service for a single or shared field.
 pub(crate) fn server_name(program: &Program, lock: LockId, server: ServerId) -> String {
-    let lock = &program.locks[usize::from(lock)];
+    let lock = &program.locks[lock];
     let service = &program.services[lock.service];
     if lock.shared || service.servers == 1 {
         return service.name.clone();

@@ -4,7 +4,7 @@
 //! owner releases it or the service revokes it, even if the server has forgotten it. A *grant*
 //! begins when a client's live leases reach the quorum.
 
-use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
+use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, TiVec, Ticks};
 
 use super::beliefs::{Beliefs, belief_change};
 use super::context::Input;
@@ -21,7 +21,7 @@ use crate::slots::{Owner, TickPart};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ledger {
     /// One per lock; empty if no checked property reads the ledger.
-    locks: Vec<LockLedger>,
+    locks: TiVec<LockId, LockLedger>,
     clients: u8,
 
     /// In a model without a `grant`, the beliefs that stand for quorums.
@@ -64,7 +64,7 @@ impl Ledger {
             return Ledger::default();
         }
         let locks = (0..program.locks.len())
-            .filter_map(|lock| LockId::try_from(lock).ok())
+            .filter_map(|lock| u8::try_from(lock).map(LockId).ok())
             .map(|lock| LockLedger::new(layout, program, uses, lock, asked))
             .collect();
         Ledger {
@@ -226,9 +226,7 @@ impl Ledger {
             } => {
                 if let Some(lease) = self.lease(lock, server, client) {
                     if length != Some(0) && !self.has_lease(memory, lock, Some(server), client) {
-                        self.locks[usize::from(lock)]
-                            .late
-                            .begins(memory, server, client, thread);
+                        self.locks[lock].late.begins(memory, server, client, thread);
                     }
                     lease.begin(memory, length);
                 }
@@ -246,7 +244,7 @@ impl Ledger {
             } => {
                 for (lock, server, client) in self.released_by(message, operation) {
                     let has_lease = self.has_lease(memory, lock, server, client);
-                    let late = &self.locks[usize::from(lock)].late;
+                    let late = &self.locks[lock].late;
                     let is_late = self.is_late(memory, lock, Some(thread));
                     late.sent(memory, message, thread, has_lease, is_late);
                 }
@@ -296,7 +294,7 @@ impl Ledger {
             } => {
                 if let Some(lease) = self.lease(lock, server, client) {
                     lease.add_changes(footprint);
-                    self.locks[usize::from(lock)]
+                    self.locks[lock]
                         .late
                         .add_footprint(server, client, footprint);
                 }
@@ -321,7 +319,7 @@ impl Ledger {
                 for (lock, server, client) in self.released_by(message, operation) {
                     self.ended_by(lock, server, client)
                         .for_each(|lease| footprint.read(lease.runs));
-                    let late = &self.locks[usize::from(lock)].late;
+                    let late = &self.locks[lock].late;
                     let at = late.at(Some(message));
                     at.into_iter().for_each(|at| footprint.write(at));
                     self.add_call_reads(lock, Some(thread), footprint);
@@ -399,7 +397,7 @@ impl Ledger {
         message: ThreadId,
         operation: u8,
     ) -> impl Iterator<Item = (LockId, Option<ServerId>, ClientId)> {
-        let locks = (0..).zip(&self.locks);
+        let locks = self.locks.iter_enumerated();
         locks.filter_map(move |(lock, entry)| {
             let (server, client) = entry.late.target(message, operation)?;
             Some((lock, server, client))
@@ -450,7 +448,7 @@ impl Ledger {
     }
 
     fn entry(&self, lock: LockId) -> Option<&LockLedger> {
-        self.locks.get(usize::from(lock))
+        self.locks.get(lock)
     }
 
     pub(crate) fn orders(&self) -> impl Iterator<Item = &GrantOrder> {
@@ -515,7 +513,7 @@ impl LockLedger {
         id: LockId,
         asked: CheckSet,
     ) -> LockLedger {
-        let lock = &program.locks[usize::from(id)];
+        let lock = &program.locks[id];
         let servers = if lock.shared {
             1
         } else {
@@ -553,7 +551,7 @@ impl Lease {
         uses: &Uses,
         (lock, server, client): (LockId, ServerId, ClientId),
     ) -> Lease {
-        let of = &program.locks[usize::from(lock)];
+        let of = &program.locks[lock];
         let owner = if of.shared {
             Owner::Client(client)
         } else {

@@ -36,7 +36,7 @@ pub(super) struct Liveness {
     marks: BTreeMap<Event, u32>,
     facts: BTreeMap<(Fact, Party, LockId), u64>,
     codes: Vec<ThreadCode>,
-    locks: LockId,
+    locks: u8,
 }
 
 /// Gives one of the `free` bits to each class of members that are in the same sets. `None` if there are too few.
@@ -100,7 +100,7 @@ impl Liveness {
             .filter(|it| program.kind_of_thread(*it).any_pace)
             .filter_map(marks::acted);
         let reserved = slow
-            .chain((0..liveness.locks).filter_map(marks::granted))
+            .chain((0..liveness.locks).map(LockId).filter_map(marks::granted))
             .fold(marks::TICK | marks::WROTE | marks::WANTED, |all, it| {
                 all | it
             });

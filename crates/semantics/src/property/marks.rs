@@ -17,6 +17,7 @@ pub const THREADS: u8 = 20;
 /// A grant of this lock begins; `None` for locks from [`LOCKS`] on.
 #[must_use]
 pub fn granted(lock: LockId) -> Option<u32> {
+    let lock = u8::from(lock);
     (lock < LOCKS).then(|| 1 << (3 + lock))
 }
 
@@ -32,7 +33,7 @@ mod tests {
 
     #[test]
     fn marks_have_distinct_bits() {
-        let locks = (0..=LOCKS).filter_map(granted);
+        let locks = (0..=LOCKS).map(LockId).filter_map(granted);
         let threads = (0..=THREADS).filter_map(acted);
         let all: Vec<u32> = [TICK, WROTE, WANTED]
             .into_iter()

@@ -85,8 +85,9 @@ impl Rivals {
             return rivals;
         }
         for thread in (0..).take(program.threads.len()) {
-            for (lock, known) in (0..)
-                .zip(&program.locks)
+            for (lock, known) in program
+                .locks
+                .iter_enumerated()
                 .filter(|it| program.is_rival(thread, it.0))
             {
                 let (client, name, of) = (

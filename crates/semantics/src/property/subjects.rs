@@ -210,7 +210,8 @@ impl Subjects {
             .filter(|it| self.asked.contains(*it));
         asked
             .filter(|it| {
-                !(0..=LockId::MAX)
+                !LockId(0)
+                    .onwards()
                     .take(self.locks)
                     .any(|lock| occurs(*it, lock))
             })

@@ -3,7 +3,6 @@
 use fencepost_language::program::{ClientId, Expr, Instruction, LockId, Program};
 
 use super::context::Input;
-use super::count::count;
 use super::ghost_state::GhostState;
 use super::grant_order::Principal;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
@@ -56,7 +55,7 @@ impl Pending {
 impl TokenOrder {
     pub(super) fn new(layout: &mut Layout, program: &Program, uses: &Uses<'_>) -> TokenOrder {
         let mut locks = Vec::new();
-        for lock in 0..count(program.locks.len()) {
+        for lock in program.locks.keys() {
             let tokens: Vec<&Expr> = tokens(uses, lock).collect();
             if tokens.is_empty() {
                 continue;
@@ -121,7 +120,7 @@ fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
             .max();
         return (max.unwrap_or(0).saturating_add(1), SlotType::Plain);
     };
-    let known = &program.classes[usize::from(class)];
+    let known = &program.classes[class];
     match known.ranks {
         // 0 is none, 1 is a counter that was never raised: both stay.
         true => (u16::MAX, SlotType::Rank(class, 2)),

@@ -26,7 +26,7 @@ impl Turnover {
         if !asked.contains(CheckId::LeakedLock) || program.sharing.is_implicit() {
             return Turnover { released };
         }
-        for (id, lock) in (0..).zip(&program.locks) {
+        for (id, lock) in program.locks.iter_enumerated() {
             let servers = program.services[lock.service].servers;
             let is_delayed = program.network.delay(lock.service).is_some();
             if lock.shared || !is_delayed || !(2..servers).contains(&lock.quorum) {

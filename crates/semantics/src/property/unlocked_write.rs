@@ -59,7 +59,7 @@ pub(super) struct WriteWithoutGrant {
 /// The clients under whose grants a client can write: itself, or those of its node if it has no `hold`.
 #[must_use]
 pub fn holders_for(program: &Program, client: ClientId) -> Vec<ClientId> {
-    let (uses, mut locks) = (Uses::of(program), (0..).take(program.locks.len()));
+    let (uses, mut locks) = (Uses::of(program), program.locks.keys());
     if locks.any(|lock| uses.can_hold(client, lock)) {
         return vec![client];
     }
@@ -77,10 +77,7 @@ impl WriteWithoutGrant {
             };
             (0..).zip(&program.clients).map(flag).collect()
         };
-        let (locks, clients) = (
-            (0..).take(program.locks.len()),
-            (0..).take(program.clients.len()),
-        );
+        let (locks, clients) = (program.locks.keys(), (0..).take(program.clients.len()));
         WriteWithoutGrant {
             contested: contested_values(program),
             families: locks

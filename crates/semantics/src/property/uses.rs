@@ -100,7 +100,7 @@ impl<'a> Uses<'a> {
 
     /// The maximum length of a lease that expires.
     pub fn longest_promise(&self, program: &Program, lock: LockId) -> Ticks {
-        if let Some(longest) = program.locks[usize::from(lock)].longest {
+        if let Some(longest) = program.locks[lock].longest {
             return longest;
         }
         let lengths = self.lines().filter_map(|line| match line {
@@ -132,7 +132,7 @@ impl<'a> Uses<'a> {
 
     /// The operations of its service that can clear a lock's field because of their caller.
     pub(crate) fn clearing(&self, lock: LockId) -> Vec<u8> {
-        let service = self.program.locks[usize::from(lock)].service;
+        let service = self.program.locks[lock].service;
         let clears = |line: &Instruction| {
             Uses::cleared(line).is_some_and(|place| self.program.locks_of(&place).contains(&lock))
         };
@@ -146,7 +146,7 @@ impl<'a> Uses<'a> {
 
     /// The operations of a service that can clear a lock, directly or through a `send`.
     pub fn clearing_by(&self, service: ServiceId, lock: LockId) -> Vec<u8> {
-        let of = self.program.locks[usize::from(lock)].service;
+        let of = self.program.locks[lock].service;
         let known = &self.program.services[of].operations;
         let clearing = self.clearing(lock).into_iter();
         let clearing: BTreeSet<CodeId> = clearing
@@ -163,19 +163,13 @@ impl<'a> Uses<'a> {
 
     /// The protected values that a place in code can be.
     pub(crate) fn data_of(&self, place: &DataPlace) -> Range<DataId> {
-        let service = self
-            .program
-            .data
-            .get(usize::from(place.first))
-            .map(|data| data.service);
+        let service = self.program.data.get(place.first).map(|data| data.service);
         let servers = match service {
             Some(service) if place.of_each_server => self.program.services[service].servers,
             _ => 1,
         };
-        place.first
-            ..place
-                .first
-                .saturating_add(place.count.saturating_mul(servers))
+        let end = u8::from(place.first).saturating_add(place.count.saturating_mul(servers));
+        place.first..DataId(end)
     }
 
     /// The lines that a client can execute itself or have executed by its calls.
@@ -191,7 +185,7 @@ impl<'a> Uses<'a> {
 
     /// Whether a message on a link can write this value or, unless `writes`, read it.
     pub fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
-        let known = &self.program.data[usize::from(data)];
+        let known = &self.program.data[data];
         let service = &self.program.services[link.service];
         let codes = service.operations.iter().map(|operation| operation.code);
         let codes = self.program.with_callees(codes.into_set());

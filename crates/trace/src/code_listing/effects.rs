@@ -202,13 +202,15 @@ impl Execution<'_> {
     fn accesses(&self, place: &DataPlace, is_write: bool) -> Vec<Effect> {
         let (trace, position) = (self.trace, self.position);
         let (program, step) = (trace.program(), &trace.steps[position]);
-        let first = &program.data[usize::from(place.first)];
+        let first = &program.data[place.first];
         let servers = match place.of_each_server {
             true => program.services[first.service].servers,
             false => 1,
         };
         let count = usize::from(place.count) * usize::from(servers);
-        let is_here = |data: DataId| data >= place.first && usize::from(data - place.first) < count;
+        let is_here = |data: DataId| {
+            data >= place.first && usize::from(data) - usize::from(place.first) < count
+        };
         let effect = |(at, seen): (usize, &Observation)| {
             let (data, text) = match *seen {
                 Observation::Read(_, data) if !is_write => (
@@ -222,7 +224,7 @@ impl Execution<'_> {
                 }
                 _ => return None,
             };
-            let server = program.data[usize::from(data)].server;
+            let server = program.data[data].server;
             is_here(data).then(|| (text, server.map(|it| (first.service, it))))
         };
         step.seen.iter().enumerate().filter_map(effect).collect()

@@ -121,7 +121,7 @@ fn refusal(
     let request = context.calls.iter().rfind(|it| {
         steps.contains(&it.position)
             && matches!(it.call.stage, Stage::Executed(_))
-            && it.call.service == program.locks[usize::from(lock)].service
+            && it.call.service == program.locks[lock].service
             && program.client_of(it.call.thread) == party.client
     })?;
     let position = request.position;
@@ -259,7 +259,7 @@ fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
 /// That a party's thread acts without asking for the lock, or shares that of another thread.
 pub(super) fn has_not_asked(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
     let (program, lock, thread) = (context.program, party.lock?, party.thread?);
-    let service = program.locks[usize::from(lock)].service;
+    let service = program.locks[lock].service;
     let asks = context
         .calls
         .iter()

@@ -121,7 +121,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             )
         }
         Witness::UnlockedWrite(data, write) => {
-            let guard = program.data[usize::from(*data)].guard;
+            let guard = program.data[*data].guard;
             let of_lock = guard
                 .map(|lock| phrase::of_lock(program, lock))
                 .unwrap_or_default();
@@ -280,7 +280,7 @@ impl Context<'_> {
             }
             let (position, end) =
                 shortened.filter(|it| it.1 <= trace.steps[conflict.new.step].seen_at())?;
-            let lock = &program.locks[usize::from(claim.lock)].name;
+            let lock = &program.locks[claim.lock].name;
             Some(format!(
                 "{}'s renewal at {} made its lease end at {}, but a renewal never shortens a promise. \
                  If the holder gives up the rest, write `revoke {}` before the assignment.",
@@ -303,7 +303,7 @@ impl Context<'_> {
 
     fn lost_update(&self, it: &OutdatedUse) -> String {
         let holds = |action: &Action| {
-            let mut locks = (0..).take(self.program.locks.len());
+            let mut locks = self.program.locks.keys();
             locks.any(|lock| self.trace.has_quorum(action.step, action.client, lock))
         };
         match self.read(it).zip(it.missed.first()) {

@@ -97,7 +97,7 @@ impl Deadlock {
     }
 
     pub(super) fn fact(&self, context: &Context<'_>) -> Fact {
-        let name = |lock: LockId| phrase::plain(&context.program.locks[usize::from(lock)].name);
+        let name = |lock: LockId| phrase::plain(&context.program.locks[lock].name);
         let mut members = self.members.clone();
         let first = (0..members.len()).min_by_key(|index| members[*index].client);
         members.rotate_left(first.unwrap_or(0));
@@ -152,7 +152,7 @@ fn block(context: &Context<'_>, client: ClientId, position: usize) -> Option<Blo
     if now.is_paused(program, client) || !now.node.state.is_up(node) {
         return None;
     }
-    let mut locks = (0..).take(program.locks.len());
+    let mut locks = program.locks.keys();
     let wanted = locks.find(|lock| {
         !trace.has_quorum(position, client, *lock)
             && refused_attempt(context, client, *lock, position).is_some()
@@ -203,7 +203,7 @@ fn refused_attempt(
     attempt.filter(|attempt| {
         context.calls.iter().any(|request| {
             (*attempt..position).contains(&request.position)
-                && request.call.service == program.locks[usize::from(lock)].service
+                && request.call.service == program.locks[lock].service
                 && program.client_of(request.call.thread) == client
                 && matches!(
                     request.call.stage,

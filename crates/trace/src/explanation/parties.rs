@@ -40,7 +40,7 @@ impl Party {
             .grants()
             .filter(|it| it.client == client && it.step <= until)
             .last();
-        let only_lock = (program.locks.len() == 1).then_some(0);
+        let only_lock = (program.locks.len() == 1).then_some(LockId(0));
         let lock = lock
             .or(last_grant.map(|it| it.lock))
             .or(only_lock)
@@ -136,8 +136,7 @@ fn with_request(context: &Context<'_>, mut effect: Action) -> Action {
 /// If it names none, they are the clients whose last lease ended while they acted as holder.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
-    let guard =
-        written_value(witness).and_then(|data| context.program.data[usize::from(data)].guard);
+    let guard = written_value(witness).and_then(|data| context.program.data[data].guard);
     let of_claim = |it: &Claim| Party {
         at_work: it.at_work,
         ..Party::new(context, it.client, Some(it.lock), it.step, end)

@@ -145,7 +145,7 @@ pub(super) fn of(
 /// Whether time can end a grant: the trace has one with an expiry, or the service has a rule that waits for a timer.
 fn has_leases(context: &Context<'_>, of: LockId) -> bool {
     let program = context.program;
-    let service = &program.services[program.locks[usize::from(of)].service];
+    let service = &program.services[program.locks[of].service];
     let mut seen = context.trace.steps.iter().flat_map(|step| &step.seen);
     seen.any(
         |seen| matches!(*seen, Observation::Granted { lock, lease: Some(_), .. } if lock == of),
@@ -186,7 +186,7 @@ fn starts_timer(context: &Context<'_>, client: ClientId) -> bool {
 /// Why a party of an overlap has lost its lease.
 fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Symptom> {
     let (lock, step) = (party.lock?, &context.trace.steps[party.lost?]);
-    let service = Some(context.program.locks[usize::from(lock)].service);
+    let service = Some(context.program.locks[lock].service);
     let end = step.seen.iter().find(|seen| {
         lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
     });
@@ -244,7 +244,7 @@ fn is_renewed_in_loop(context: &Context<'_>, leak: &Contention) -> bool {
 
 fn lacks_expiry(context: &Context<'_>, stuck: &Contention) -> bool {
     let program = context.program;
-    let Some(lock) = program.locks.get(usize::from(stuck.lock)) else {
+    let Some(lock) = program.locks.get(stuck.lock) else {
         return false;
     };
     // A rule can end a grant that has no expiry of its own, as with a session.

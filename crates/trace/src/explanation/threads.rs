@@ -111,7 +111,7 @@ fn next_call(
         phrase::thread(program, thread),
         context.quote(place)?
     );
-    (call.service != program.locks[usize::from(party.lock?)].service)
+    (call.service != program.locks[party.lock?].service)
         .then(|| Fact::new(Rank::Reason, released, text).of_access(true))
 }
 

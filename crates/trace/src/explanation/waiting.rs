@@ -120,7 +120,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
         (acquired + 1..from).rfind(|it| context.executed(*it).first().is_some_and(releases))
     else {
         // A rule can end a grant that has no expiry of its own.
-        if !program.services[program.locks[usize::from(lock)].service]
+        if !program.services[program.locks[lock].service]
             .acts
             .is_empty()
         {
@@ -142,7 +142,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
     if trace.before(position).holders != trace.steps[position].after.holders {
         return None;
     }
-    let changes = changes::of_service(trace, position, program.locks[usize::from(lock)].service);
+    let changes = changes::of_service(trace, position, program.locks[lock].service);
     let reason = match changes.first() {
         Some(it) => Some(format!(", and leaves {} = {}", it.name, it.value)),
         None => Test::of_request(context, position)

@@ -254,7 +254,7 @@ impl Request<'_> {
         let Narrator {
             program, before, ..
         } = *self.narrator;
-        let service = program.locks[usize::from(lock)].service;
+        let service = program.locks[lock].service;
         for lock in program.sharing.family(lock) {
             out.cell(
                 service,
@@ -335,7 +335,7 @@ impl Request<'_> {
         }));
         let ((is_accepted, is_write), all) = accesses.into_iter().max()?;
         let (data, verb) = (all[0], if is_write { "writes" } else { "reads" });
-        let field = &program.data[usize::from(data)];
+        let field = &program.data[data];
         if let Some(lock) = field.guard.filter(|_| is_write) {
             self.show_holders(out, lock);
         }

@@ -81,7 +81,7 @@ impl Narrator<'_> {
     pub(super) fn leases(&self, out: &mut Narration) -> Vec<String> {
         let mut texts = Vec::new();
         for (event @ (lock, client, _), servers) in self.lease_events(&self.step.seen) {
-            let service = self.program.locks[usize::from(lock)].service;
+            let service = self.program.locks[lock].service;
             let text = self.lease_text(event, Some(&servers));
             out.cell(service, text.clone());
             texts.push(text);
@@ -142,7 +142,7 @@ impl Narrator<'_> {
     /// For rows, the changes at a service that are not shown as a lease, token or counter: "line = [B]".
     pub(super) fn assignments(&self, out: &Narration, service: ServiceId) -> Vec<String> {
         let began = self.step.began.iter();
-        let tokens = began.filter(|it| self.program.locks[usize::from(it.lock)].service == service);
+        let tokens = began.filter(|it| self.program.locks[it.lock].service == service);
         let tokens: Vec<_> = tokens
             .flat_map(|it| &it.servers)
             .filter_map(|it| Some(it.1?.to_string()))

@@ -209,8 +209,9 @@ fn standing(
     let concerns = |position: usize, client: ClientId| {
         let (before, step) = (trace.before(position), &trace.steps[position]);
         let holds = |now, lock| queries::holders(program, now, lock).contains(&client);
-        (0..)
-            .take(program.locks.len())
+        program
+            .locks
+            .keys()
             .any(|lock| holds(before, lock) != holds(&step.after, lock))
             || matches!(
                 witness,

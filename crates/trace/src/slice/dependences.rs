@@ -248,7 +248,7 @@ impl<'a> Dependences<'a> {
             })
         };
         let can_matter = |place: &&Place| match place.ty {
-            Type::Grant(lock) => has_lease(program.locks[usize::from(lock)].service),
+            Type::Grant(lock) => has_lease(program.locks[lock].service),
             _ => true,
         };
         let written = places().filter(can_matter);

@@ -2,7 +2,7 @@
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::counted;
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{LockId, ServiceId};
 
 use super::Diagram;
 use super::elements::{Actor, Condition, Fate, Symbol};
@@ -193,7 +193,7 @@ impl<'a> Scene<'a> {
                 (other.ends_hold || other.kind == Kind::Drop) && other.client == step.client
             });
             let range = (y, end.map_or(self.bottom, |it| it.1.marks()));
-            canvas.bar(lane.x + 11.0, range, Condition::Holder(id, 0));
+            canvas.bar(lane.x + 11.0, range, Condition::Holder(id, LockId(0)));
         }
         let servers = step.server.iter().chain(&step.further_servers);
         for server in servers.filter_map(|name| self.servers.iter().position(|own| *own == name)) {

@@ -106,7 +106,7 @@ impl Spans<'_> {
     }
 
     fn add_beliefs(&mut self, client: ClientId) {
-        for lock in (0..).take(self.rows.trace.program().locks.len()) {
+        for lock in self.rows.trace.program().locks.keys() {
             let acts = self.rows.acts_as_holder(client, lock);
             self.add(Condition::Holder(client, lock), |at, _| acts(at));
         }
@@ -118,8 +118,9 @@ impl Spans<'_> {
         self.add(Condition::Down, |_, now| !now.node.state.is_up(machine));
         let leases = trace.leases_with_steps();
         let broken: Vec<_> = leases.filter(|it| is_broken(it.1)).collect();
-        let granted = (0..)
-            .zip(&program.locks)
+        let granted = program
+            .locks
+            .iter_enumerated()
             .filter(|it| it.1.service == service);
         for (lock, it) in granted.filter(|_| !program.sharing.is_implicit()) {
             let server = if it.shared { 0 } else { server };

@@ -75,7 +75,7 @@ fn accessed(
         _ => None,
     });
     accesses
-        .filter(|&(.., data)| program.data[usize::from(data)].service == call.service)
+        .filter(|&(.., data)| program.data[data].service == call.service)
         .max_by_key(|&(is_write, is_accepted, _)| (is_accepted, is_write))
 }
 

@@ -126,7 +126,7 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
         .for_each(&mut add);
     let (before, after) = (trace.before(position), &step.after);
     for client in (0..).take(program.clients.len()) {
-        for lock in (0..).take(program.locks.len()) {
+        for lock in program.locks.keys() {
             if has_quorum(trace, position + 1, client, lock)
                 && !has_quorum(trace, position, client, lock)
             {

@@ -3,6 +3,7 @@
 //! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
 //! or says why the original step cannot happen.
 
+use fencepost_language::program::LockId;
 use fencepost_schedule::without_outcome;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, Response, TimeEvent, runs_action, runs_rule};
@@ -152,7 +153,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
 /// " while B holds the lock", or nothing.
 fn other_holder(trace: &Trace, position: usize, client: u8) -> String {
     let program = trace.program();
-    let holds = |it| program.locks.len() == 1 && has_quorum(trace, position, it, 0);
+    let holds = |it| program.locks.len() == 1 && has_quorum(trace, position, it, LockId(0));
     let mut clients = (0..).zip(&program.clients);
     let holder = clients.find(|it| it.0 != client && holds(it.0));
     holder.map_or_else(String::new, |it| {

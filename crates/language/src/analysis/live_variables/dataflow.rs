@@ -109,7 +109,7 @@ pub(super) fn live_sets<'c>(
     let client = (0..)
         .take(program.clients.len())
         .find(|it| program.codes_of(*it).any(is_own));
-    let locks = (0..).take(program.locks.len());
+    let locks = program.locks.keys();
     let flow = Flow {
         code,
         program,

@@ -101,9 +101,7 @@ fn of_kind(
     // Other clients on the node can take its grants, or be found to write without them.
     let mut clients = program.clients.iter().filter(|it| it.kind == kind_number);
     if clients.any(|it| program.inhabitants(it.node).count() > 1) {
-        always
-            .grants
-            .extend((0..=LockId::MAX).take(program.locks.len()));
+        always.grants.extend(program.locks.keys());
     }
     always.locals.clear();
     always.reads.clear();
@@ -125,11 +123,11 @@ fn of_kind(
                 locals: dead(thread.locals.len(), &live.locals),
                 state: dead(known.state.len(), &live.state),
                 reads: (0..program.data.len())
-                    .filter_map(|data| DataId::try_from(data).ok())
+                    .filter_map(|data| u8::try_from(data).map(DataId).ok())
                     .filter(|data| !live.reads.contains(data))
                     .collect(),
                 grants: (0..program.locks.len())
-                    .filter_map(|lock| LockId::try_from(lock).ok())
+                    .filter_map(|lock| u8::try_from(lock).map(LockId).ok())
                     .filter(|lock| !live.grants.contains(lock))
                     .collect(),
             }
@@ -202,13 +200,13 @@ impl Program {
         let mut forget = DeadVariables {
             locals: Vec::new(),
             state: (0..).take(kind.state.len()).collect(),
-            reads: (0..).take(self.data.len()).collect(),
-            grants: (0..).take(self.locks.len()).collect(),
+            reads: self.data.keys().collect(),
+            grants: self.locks.keys().collect(),
         };
         let observed = self.observed_variables(thread);
         forget.state.retain(|it| !observed.contains(it));
         // A hold outlives its thread.
-        for lock in (0..).take(self.locks.len()) {
+        for lock in self.locks.keys() {
             for (_, own) in self.contenders(self.client_of(thread), lock) {
                 forget
                     .state
@@ -242,7 +240,7 @@ impl Program {
                 first.is_some_and(|it| it.forget.grants.contains(lock))
                     || self.grant_dies_at_want(self.client_of(thread), *lock)
             };
-            forget.grants = (0..).take(self.locks.len()).filter(is_dead).collect();
+            forget.grants = self.locks.keys().filter(is_dead).collect();
         }
         forget
     }

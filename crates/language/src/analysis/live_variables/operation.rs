@@ -71,9 +71,7 @@ fn own_effect(lines: &[Instruction], program: &Program) -> Effect {
                     let fresh = values.iter().filter(|value| !known.contains(value));
                     effect.from_last_read.extend(fresh);
                 }
-                let guards = values
-                    .iter()
-                    .filter_map(|value| program.data[usize::from(*value)].guard);
+                let guards = values.iter().filter_map(|value| program.data[*value].guard);
                 effect.under.extend(guards);
             }
             Instruction::Refuse

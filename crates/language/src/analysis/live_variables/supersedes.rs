@@ -84,7 +84,7 @@ impl Program {
 /// that has no call which certainly acquires. If the thread `can_miss` a grant, this very call must begin the new one.
 pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss: bool) -> bool {
     match can_miss {
-        true => program.locks[usize::from(lock)].quorum <= 1 && grants(program, call, lock, true),
+        true => program.locks[lock].quorum <= 1 && grants(program, call, lock, true),
         false => {
             grants(program, call, lock, true)
                 || grants(program, call, lock, false) && program.may_extend(lock)
@@ -94,7 +94,7 @@ pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss:
 
 /// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `fresh` by a new grant.
 fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
-    let (known, operation) = (&program.locks[usize::from(lock)], program.callee(call));
+    let (known, operation) = (&program.locks[lock], program.callee(call));
     let servers = program.services[call.service].servers;
     // Answers of several servers make a quorum only if they are given at one instant.
     let is_atomic = servers == 1 || !operation.waits && !known.shared;

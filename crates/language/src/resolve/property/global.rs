@@ -376,7 +376,7 @@ impl<'a> Lower<'a, '_> {
                 let (first, count, _) = self.lock_range(lock)?;
                 (first, count)
             }
-            None => (0, self.env.locks.len()),
+            None => (LockId(0), self.env.locks.len()),
         };
         if count == 0 {
             self.report
@@ -386,7 +386,8 @@ impl<'a> Lower<'a, '_> {
         }
         Some(self.dispatch(&client, &Domain::Client, |lower, client| {
             lower.any_ghost(
-                (first..=LockId::MAX)
+                first
+                    .onwards()
                     .take(count)
                     .map(|lock| Ghost::Holds(client, lock)),
             )
@@ -421,9 +422,7 @@ impl<'a> Lower<'a, '_> {
     fn lock_range(&mut self, lock: &SpannedExpr) -> Option<(LockId, usize, VariableEnv)> {
         let Ast::Index(table, index) = &lock.node else {
             let (first, count) = type_exprs::named_lock(self.env, None, lock, self.report)?;
-            let mut fields = self
-                .env
-                .fields(self.env.locks[usize::from(first)].service.into());
+            let mut fields = self.env.fields(self.env.locks[first].service.into());
             let field = fields
                 .find(|it| *innermost(&it.ty) == Type::Grant(first))
                 .expect("a named lock is a field");
@@ -441,7 +440,7 @@ impl<'a> Lower<'a, '_> {
             && let stride @ 1.. = count / self.members(&domain)
         {
             field.ty = *entry;
-            return Some((first + to_id::<LockId>(position * stride), stride, field));
+            return Some((first + to_id::<u8>(position * stride), stride, field));
         }
         self.report
             .error(&index.span, "this is not a constant index of the lock")

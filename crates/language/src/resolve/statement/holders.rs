@@ -155,7 +155,7 @@ impl Lower<'_, '_> {
                 return;
             };
             let shape = self.env.shapes.get(&data).copied();
-            let service = self.env.data[usize::from(data)].service;
+            let service = self.env.data[data].service;
             let servers = self.env.services[usize::from(service)].servers;
             if let Some(shape) = shape
                 && (shape.count > 1 || (shape.of_each_server && servers > 1))

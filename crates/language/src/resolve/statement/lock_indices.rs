@@ -68,7 +68,7 @@ impl Lower<'_, '_> {
                 .error(&named.span, "which of these locks?")
                 .help(format!(
                     "add an index, as in `{what} {}`",
-                    self.env.locks[lock.first].name
+                    self.env.locks[LockId::from(lock.first)].name
                 ));
             return None;
         }

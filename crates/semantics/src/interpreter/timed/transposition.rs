@@ -276,7 +276,7 @@ impl Transposition {
             clocks.of(owner)?.try_into().ok()
         });
         for (lock, server, client) in &mut timer.promises {
-            let lock = &program.locks[usize::from(*lock)];
+            let lock = &program.locks[*lock];
             if !lock.shared {
                 *server = self.pair.server(lock.service, *server);
             }

@@ -41,7 +41,7 @@ impl Bases {
         asked: CheckSet,
         allocate: &mut Allocate<'_>,
     ) -> Bases {
-        let values = (0..).take(program.data.len());
+        let values = program.data.keys();
         let tables = values.filter_map(|data| Table::new(program, uses, asked, data, allocate));
         let tables = tables.collect();
         let threads = (0..)

@@ -52,8 +52,9 @@ impl Repeats {
         let (owner, name) = (Owner::Client(known.client), program.thread_name(thread));
         let number = allocate(format!("{name}: write to repeat"), highest.max(1), owner);
         let values = || {
-            (0..)
-                .zip(&program.data)
+            program
+                .data
+                .iter_enumerated()
                 .filter(|it| uses.can_write(known.client, it.0))
         };
         let links = program.network.links.iter().filter(|link| {
@@ -120,7 +121,7 @@ impl Repeats {
     fn slots(&self, id: ThreadId) -> impl Iterator<Item = SlotIndex> {
         let stored = self
             .stored
-            .range((id, 0)..=(id, DataId::MAX))
+            .range((id, DataId(0))..=(id, DataId::MAX))
             .map(|it| *it.1);
         stored.chain(self.parties.iter().filter_map(move |it| self.pair(id, *it)))
     }
@@ -131,7 +132,7 @@ impl Repeats {
     }
 
     fn copy<S: Store + ?Sized>(&self, store: &mut S, from: ThreadId, to: ThreadId) {
-        for (&(_, data), slot) in self.stored.range((to, 0)..=(to, DataId::MAX)) {
+        for (&(_, data), slot) in self.stored.range((to, DataId(0))..=(to, DataId::MAX)) {
             store.set(*slot, self.is_stored(store, from, data));
         }
         for other in &self.parties {

@@ -284,7 +284,7 @@ impl Table {
             return None;
         }
 
-        let field = &program.data[usize::from(data)];
+        let field = &program.data[data];
         let needs_initial = is_replicated || takes_snapshots || program.uses_initial_basis(data);
         let readers = if checks_serves {
             Reader::all(program, &replicas, allocate)
@@ -466,7 +466,7 @@ impl Reader {
                 program.thread_code(*thread).lines.contains(&serves_basis)
             }
         });
-        let value = &program.data[usize::from(replicas[0])].name;
+        let value = &program.data[replicas[0]].name;
         Vec::from_iter(threads.map(|thread| {
             let (client, name) = (program.client_of(thread), program.thread_name(thread));
             let mut flags = |exists: bool, what: &str| {

@@ -91,8 +91,9 @@ impl GrantTracking {
             TrackedClient::of(program, uses, id, lock, asked, can_be_late)
         };
         let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
-        let guarded: Vec<DataId> = (0..)
-            .zip(&program.data)
+        let guarded: Vec<DataId> = program
+            .data
+            .iter_enumerated()
             .filter(|it| it.1.guard == Some(lock))
             .map(|it| it.0)
             .collect();

@@ -207,8 +207,9 @@ impl<'a> Builder<'a> {
         }
         let clients = (0..).take(program.clients.len());
         let all = clients.flat_map(|client| {
-            (0..)
-                .take(program.locks.len())
+            program
+                .locks
+                .keys()
                 .map(move |lock| (Party::from(client), lock))
         });
         Builder {
@@ -256,7 +257,7 @@ impl<'a> Builder<'a> {
                 self.add_leak(&mut all, party, lock)?;
                 names_clients |= self.program.sharing.is_shared(lock);
             }
-            for lock in (0..).take(self.program.locks.len()) {
+            for lock in self.program.locks.keys() {
                 let leak = self.minority_leak(lock);
                 all.relaxed.extend(leak.clone());
                 all.exact.extend(leak);
@@ -338,7 +339,7 @@ impl<'a> Builder<'a> {
     /// Promises that make no quorum block a lock for ever. If all leases expire, nobody may say `want` any more: tries
     /// that keep splitting the servers are a stuck lock, and leak nothing.
     fn minority_leak(&self, lock: LockId) -> Option<Condition> {
-        let known = &self.program.locks[usize::from(lock)];
+        let known = &self.program.locks[lock];
         let &(party, _) = self
             .grantees
             .iter()

@@ -1,6 +1,6 @@
 //! Tests of which properties apply to which programs.
 
-use fencepost_language::program::{Base, Basis, Expr, Instruction, Type};
+use fencepost_language::program::{Base, Basis, Expr, Instruction, LockId, Type};
 
 use super::*;
 use crate::property::fixtures::{
@@ -61,7 +61,7 @@ fn token_order_needs_a_hold_with_a_token() {
         .position(|line| *line == hold())
         .unwrap();
     small.worker[held] = Instruction::Hold {
-        lock: 0,
+        lock: LockId(0),
         while_: None,
         with: None,
     };

@@ -1,21 +1,31 @@
 //! Tests of the control-flow analyses on short instruction sequences.
 
 use fencepost_language::program::Instruction::*;
-use fencepost_language::program::{Expr, PathStep, Place};
+use fencepost_language::program::{Expr, LockId, PathStep, Place};
 
 use super::*;
 use crate::property::control_flow::can_clear_others;
 use crate::property::fixtures::{binary, code, grant, owner, owner_is, unknown};
 
 fn is_want(line: &Instruction) -> bool {
-    *line == Want(0)
+    *line == Want(LockId(0))
 }
 
 #[test]
 fn an_instruction_executes_twice_only_if_one_path_has_both() {
     let twice = |lines| can_execute_twice(&code("", lines), is_want);
-    assert!(twice(vec![Want(0), Either(vec![2, 3]), End, Want(0)]));
-    assert!(!twice(vec![Either(vec![1, 3]), Want(0), End, Want(0)]));
+    assert!(twice(vec![
+        Want(LockId(0)),
+        Either(vec![2, 3]),
+        End,
+        Want(LockId(0))
+    ]));
+    assert!(!twice(vec![
+        Either(vec![1, 3]),
+        Want(LockId(0)),
+        End,
+        Want(LockId(0))
+    ]));
 }
 
 fn is_unchecked(lines: Vec<Instruction>) -> bool {

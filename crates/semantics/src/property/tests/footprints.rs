@@ -1,6 +1,8 @@
 //! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
-use fencepost_language::program::{Base, Expr, Instruction, Link, ServiceId, Type};
+use fencepost_language::program::{
+    Base, ClassId, DataId, Expr, Instruction, Link, LockId, ServiceId, Type,
+};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
 
@@ -21,7 +23,7 @@ fn program(joins: bool) -> Program {
         quorum: 2,
         clients: vec!["A", "B", "C"],
         longest: vec![Some(10), None],
-        data: vec![Some(0), Some(1)],
+        data: vec![Some(LockId(0)), Some(LockId(1))],
         ..Small::default()
     };
     for ty in [
@@ -33,7 +35,7 @@ fn program(joins: bool) -> Program {
             high: 3,
             optional: true,
         },
-        Type::Counter(0),
+        Type::Counter(ClassId(0)),
     ] {
         small.worker.push(Instruction::Effect(
             0,
@@ -41,9 +43,9 @@ fn program(joins: bool) -> Program {
         ));
     }
     small.worker.extend([
-        Instruction::Want(1),
+        Instruction::Want(LockId(1)),
         Instruction::Hold {
-            lock: 1,
+            lock: LockId(1),
             while_: None,
             with: None,
         },
@@ -70,17 +72,17 @@ fn program(joins: bool) -> Program {
 fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
     let mut below = |limit: usize| u8::try_from(rng.below(limit)).unwrap();
     let (lock, server) = (
-        below(program.locks.len()),
+        LockId(below(program.locks.len())),
         below(program.services[ServiceId(0)].servers.into()),
     );
     let (thread, data) = (
         below(program.threads_and_letters()),
-        below(program.data.len()),
+        DataId(below(program.data.len())),
     );
     let (client, other) = (program.client_of(thread), below(program.clients.len()));
     let (small, now) = (below(4), below(2) == 0);
     let (from, token) = (Provenance::LastRead, Some(small.into()));
-    let lease = token.filter(|_| lock == 0 || now);
+    let lease = token.filter(|_| lock == LockId(0) || now);
     let mut all = vec![
         Wanted(client, lock),
         Rests(client),
@@ -276,7 +278,7 @@ fn slots_keep_their_invariants() {
 #[test]
 fn the_slots_of_a_lease_can_be_looked_up() {
     let monitors = Harness::new(&program(false)).monitors;
-    let (runs, left) = monitors.promise(0, 2, B).unwrap();
+    let (runs, left) = monitors.promise(LockId(0), 2, B).unwrap();
     let names = [runs, left.unwrap()].map(|at| &monitors.slots()[usize::from(at)].name);
     assert_eq!(
         names,
@@ -301,7 +303,12 @@ fn only_a_clients_own_lease_events_access_its_remaining_time() {
         ),
         (1, 1)
     );
-    for seen in [wrote(A), WriteRefused(A, 0), held(A, 1), Dropped(A, 0)] {
+    for seen in [
+        wrote(A),
+        WriteRefused(A, DataId(0)),
+        held(A, 1),
+        Dropped(A, LockId(0)),
+    ] {
         let footprint = monitors.touches(&seen);
         assert_eq!(
             (
@@ -313,7 +320,7 @@ fn only_a_clients_own_lease_events_access_its_remaining_time() {
         );
     }
     let ended = Cleared {
-        lock: 0,
+        lock: LockId(0),
         server: 1,
         client: A,
         by: ClearedBy::Client(A),
@@ -414,7 +421,7 @@ fn slots_have_a_range_an_owner_and_a_type() {
     );
     assert_eq!(
         slot("highest token lock.owner0"),
-        Some((u16::MAX, Owner::World, SlotType::Rank(0, 2)))
+        Some((u16::MAX, Owner::World, SlotType::Rank(ClassId(0), 2)))
     );
     assert_eq!(
         slot("highest token lock.owner1"),

@@ -1,7 +1,7 @@
 //! Tests of what an in-flight message inherits from its sender: the grant and the
 //! lease that a release targets.
 
-use fencepost_language::program::{CodeId, ServiceId, ThreadId};
+use fencepost_language::program::{CodeId, DataId, LockId, ServiceId, ThreadId};
 
 use super::*;
 use crate::interpreter::Observation::*;
@@ -25,7 +25,7 @@ fn violates(property: &str, history: &[Observation]) -> bool {
 
 fn acquired(message: ThreadId) -> Observation {
     Granted {
-        lock: 0,
+        lock: LockId(0),
         server: 0,
         client: A,
         lease: Some(1),
@@ -35,7 +35,7 @@ fn acquired(message: ThreadId) -> Observation {
 
 fn released(message: ThreadId) -> Observation {
     Cleared {
-        lock: 0,
+        lock: LockId(0),
         server: 0,
         client: A,
         by: ClearedBy::Client(A),
@@ -134,7 +134,7 @@ fn leases_of_different_servers_are_released_separately() {
         .map(|at| program.network.links[at].first);
     let lease = || granted_by(1, B, Some(1));
     let release = Cleared {
-        lock: 0,
+        lock: LockId(0),
         server: 1,
         client: B,
         by: ClearedBy::Client(B),
@@ -184,7 +184,7 @@ fn a_write_stays_under_the_grant_at_the_time_of_sending() {
 fn a_removed_message_leaves_no_state() {
     let after = |messages: &[_]| {
         let mut harness = Harness::new(&with_timeouts(&Small::default()));
-        harness.watch(&[granted(A, 1), Read(A, 0), granted(B, 1), wrote(B)]);
+        harness.watch(&[granted(A, 1), Read(A, DataId(0)), granted(B, 1), wrote(B)]);
         harness.watch(messages);
         assert_eq!(harness.remembered("A to store (1): order of its grant"), 0);
         harness.memory
@@ -209,9 +209,9 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
     let tracked = |change: fn(&mut Program)| {
         let mut program = with_delay(Small::default().program());
         change(&mut program);
-        let links = can_be_late(&program, &Uses::of(&program), 0).len();
+        let links = can_be_late(&program, &Uses::of(&program), LockId(0)).len();
         assert_eq!(
-            late_calls::any_can_be_late(&program, &Uses::of(&program), 0),
+            late_calls::any_can_be_late(&program, &Uses::of(&program), LockId(0)),
             links > 0
         );
         links

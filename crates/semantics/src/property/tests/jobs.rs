@@ -1,6 +1,6 @@
 //! Tests that `duplicate-effect` tracks every value of a job expression, or reports that it cannot.
 
-use fencepost_language::program::{Base, Expr, Literal, ServiceId, Type};
+use fencepost_language::program::{Base, ClassId, Expr, Literal, ServiceId, Type};
 
 use super::*;
 use crate::interpreter::ObservedValue as Job;
@@ -96,9 +96,9 @@ fn values_of_different_types_are_distinct_jobs() {
             Job::Server(0),
         ),
         (
-            Type::Counter(0),
-            Type::Counter(0),
-            Type::Counter(1),
+            Type::Counter(ClassId(0)),
+            Type::Counter(ClassId(0)),
+            Type::Counter(ClassId(1)),
             Job::Counter(1),
         ),
     ] {

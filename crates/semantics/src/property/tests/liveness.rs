@@ -1,6 +1,6 @@
 //! Tests of the liveness facts, marks and acceptance conditions.
 
-use fencepost_language::program::Pc;
+use fencepost_language::program::{ClientId, LockId, Pc};
 
 use super::*;
 use crate::interpreter::observation::ClearedBy;
@@ -35,7 +35,7 @@ fn could_be_in(
 
 fn marks_of(history: &[Observation]) -> Vec<u32> {
     let output = Harness::new(&Small::default().program()).watch(history);
-    let named = marks::TICK | marks::WROTE | marks::WANTED | marks::granted(0).unwrap();
+    let named = marks::TICK | marks::WROTE | marks::WANTED | marks::granted(LockId(0)).unwrap();
     output.iter().map(|output| output.marks & named).collect()
 }
 
@@ -44,19 +44,22 @@ fn an_attempt_is_open_until_the_client_holds_the_lock_or_gives_up() {
     let stuck =
         |history: &[Observation]| could_be_in(Property::StuckLock, history, ALL_CLIENTS).len();
     assert_eq!(stuck(&[]), 0);
-    assert_eq!(stuck(&[Wanted(A, 0)]), 1);
-    assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 1);
-    for end in [Rests(A), Dropped(A, 0), held(A, 1)] {
-        assert_eq!(stuck(&[Wanted(A, 0), end.clone()]), 0, "{end:?}");
+    assert_eq!(stuck(&[Wanted(A, LockId(0))]), 1);
+    assert_eq!(
+        stuck(&[Wanted(A, LockId(0)), Wanted(B, LockId(0)), Ticked]),
+        1
+    );
+    for end in [Rests(A), Dropped(A, LockId(0)), held(A, 1)] {
+        assert_eq!(stuck(&[Wanted(A, LockId(0)), end.clone()]), 0, "{end:?}");
     }
     assert_eq!(
-        stuck(&[Wanted(A, 0), granted(A, 3)]),
+        stuck(&[Wanted(A, LockId(0)), granted(A, 3)]),
         1,
         "it may never learn of a grant"
     );
-    assert_eq!(stuck(&[Wanted(A, 0), held(B, 1)]), 1);
+    assert_eq!(stuck(&[Wanted(A, LockId(0)), held(B, 1)]), 1);
     assert_eq!(
-        could_be_in(Property::StuckLock, &[Wanted(A, 0)], ONLY_B),
+        could_be_in(Property::StuckLock, &[Wanted(A, LockId(0))], ONLY_B),
         [],
         "a paused client does not ask"
     );
@@ -77,11 +80,14 @@ fn belief_without_end_needs_a_running_believer_without_a_lease() {
         "who is paused for ever does nothing"
     );
     assert_eq!(
-        ends(&[&expired[..], &[Dropped(A, 0)]].concat(), ALL_CLIENTS),
+        ends(
+            &[&expired[..], &[Dropped(A, LockId(0))]].concat(),
+            ALL_CLIENTS
+        ),
         0
     );
     let forgotten = Cleared {
-        lock: 0,
+        lock: LockId(0),
         server: 0,
         client: A,
         by: ClearedBy::Nobody,
@@ -96,11 +102,11 @@ fn belief_without_end_needs_a_running_believer_without_a_lease() {
 
 #[test]
 fn observations_set_their_transition_marks() {
-    let granting = marks::granted(0).unwrap();
+    let granting = marks::granted(LockId(0)).unwrap();
     assert_eq!(
         marks_of(&[
-            Wanted(A, 0),
-            Wanted(A, 0),
+            Wanted(A, LockId(0)),
+            Wanted(A, LockId(0)),
             granted(A, 1),
             granted(A, 2),
             Ticked,
@@ -116,7 +122,7 @@ fn observations_set_their_transition_marks() {
         ]
     );
     assert_eq!(
-        marks_of(&[Wanted(A, 0), Rests(A), Wanted(A, 0)]),
+        marks_of(&[Wanted(A, LockId(0)), Rests(A), Wanted(A, LockId(0))]),
         [marks::WANTED, 0, marks::WANTED]
     );
 }
@@ -129,15 +135,15 @@ pub(super) fn nested_locks() -> Program {
     };
     let mut inner = fixtures::grant();
     if let Instruction::Grant { place, .. } = &mut inner {
-        place.ty = fencepost_language::program::Type::Grant(1);
+        place.ty = fencepost_language::program::Type::Grant(LockId(1));
     }
     small.acquire.push(inner);
     small.worker.splice(
         7..7,
         [
-            Instruction::Want(1),
+            Instruction::Want(LockId(1)),
             Instruction::Step,
-            Instruction::Drop(1),
+            Instruction::Drop(LockId(1)),
         ],
     );
     small.program()
@@ -195,7 +201,7 @@ fn accepts(
     is_violated
 }
 
-fn granted_for_ever(client: ClientId, lock: u8) -> Observation {
+fn granted_for_ever(client: ClientId, lock: LockId) -> Observation {
     Granted {
         lock,
         server: 0,
@@ -205,7 +211,7 @@ fn granted_for_ever(client: ClientId, lock: u8) -> Observation {
     }
 }
 
-fn released(client: ClientId, lock: u8) -> Observation {
+fn released(client: ClientId, lock: LockId) -> Observation {
     GivenBack {
         lock,
         server: 0,
@@ -216,7 +222,11 @@ fn released(client: ClientId, lock: u8) -> Observation {
 
 #[test]
 fn only_a_healthy_holder_excuses_waiting() {
-    let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
+    let waiting = [
+        granted_for_ever(A, LockId(0)),
+        held(A, 1),
+        Wanted(B, LockId(0)),
+    ];
     let stopped = Activity {
         at: None,
         ..AT_MARK
@@ -233,16 +243,19 @@ fn only_a_healthy_holder_excuses_waiting() {
             assert!(is_violated(&[], hung), "{hung:?}");
         }
         assert!(
-            is_violated(&[Dropped(A, 0)], AT_MARK),
+            is_violated(&[Dropped(A, LockId(0))], AT_MARK),
             "it does not act as holder"
         );
-        assert!(is_violated(&[released(A, 0)], AT_MARK), "it has no quorum");
         assert!(
-            is_violated(&[Wanted(A, 0)], AT_MARK),
+            is_violated(&[released(A, LockId(0))], AT_MARK),
+            "it has no quorum"
+        );
+        assert!(
+            is_violated(&[Wanted(A, LockId(0))], AT_MARK),
             "it waits for its own lock"
         );
         assert!(
-            !is_violated(&[granted_for_ever(B, 0)], AT_MARK),
+            !is_violated(&[granted_for_ever(B, LockId(0))], AT_MARK),
             "the other client with a quorum asks"
         );
     }
@@ -250,36 +263,59 @@ fn only_a_healthy_holder_excuses_waiting() {
 
 #[test]
 fn a_holder_that_asks_in_vain_for_another_lock_is_not_healthy() {
-    let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
+    let waiting = [
+        granted_for_ever(A, LockId(0)),
+        held(A, 1),
+        Wanted(B, LockId(0)),
+    ];
     let stuck = |cycle: &[Observation]| accepts(Property::StuckLock, &waiting, cycle, AT_MARK);
     // Nobody has a `hold` for lock 1, so a client gets it by a notice. B keeps getting it, so only lock 0 can be stuck.
     let gets_inner = |client| {
         [
-            Wanted(client, 1),
-            granted_for_ever(client, 1),
+            Wanted(client, LockId(1)),
+            granted_for_ever(client, LockId(1)),
             TookNotice(client, 0),
-            released(client, 1),
+            released(client, LockId(1)),
         ]
     };
     assert!(!stuck(&gets_inner(B)));
     assert!(!stuck(&gets_inner(A)));
     assert!(
-        stuck(&[&gets_inner(B)[..], &[Wanted(A, 1), Dropped(A, 1)]].concat()),
+        stuck(
+            &[
+                &gets_inner(B)[..],
+                &[Wanted(A, LockId(1)), Dropped(A, LockId(1))]
+            ]
+            .concat()
+        ),
         "a try-lock loop"
     );
     assert!(
-        stuck(&[&gets_inner(B)[..], &[Wanted(A, 1), TookNotice(A, 0)]].concat()),
+        stuck(
+            &[
+                &gets_inner(B)[..],
+                &[Wanted(A, LockId(1)), TookNotice(A, 0)]
+            ]
+            .concat()
+        ),
         "a notice without a quorum"
     );
 }
 
 #[test]
 fn endless_attempts_without_writes_violate_work_done_unless_another_client_is_healthy() {
-    let owner = [granted_for_ever(A, 0), held(A, 1)];
+    let owner = [granted_for_ever(A, LockId(0)), held(A, 1)];
     let cases: [(&[_], &[_]); 3] = [
-        (&[], &[Wanted(A, 0), Rests(A)]),
-        (&[], &[Wanted(A, 0), granted_for_ever(A, 0), released(A, 0)]),
-        (&owner, &[Wanted(A, 0), held(A, 1)]),
+        (&[], &[Wanted(A, LockId(0)), Rests(A)]),
+        (
+            &[],
+            &[
+                Wanted(A, LockId(0)),
+                granted_for_ever(A, LockId(0)),
+                released(A, LockId(0)),
+            ],
+        ),
+        (&owner, &[Wanted(A, LockId(0)), held(A, 1)]),
     ];
     let no_work = |prefix, cycle: &[_]| accepts(Property::WorkDone, prefix, cycle, AT_MARK);
     for (prefix, cycle) in cases {
@@ -289,5 +325,5 @@ fn endless_attempts_without_writes_violate_work_done_unless_another_client_is_he
             "{cycle:?}"
         );
     }
-    assert!(!no_work(&owner, &[Wanted(B, 0), Rests(B)]));
+    assert!(!no_work(&owner, &[Wanted(B, LockId(0)), Rests(B)]));
 }

@@ -11,7 +11,7 @@ mod scenarios;
 mod uses;
 
 use fencepost_language::program::{
-    ClientId, Delay, Instruction, Program, ServiceId, ThreadId, Ticks,
+    ClientId, DataId, Delay, Instruction, LockId, Program, ServiceId, ThreadId, Ticks,
 };
 use fencepost_language::resolve::declaration::{
     ClientDecl, CopyDecl, ModelDecl, ServiceDecl, SourceCode,
@@ -28,7 +28,7 @@ const B: ClientId = 1;
 
 fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation {
     Observation::Granted {
-        lock: 0,
+        lock: LockId(0),
         server,
         client,
         lease,
@@ -43,7 +43,7 @@ fn granted(client: ClientId, lease: Ticks) -> Observation {
 fn held(client: ClientId, token: u16) -> Observation {
     Observation::Held {
         client,
-        lock: 0,
+        lock: LockId(0),
         token: Some(token),
         now: true,
     }
@@ -52,7 +52,7 @@ fn held(client: ClientId, token: u16) -> Observation {
 fn wrote(thread: ThreadId) -> Observation {
     Observation::Wrote {
         thread,
-        data: 0,
+        data: DataId(0),
         from: crate::interpreter::observation::Provenance::LastRead,
     }
 }

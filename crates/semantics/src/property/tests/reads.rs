@@ -5,7 +5,7 @@ use crate::interpreter::Observation::*;
 use crate::interpreter::Provenance;
 use crate::interpreter::observation::Window;
 use crate::interpreter::signal::{Agent, Invocation, Signal};
-use fencepost_language::program::{ServiceId, ThreadId};
+use fencepost_language::program::{DataId, ServiceId, ThreadId};
 
 /// The threads of the client A are 0 and 1, and B has thread 2.
 const OTHER: ThreadId = 2;
@@ -39,7 +39,7 @@ impl Harness {
     }
 
     fn reads(&mut self, thread: ThreadId) {
-        self.call(thread, &[Read(thread, 0)], true);
+        self.call(thread, &[Read(thread, DataId(0))], true);
     }
 
     fn loses(&mut self, thread: ThreadId) -> bool {
@@ -51,7 +51,7 @@ impl Harness {
     }
 
     fn serves_stale_in(&mut self, from: Provenance, window: Window) -> bool {
-        self.watch(&[Served(0, 0, from, window)])[0]
+        self.watch(&[Served(0, DataId(0), from, window)])[0]
             .violated
             .contains(Property::StaleRead)
     }
@@ -62,7 +62,7 @@ fn a_read_counts_once_it_is_answered() {
     for is_answered in [false, true] {
         let mut harness = harness();
         assert!(!harness.loses(OTHER));
-        harness.call(0, &[Read(0, 0)], is_answered);
+        harness.call(0, &[Read(0, DataId(0))], is_answered);
         assert_eq!(harness.loses(0), !is_answered);
     }
 }
@@ -74,7 +74,7 @@ fn a_write_needs_an_answer_only_if_the_call_computed_it() {
         assert!(!harness.call(0, during, is_answered));
         harness.loses(0)
     };
-    let increment = [Read(0, 0), wrote(0)];
+    let increment = [Read(0, DataId(0)), wrote(0)];
     assert!(!is_next_lost(&increment, true));
     assert!(is_next_lost(&increment, false));
     assert!(!is_next_lost(&[wrote(0)], false));
@@ -135,11 +135,11 @@ fn a_write_does_not_outdate_another_value() {
     };
     let other = Wrote {
         thread: B,
-        data: 1,
+        data: DataId(1),
         from: Provenance::Nothing,
     };
     assert_eq!(
-        violated_in(&small.program(), &[Read(A, 0), other, wrote(A)]),
+        violated_in(&small.program(), &[Read(A, DataId(0)), other, wrote(A)]),
         [""; 0]
     );
 }

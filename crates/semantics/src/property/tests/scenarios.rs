@@ -1,6 +1,8 @@
 //! Tests each safety monitor on short histories: a violation, and the nearest non-violation.
 
-use fencepost_language::program::{Base, ClientId, Expr, Instruction, ServiceId, Type};
+use fencepost_language::program::{
+    Base, ClassId, ClientId, DataId, Expr, Instruction, LockId, ServiceId, Type,
+};
 
 use super::*;
 use crate::interpreter::observation::Observation::*;
@@ -14,7 +16,7 @@ fn violated(history: &[Observation]) -> Vec<&'static str> {
 
 fn cleared(client: ClientId, by: ClearedBy) -> Observation {
     Cleared {
-        lock: 0,
+        lock: LockId(0),
         server: 0,
         client,
         by,
@@ -60,7 +62,7 @@ fn leases_overlap_only_if_they_share_a_tick() {
 #[test]
 fn a_release_ends_a_lease_that_the_server_has_forgotten() {
     let back = GivenBack {
-        lock: 0,
+        lock: LockId(0),
         server: 0,
         client: A,
         thread: A,
@@ -113,7 +115,7 @@ fn a_promise_without_end_outlives_all_others() {
 
 #[test]
 fn two_live_quorums_are_a_double_grant() {
-    let first = [granted(A, 2), held(A, 1), Ticked, Dropped(A, 0)];
+    let first = [granted(A, 2), held(A, 1), Ticked, Dropped(A, LockId(0))];
     let second = [granted(B, 2), held(B, 2)];
     assert_eq!(
         violated(&[&first[..], &second].concat()),
@@ -160,7 +162,7 @@ fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
     }
     .program();
     let joined = |server, client| Joined {
-        lock: 0,
+        lock: LockId(0),
         server,
         client,
     };
@@ -173,7 +175,7 @@ fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
     };
     assert_eq!(
         grants(harness.watch(&[joined(1, A), granted(A, 3), Ticked, joined(1, A)])),
-        [(0, A)]
+        [(LockId(0), A)]
     );
     assert_eq!(harness.remembered("promise lock[2] to A: left"), 2);
     harness.watch(&[cleared(A, ClearedBy::Client(A))]);
@@ -187,7 +189,7 @@ fn tokens_must_increase() {
             granted(client, 1),
             held(client, token),
             Ticked,
-            Dropped(client, 0),
+            Dropped(client, LockId(0)),
         ]
     };
     let order = |one, other| violated(&[next(A, one), next(B, other)].concat());
@@ -242,13 +244,13 @@ fn another_clients_call_ends_a_live_grant() {
 fn two_simultaneous_holders_are_a_belief_overlap() {
     let believes = |client, now| Believes {
         client,
-        lock: 0,
+        lock: LockId(0),
         now,
     };
     let overlap = |history: &[Observation]| violated(history).contains(&"belief-overlap");
     assert!(overlap(&[held(A, 1), held(B, 2)]));
     assert!(!overlap(&[held(A, 1), held(A, 2)]));
-    assert!(!overlap(&[held(A, 1), Dropped(A, 0), held(B, 2)]));
+    assert!(!overlap(&[held(A, 1), Dropped(A, LockId(0)), held(B, 2)]));
     assert!(!overlap(&[held(A, 1), believes(A, false), held(B, 2)]));
     assert!(overlap(&[
         held(A, 1),
@@ -273,16 +275,16 @@ fn an_older_grants_write_after_a_newer_ones_is_stale() {
         "in order"
     );
     assert_eq!(
-        history(&[wrote(B), WriteRefused(A, 0)]),
+        history(&[wrote(B), WriteRefused(A, DataId(0))]),
         [""; 0],
         "a refused write lands on nothing"
     );
-    let regranted = [wrote(B), Dropped(A, 0), granted(A, 9), wrote(A)];
+    let regranted = [wrote(B), Dropped(A, LockId(0)), granted(A, 9), wrote(A)];
     assert!(
         !history(&regranted).contains(&"stale-overwrite"),
         "a new grant is not the old one"
     );
-    let without = [wrote(B), Dropped(A, 0), wrote(A)];
+    let without = [wrote(B), Dropped(A, LockId(0)), wrote(A)];
     assert!(
         history(&without).contains(&"stale-overwrite"),
         "`drop` does not end the grant"
@@ -292,7 +294,7 @@ fn an_older_grants_write_after_a_newer_ones_is_stale() {
 #[test]
 fn writes_are_tracked_per_value() {
     let program = Small {
-        data: vec![Some(0), Some(0)],
+        data: vec![Some(LockId(0)), Some(LockId(0))],
         ..Small::default()
     }
     .program();
@@ -302,17 +304,23 @@ fn writes_are_tracked_per_value() {
         from: Provenance::Nothing,
     };
     let stale = |last| {
-        let history = [granted(A, 1), Ticked, granted(B, 9), writes(B, 0), last];
+        let history = [
+            granted(A, 1),
+            Ticked,
+            granted(B, 9),
+            writes(B, DataId(0)),
+            last,
+        ];
         violated_in(&program, &history).contains(&"stale-overwrite")
     };
-    assert!(stale(writes(A, 0)));
-    assert!(!stale(writes(A, 1)));
+    assert!(stale(writes(A, DataId(0))));
+    assert!(!stale(writes(A, DataId(1))));
 }
 
 #[test]
 fn a_write_based_on_a_replaced_value_is_a_lost_update() {
     let lost = |history: &[Observation]| violated(history).contains(&"lost-update");
-    let reads = |thread| Read(thread, 0);
+    let reads = |thread| Read(thread, DataId(0));
     assert!(lost(&[reads(A), reads(B), wrote(B), wrote(A)]));
     assert!(
         !lost(&[reads(B), wrote(B), reads(A), wrote(A)]),
@@ -328,7 +336,7 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
     );
     let from = |thread, from| Wrote {
         thread,
-        data: 0,
+        data: DataId(0),
         from,
     };
     assert!(
@@ -341,7 +349,7 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
 
 #[test]
 fn only_the_newest_live_holders_write_is_falsely_refused() {
-    let refused = WriteRefused(A, 0);
+    let refused = WriteRefused(A, DataId(0));
     assert_eq!(
         violated(&[granted(A, 9), refused.clone()]),
         ["false-rejection"]
@@ -360,7 +368,7 @@ fn only_the_newest_live_holders_write_is_falsely_refused() {
         granted(A, 1),
         Ticked,
         granted(B, 9),
-        Dropped(B, 0),
+        Dropped(B, LockId(0)),
         granted(A, 9),
         refused,
     ];
@@ -383,11 +391,11 @@ fn the_newest_grant_stays_the_newest_until_its_client_is_idle() {
         .map(|name| harness.remembered(name))
     };
     assert_eq!(order(&harness), [1, 2, 1]);
-    harness.watch(&[Dropped(B, 0)]);
+    harness.watch(&[Dropped(B, LockId(0))]);
     assert_eq!(order(&harness), [1, 2, 1]);
-    harness.watch(&[Idle(B, 0)]);
+    harness.watch(&[Idle(B, LockId(0))]);
     assert_eq!(order(&harness), [1, 0, 0], "A was not granted last");
-    harness.watch(&[Idle(A, 0)]);
+    harness.watch(&[Idle(A, LockId(0))]);
     assert_eq!(order(&harness), [0, 0, 0]);
 }
 
@@ -454,12 +462,12 @@ fn a_repeated_job_is_a_duplicate_effect() {
     );
     twice(Type::Id, ObservedValue::Id(17), ObservedValue::Id(1));
     twice(
-        Type::Counter(0),
+        Type::Counter(ClassId(0)),
         ObservedValue::Counter(2),
         ObservedValue::Counter(1),
     );
     twice(
-        Type::Counter(0),
+        Type::Counter(ClassId(0)),
         ObservedValue::Counter(0),
         ObservedValue::Counter(1),
     );
@@ -533,7 +541,7 @@ fn a_token_shown_late_must_lie_between_those_of_earlier_and_later_grants() {
         held(B, 2),
         granted(A, 1),
         Ticked,
-        Idle(A, 0),
+        Idle(A, LockId(0)),
         held(A, 1),
     ];
     assert!(!violated(&no_grant).contains(&"token-order"));
@@ -545,7 +553,9 @@ fn a_write_under_no_grant_or_the_same_grant_is_not_stale() {
     assert!(!stale(&[granted(B, 9), wrote(B), wrote(A)]));
     assert!(!stale(&[granted(B, 9), wrote(B), wrote(B)]));
     let overtaken = [granted(A, 1), Ticked, granted(B, 9), wrote(B)];
-    assert!(!stale(&[&overtaken[..], &[Idle(A, 0), wrote(A)]].concat()));
+    assert!(!stale(
+        &[&overtaken[..], &[Idle(A, LockId(0)), wrote(A)]].concat()
+    ));
 }
 
 #[test]
@@ -555,7 +565,7 @@ fn a_grant_is_forgotten_at_want_unless_the_search_keeps_all_grants() {
         Ticked,
         granted(B, 9),
         wrote(B),
-        Wanted(A, 0),
+        Wanted(A, LockId(0)),
         wrote(A),
     ];
     let stale = |program: &Program| violated_in(program, &history).contains(&"stale-overwrite");
@@ -578,21 +588,21 @@ fn a_grant_ends_early_only_if_its_client_cannot_use_it() {
         violated_in(&small.program(), &history).contains(&"stale-overwrite")
     };
     let mut small = Small::default();
-    assert!(stale(&small, 9, Wanted(A, 0)), "the lease is live");
-    assert!(!stale(&small, 9, Idle(A, 0)));
+    assert!(stale(&small, 9, Wanted(A, LockId(0))), "the lease is live");
+    assert!(!stale(&small, 9, Idle(A, LockId(0))));
     small.acquire[0] = Instruction::Step;
     assert!(
-        stale(&small, 9, Idle(A, 0)),
+        stale(&small, 9, Idle(A, LockId(0))),
         "acquiring again renews the lease"
     );
-    assert!(!stale(&small, 1, Idle(A, 0)));
+    assert!(!stale(&small, 1, Idle(A, LockId(0))));
 }
 
 #[test]
 fn a_write_is_checked_against_the_lock_of_its_value() {
     let small = Small {
         longest: vec![Some(10); 2],
-        data: vec![Some(1)],
+        data: vec![Some(LockId(1))],
         ..Small::default()
     };
     assert_eq!(
@@ -607,21 +617,21 @@ fn refusing_a_live_but_superseded_holder_is_correct() {
     assert!(!refused(&[
         granted(A, 9),
         granted(B, 9),
-        WriteRefused(A, 0)
+        WriteRefused(A, DataId(0))
     ]));
     assert!(!refused(&[
         granted(A, 9),
         granted(B, 1),
         Ticked,
-        Idle(B, 0),
-        WriteRefused(A, 0)
+        Idle(B, LockId(0)),
+        WriteRefused(A, DataId(0))
     ]));
     assert!(refused(&[
         granted(A, 1),
         granted(B, 9),
         Ticked,
-        Idle(A, 0),
-        WriteRefused(B, 0)
+        Idle(A, LockId(0)),
+        WriteRefused(B, DataId(0))
     ]));
 }
 
@@ -656,7 +666,7 @@ fn a_grant_begins_only_with_a_new_quorum() {
             1,
             &[],
             Joined {
-                lock: 0,
+                lock: LockId(0),
                 server: 1,
                 client: A
             },
@@ -681,6 +691,6 @@ fn a_lease_outlives_a_foreign_release() {
 #[test]
 fn grant_ranks_stay_dense() {
     let mut harness = Harness::new(&Small::default().program());
-    harness.watch(&[granted(A, 1), Ticked, granted(B, 9), Idle(A, 0)]);
+    harness.watch(&[granted(A, 1), Ticked, granted(B, 9), Idle(A, LockId(0))]);
     assert_eq!(harness.remembered("B: order of its grant"), 1);
 }

@@ -1,6 +1,8 @@
 //! Tests of the analysis that decides which slots the monitors allocate, and their ranges.
 
-use fencepost_language::program::{Base, Domain, Expr, Literal, PathStep, Place, ServiceId, Type};
+use fencepost_language::program::{
+    Base, DataId, Domain, Expr, Literal, LockId, PathStep, Place, ServiceId, Type,
+};
 
 use super::*;
 use crate::property::fixtures::{
@@ -26,11 +28,16 @@ fn a_lock_can_be_granted_to_a_client_that_never_calls() {
         .program();
         program.threads[1].client = A;
         let uses = Uses::of(&program);
-        assert_eq!([A, B].map(|it| uses.can_be_granted(it, 0)), expected);
-        assert_eq!(uses.is_granted(0), expected.contains(&true));
-        assert_eq!(program.is_granted_to_others(0), expected[1]);
+        assert_eq!(
+            [A, B].map(|it| uses.can_be_granted(it, LockId(0))),
+            expected
+        );
+        assert_eq!(uses.is_granted(LockId(0)), expected.contains(&true));
+        assert_eq!(program.is_granted_to_others(LockId(0)), expected[1]);
         assert!(
-            !uses.is_granted(1) && !program.is_granted_to_others(1) && !uses.can_be_granted(A, 1)
+            !uses.is_granted(LockId(1))
+                && !program.is_granted_to_others(LockId(1))
+                && !uses.can_be_granted(A, LockId(1))
         );
     }
 }
@@ -49,7 +56,7 @@ fn an_indexed_field_can_be_any_lock_of_its_table() {
         Small::default()
             .program()
             .locks_of(&Place { path, ..owner() }),
-        0..5
+        LockId(0)..LockId(5)
     );
 }
 
@@ -63,7 +70,9 @@ fn a_message_reaches_the_data_of_another_server_only_by_forwarding() {
             ["one: s.run at any server\n"; 2],
             Some(Delay::new(1, 1)),
         );
-        [0, 1].map(|data| Uses::of(&program).can_touch(&program.network.links[0], data, writes))
+        [0, 1]
+            .map(DataId)
+            .map(|data| Uses::of(&program).can_touch(&program.network.links[0], data, writes))
     };
     assert_eq!(reached("read d", false), [true, false]);
     assert_eq!(reached("read d", true), [false, false]);
@@ -85,7 +94,9 @@ fn lease_lengths_are_bounded_by_their_types() {
     }
     .program();
     assert_eq!(
-        [0, 1].map(|lock| Uses::of(&program).longest_promise(&program, lock)),
+        [0, 1]
+            .map(LockId)
+            .map(|lock| Uses::of(&program).longest_promise(&program, lock)),
         [10, 0]
     );
 }
@@ -100,6 +111,6 @@ fn unused_locks_and_values_need_no_slots() {
     .program();
     program.services[ServiceId(1)].servers = 2;
     let uses = Uses::of(&program);
-    assert!(!uses.can_write(A, 1));
-    assert!(uses.clearing(1).is_empty());
+    assert!(!uses.can_write(A, DataId(1)));
+    assert!(uses.clearing(LockId(1)).is_empty());
 }

@@ -224,7 +224,7 @@ impl<'a> Story<'a> {
     fn add_client(&mut self, client: ClientId) {
         let (rows, program) = (self.rows, self.rows.trace.program());
         let (actor, declared) = (Actor::Client(client), &program.clients[usize::from(client)]);
-        for lock in (0..).take(program.locks.len()) {
+        for lock in program.locks.keys() {
             if !program.sharing.is_implicit() {
                 self.add_leases(client, lock);
             }
@@ -260,7 +260,7 @@ impl<'a> Story<'a> {
     fn add_leases(&mut self, client: ClientId, lock: LockId) {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let servers = phrase::servers_of(program, lock);
-        let quorum = usize::from(program.locks[usize::from(lock)].quorum);
+        let quorum = usize::from(program.locks[lock].quorum);
         let broken = Vec::from_iter(trace.leases_with_steps().filter(|it| is_broken(it.1)));
         let kind_at = |at: Instant, now: &Frame| {
             let keys = || (0..servers).map(|server| (lock, server, client));

@@ -24,7 +24,7 @@ struct Change {
 impl Outline<'_> {
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
         let is_implicit = self.program.sharing.is_implicit();
-        (0..).take(if is_implicit {
+        LockId(0).onwards().take(if is_implicit {
             0
         } else {
             self.program.locks.len()
@@ -32,7 +32,7 @@ impl Outline<'_> {
     }
 
     fn column(&self, lock: LockId) -> Column {
-        Column::Service(self.program.locks[usize::from(lock)].service)
+        Column::Service(self.program.locks[lock].service)
     }
 
     /// The steps after which a client has a quorum, or no longer has one.
@@ -80,7 +80,7 @@ impl Outline<'_> {
         if servers.len() == usize::from(phrase::servers_of(self.program, lock)) {
             return String::new();
         }
-        let service = self.program.locks[usize::from(lock)].service;
+        let service = self.program.locks[lock].service;
         phrase::prefixed(
             " on ",
             &phrase::some_servers(self.program, service, servers),
@@ -334,7 +334,7 @@ impl Outline<'_> {
     /// nobody gets it.
     fn lock_delay(&self, position: usize, lock: LockId) -> Option<u64> {
         let step = &self.trace.steps[position];
-        let service = &self.program.services[self.program.locks[usize::from(lock)].service];
+        let service = &self.program.services[self.program.locks[lock].service];
         let codes = service
             .operations
             .iter()
