@@ -6,6 +6,7 @@ use std::path::Path;
 
 use fencepost_check::rendered;
 use fencepost_document::SpecError;
+use fencepost_language::program::ClientId;
 use fencepost_loader::Override;
 use fencepost_schedule::{Execution, Plan, ScheduleFile, catalogue};
 use fencepost_semantics::interpreter::{Event, Product};
@@ -303,7 +304,7 @@ fn client_order_within_a_tick_decides_the_first_grant() {
              [[client]]\nname = \"A\"\narrives = 0\n"
         )
     };
-    let token_of_a = |first: &str| execution(&schedule_text(first)).unwrap().token(0);
+    let token_of_a = |first: &str| execution(&schedule_text(first)).unwrap().token(ClientId(0));
     assert_eq!(
         token_of_a(""),
         Some(1),
@@ -323,7 +324,7 @@ fn a_pause_can_last_up_to_the_models_maximum() {
     };
     for length in [14, 15] {
         let execution = execution(&schedule_text(length)).unwrap();
-        assert_eq!(execution.writes(0), [(16, true)], "{length}");
+        assert_eq!(execution.writes(ClientId(0)), [(16, true)], "{length}");
     }
     let error = execution(&schedule_text(13)).unwrap_err();
     assert!(error.contains("13 ticks at most"), "{error}");

@@ -189,7 +189,7 @@ fn both_clients_read_the_same_value() {
         let step = execution.trace.steps.iter().find(|step| {
             step.seen
                 .iter()
-                .any(|seen| matches!(seen, Observation::Read(who, _) if *who == client))
+                .any(|seen| matches!(seen, Observation::Read(who, _) if execution.trace.program().client_of(*who) == client))
         });
         step.map(|step| step.after.values[0].clone())
     };
@@ -436,7 +436,7 @@ fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
         let mut seen = execution.trace.steps.iter().flat_map(|step| &step.seen);
         seen.find_map(|seen| match seen {
             Observation::Called {
-                thread: A,
+                thread: 0,
                 service: ServiceId(0),
                 operation,
                 answer,
@@ -531,9 +531,9 @@ fn is_over(execution: &Execution) -> bool {
     let program = &execution.model.program;
     let state = &execution.trace.steps.last().unwrap().after.node.state;
     let mut clients = execution.model.client_ids();
-    let is_idle = |client| {
+    let is_idle = |client: ClientId| {
         matches!(
-            state.stands(program, client),
+            state.stands(program, program.clients[client].threads.start),
             ThreadStatus::Away | ThreadStatus::Done
         )
     };

@@ -6,6 +6,7 @@ use std::fmt::Write;
 use std::fs;
 
 use fencepost_document::SpecError;
+use fencepost_language::program::ClientId;
 use fencepost_loader::{Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override};
 use proptest::prelude::*;
 
@@ -88,9 +89,9 @@ fn a_valid_file_loads_with_all_its_settings() {
     );
     assert_eq!(model.fencing(), Some(Fencing::Off));
     assert_eq!(model.bounds(), ["at most 2 rounds for A"]);
-    assert_eq!(model.arrives(0), Arrival::At(0));
-    assert_eq!(model.arrives(1), Arrival::Any);
-    assert!(!model.is_pausable(0) && model.is_pausable(1));
+    assert_eq!(model.arrives(ClientId(0)), Arrival::At(0));
+    assert_eq!(model.arrives(ClientId(1)), Arrival::Any);
+    assert!(!model.is_pausable(ClientId(0)) && model.is_pausable(ClientId(1)));
 }
 
 #[test]
@@ -142,7 +143,7 @@ fn overrides_reach_clients_pauses_and_keys_that_the_file_leaves_out() {
         "summary=three words here",
     ];
     let model = load(None, &overrides).unwrap();
-    assert_eq!(model.arrives(1), Arrival::At(12));
+    assert_eq!(model.arrives(ClientId(1)), Arrival::At(12));
     assert_eq!(
         model.line(),
         "3 lock servers, quorum 2; leases of 10 ticks; client A: acquire read check-deadline write \

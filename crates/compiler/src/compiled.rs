@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use fencepost_language::program::{ClassId, Program, ServiceId, ThreadId};
+use fencepost_language::program::{ClassId, ClientId, Program, ServiceId, ThreadId};
 use fencepost_semantics::fairness::IDLE_HANDLERS_BIT;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
@@ -31,7 +31,7 @@ pub struct Compiled {
     checks: Checks,
     /// The status slot and the fact of each instance of a response without a deadline.
     pending: Vec<(u16, u64)>,
-    symmetric_clients: Vec<Vec<u8>>,
+    symmetric_clients: Vec<Vec<ClientId>>,
     symmetric_services: Vec<ServiceId>,
     derived: Vec<u16>,
     lists: Vec<Range<u16>>,
@@ -343,8 +343,8 @@ impl NextState for Compiled {
             monitor_slots,
             ..
         } = &self.system;
-        let is_running = |client: u8| {
-            let mut own = program.clients[usize::from(client)].threads.clone();
+        let is_running = |client: ClientId| {
+            let mut own = program.clients[client].threads.clone();
             !own.all(|it| is_paused(&threads[usize::from(it)], state))
         };
         let memory = &state[monitor_slots.start.into()..monitor_slots.end.into()];
@@ -396,7 +396,7 @@ impl NextState for Compiled {
         &self.checks
     }
 
-    fn like_clients(&self) -> &[Vec<u8>] {
+    fn like_clients(&self) -> &[Vec<ClientId>] {
         &self.symmetric_clients
     }
 

@@ -10,7 +10,7 @@ pub(crate) fn client_lines(
     program: &Program,
     client: ClientId,
 ) -> impl Iterator<Item = (Option<ThreadId>, &Instruction)> {
-    let client = &program.clients[usize::from(client)];
+    let client = &program.clients[client];
     let threads = client
         .threads
         .clone()

@@ -61,7 +61,7 @@ pub(crate) fn clients(
         return Vec::new();
     }
     let mut sets: Vec<Vec<ClientId>> = Vec::new();
-    for (id, client) in (0..).zip(&program.clients) {
+    for (id, client) in program.clients.iter_enumerated() {
         let is_named = program
             .selected_property()
             .is_some_and(|it| it.named_clients.contains(&id));
@@ -71,7 +71,7 @@ pub(crate) fn clients(
         {
             match sets
                 .iter_mut()
-                .find(|set| are_equivalent(program, client, &program.clients[usize::from(set[0])]))
+                .find(|set| are_equivalent(program, client, &program.clients[set[0]]))
             {
                 Some(set) => set.push(id),
                 None => sets.push(vec![id]),

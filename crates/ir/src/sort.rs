@@ -1,6 +1,6 @@
 //! The types of scalars, all of which are stored as integers.
 
-use fencepost_language::program::{ClassId, DataId, ServiceId};
+use fencepost_language::program::{ClassId, ClientId, DataId, ServiceId};
 use fencepost_semantics::interpreter::observation::ObservedValue;
 
 /// The type of a scalar.
@@ -39,7 +39,7 @@ impl Sort {
             Sort::Number | Sort::Instant => ObservedValue::Number(value),
             Sort::YesNo => ObservedValue::YesNo(value == 1),
             Sort::Choice => ObservedValue::Choice(byte()),
-            Sort::Client => ObservedValue::Client(byte()),
+            Sort::Client => ObservedValue::Client(ClientId(byte())),
             Sort::Server(_) => ObservedValue::Server(byte()),
             Sort::Id => ObservedValue::Id(word()),
             Sort::Counter(_) => ObservedValue::Counter(word()),

@@ -155,7 +155,7 @@ impl Model {
     /// A client's name; empty for an unknown id.
     #[must_use]
     pub fn client_name(&self, client: ClientId) -> &str {
-        let client = self.program.clients.get(usize::from(client));
+        let client = self.program.clients.get(client);
         client.map_or("", |client| &client.name)
     }
 
@@ -179,7 +179,7 @@ impl Model {
     /// Whether the adversary may pause the client, or a thread of it.
     #[must_use]
     pub fn is_pausable(&self, client: ClientId) -> bool {
-        let known = self.program.clients.get(usize::from(client));
+        let known = self.program.clients.get(client);
         let mut threads = known.into_iter().flat_map(|it| it.threads.clone());
         threads.any(|it| {
             self.program

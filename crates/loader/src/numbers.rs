@@ -8,7 +8,7 @@ use super::short::{Arrival, Expiry, Short};
 impl Model {
     /// The clients, in order.
     pub fn client_ids(&self) -> impl DoubleEndedIterator<Item = ClientId> + use<> {
-        (0..self.program.clients.len()).filter_map(|client| ClientId::try_from(client).ok())
+        (0..self.program.clients.len()).map(ClientId::from)
     }
 
     /// How long a lease of the first lock lasts at most, in ticks; 0 without a lock, or if leases do not

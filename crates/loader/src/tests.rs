@@ -1,6 +1,6 @@
 //! Loader tests on whole files: diagnostics, overrides and short-form expansion.
 
-use fencepost_language::program::{PauseTarget, Program};
+use fencepost_language::program::{ClientId, PauseTarget, Program};
 use fencepost_language::settings::Override;
 use fencepost_test_support::catalogue;
 
@@ -371,7 +371,7 @@ fn every_listed_key_can_be_overridden() {
     assert!(line("network.lock.acquire.loss=1").contains("at most 1 lost request of lock.acquire"));
     let pausable = set(&file, "adversary.A.pauses={count=1,length=2}").unwrap();
     assert_eq!(
-        [0, 1].map(|client| pausable.is_pausable(client)),
+        [0, 1].map(|client| pausable.is_pausable(ClientId(client))),
         [true, false]
     );
     assert_eq!(

@@ -1,7 +1,9 @@
 //! Durations with units: what they resolve to, and the errors for their misuse.
 
 use fencepost_document::duration;
-use fencepost_language::program::{Expr, Instruction, Literal, LockId, Program, ServiceId};
+use fencepost_language::program::{
+    ClientId, Expr, Instruction, Literal, LockId, Program, ServiceId,
+};
 use fencepost_loader::{Model, ModelFile, Override};
 
 const LONG: &str = r#"
@@ -131,7 +133,7 @@ fn fault_keys_index_the_sorted_table() {
         jump.back,
         adversary.pauses[0].length.unwrap(),
         adversary.partition.as_ref().unwrap().length.unwrap(),
-        program.notice_delay(0, 0).unwrap(),
+        program.notice_delay(ClientId(0), 0).unwrap(),
     ];
     assert_eq!(
         times.map(|it| shown(program, it)),

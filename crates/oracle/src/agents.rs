@@ -143,7 +143,7 @@ impl<'a> Agents<'a> {
         let program = self.history.program;
         let newest = |client: ClientId| leases.latest(lock, client, at);
         let nearest = |client: ClientId| {
-            let on_node = program.inhabitants(program.clients[usize::from(client)].node);
+            let on_node = program.inhabitants(program.clients[client].node);
             newest(client).or(on_node.filter_map(newest).max())
         };
         if let Some(agent) = signal.ends_own_grant(lock) {

@@ -197,7 +197,7 @@ impl<'a> History<'a> {
     }
 
     pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
-        (0..).take(self.program.clients.len())
+        self.program.clients.keys()
     }
 
     /// Whether a client acts as holder just before a position.

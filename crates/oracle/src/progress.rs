@@ -426,9 +426,7 @@ impl<'a> Cycle<'a> {
     }
 
     fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
-        self.history.program.clients[usize::from(client)]
-            .threads
-            .clone()
+        self.history.program.clients[client].threads.clone()
     }
 
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {

@@ -123,7 +123,7 @@ impl History<'_> {
             What::Signal(&Signal::HandlerEnds(it)) => Agent::Handler(it) == agent,
             What::Seen(&Observation::Stopped(it)) => Agent::Thread(it) == agent,
             What::Seen(&(Observation::Crashed(it) | Observation::Restarted(it))) => {
-                it == Machine::Node(self.program.clients[usize::from(worker.client)].node)
+                it == Machine::Node(self.program.clients[worker.client].node)
             }
             _ => false,
         }

@@ -28,7 +28,7 @@ pub(crate) fn changed(program: &Program, before: &State, step: &Step) -> Timers 
             ..
         } = *seen
         {
-            let client = &program.clients[usize::from(client)].name;
+            let client = &program.clients[client].name;
             timers.insert(
                 format!("{client}'s lease from server {}", server + 1),
                 lease,

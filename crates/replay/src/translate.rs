@@ -118,7 +118,7 @@ impl<'a> Translator<'a> {
         let (index, mapping) = self.server((it.service, it.server));
         let is_expiry = mapping.expiry.is_some() && mapping.expiry == rule.given_name();
         let clients = match (is_expiry, &rule.binders[..]) {
-            (true, [Domain::Client]) => vec![self.name(it.bound[0])],
+            (true, [Domain::Client]) => vec![self.name(ClientId(it.bound[0]))],
             (true, []) => self.owners(before, (it.service, it.server))?,
             _ => return Err(unmapped(&format!("`{}`", rule.name))),
         };
@@ -450,6 +450,6 @@ impl<'a> Translator<'a> {
     }
 
     fn name(&self, client: ClientId) -> String {
-        self.program.clients[usize::from(client)].name.clone()
+        self.program.clients[client].name.clone()
     }
 }

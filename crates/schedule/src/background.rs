@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use fencepost_document::collections::OrderBy;
+use fencepost_language::program::ClientId;
 use fencepost_language::program::clocks::Rate;
 use fencepost_semantics::interpreter::{Event, Observation, runs_action};
 use fencepost_trace::event_wordings;
@@ -140,7 +141,7 @@ impl Executor<'_> {
         let reason = Reason::NotEnabled { what, others };
         Err(Obstacle {
             last: None,
-            ..self.obstacle(0, SchedulePart::Happening(at), reason)
+            ..self.obstacle(ClientId(0), SchedulePart::Happening(at), reason)
         })
     }
 

@@ -32,9 +32,7 @@ pub(super) struct Executor<'a> {
 
 impl Executor<'_> {
     pub(super) fn thread_of(&self, client: ClientId) -> ThreadId {
-        self.model.program.clients[usize::from(client)]
-            .threads
-            .start
+        self.model.program.clients[client].threads.start
     }
 
     /// What is paused to pause a client. That is its node if the model allows nothing else, or if the plan stops all
@@ -74,7 +72,7 @@ impl Executor<'_> {
     }
 
     pub(super) fn is_up(&self, client: ClientId) -> bool {
-        let node = self.model.program.clients[usize::from(client)].node;
+        let node = self.model.program.clients[client].node;
         self.node.state.is_up(Machine::Node(node))
     }
 

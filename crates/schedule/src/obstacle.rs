@@ -87,7 +87,7 @@ impl Obstacle {
                 .map(|step| step.tick + step.event.duration().saturating_sub(1)),
         };
         Obstacle {
-            client: 0,
+            client: ClientId(0),
             tick: replay(model, earlier).and_then(time).unwrap_or(0),
             spot: SchedulePart::Client,
             reason: Reason::Model(error.to_string()),

@@ -59,7 +59,7 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
 
 fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<String, SpecError> {
     let has_label = |client| labels(program, client).iter().any(|label| label == name);
-    let mut clients = (0..).take(program.clients.len());
+    let mut clients = program.clients.keys();
     // Labels have no spaces, so text with one is a description, which execution validates.
     // Execution also reports a known label that this client lacks, with its tick.
     if name.contains(' ') || SHORT_FORM_STEPS.contains(&name) || clients.any(has_label) {
@@ -92,7 +92,7 @@ const SHORT_FORM_STEPS: [&str; 7] = [
 
 /// The labels of a client's first thread, in the order of its text.
 fn labels(program: &Program, client: ClientId) -> Vec<String> {
-    let thread = program.clients[usize::from(client)].threads.start;
+    let thread = program.clients[client].threads.start;
     let mut labels = Vec::new();
     for point in &program.thread_code(thread).rests {
         if let Some(label) = &point.label

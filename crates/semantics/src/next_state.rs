@@ -7,7 +7,7 @@
 pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet};
 pub use crate::slots::{IDS_PER_POOL, Owner, Slot, SlotSet, SlotType, Slots, TickPart};
-use fencepost_language::program::{ClassId, ServiceId};
+use fencepost_language::program::{ClassId, ClientId, ServiceId};
 
 /// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,7 +101,7 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
         (0..).take(self.slots().len()).collect()
     }
     /// The classes of symmetric clients, each with at least two.
-    fn like_clients(&self) -> &[Vec<u8>];
+    fn like_clients(&self) -> &[Vec<ClientId>];
     /// The services whose servers are symmetric.
     fn like_servers(&self) -> &[ServiceId];
     /// The slots that are computed from others and not stored, in dependency order.

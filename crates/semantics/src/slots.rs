@@ -1,6 +1,6 @@
 //! The elements of a state vector.
 
-use fencepost_language::program::{ClassId, ServiceId};
+use fencepost_language::program::{ClassId, ClientId, ServiceId};
 /// A state vector.
 pub type Slots = [u16];
 
@@ -29,11 +29,11 @@ pub enum Owner {
     /// A server of a service.
     Server(ServiceId, u8),
     /// A client, including its threads.
-    Client(u8),
+    Client(ClientId),
     /// A service, server and client (`per client` variables, leases).
-    ServerOfClient(ServiceId, u8, u8),
+    ServerOfClient(ServiceId, u8, ClientId),
     /// A pair of clients (a client's `per client` table).
-    Clients(u8, u8),
+    Clients(ClientId, ClientId),
 }
 
 /// How normalisation and symmetry reduction treat a slot's values.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::program::{DataId, Machine, Program, ThreadId};
+use fencepost_language::program::{ClientId, DataId, Machine, Program, ThreadId};
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{Observation, Provenance};
 
@@ -120,7 +120,7 @@ impl Tracker<'_> {
 
     fn signal(&mut self, signal: &Signal) {
         let program = self.program;
-        let first = |client| program.clients[usize::from(client)].threads.start;
+        let first = |client: ClientId| program.clients[client].threads.start;
         match *signal {
             Signal::CallEnds(_) => self.answered.clear(),
             Signal::ReplyCarries(thread, snapshot) | Signal::NoticeCarries(thread, snapshot) => {

@@ -18,7 +18,7 @@ pub(super) fn listed(items: &[String]) -> String {
 }
 
 pub(super) fn name(program: &Program, client: ClientId) -> String {
-    printable(&program.clients[usize::from(client)].name)
+    printable(&program.clients[client].name)
 }
 
 pub(super) fn plain(name: &str) -> String {
@@ -37,7 +37,7 @@ pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
 pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
     let it = &program.threads[usize::from(thread)];
     let client = name(program, it.client);
-    match program.clients[usize::from(it.client)].threads.len() {
+    match program.clients[it.client].threads.len() {
         1 => client,
         _ => format!("{client}'s {}", printable(&it.name)),
     }
@@ -54,7 +54,7 @@ pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
 /// A thread's name, if its client has several.
 pub(super) fn thread_of_several(program: &Program, thread: ThreadId) -> Option<String> {
     let it = &program.threads[usize::from(thread)];
-    let threads = program.clients[usize::from(it.client)].threads.len();
+    let threads = program.clients[it.client].threads.len();
     (threads > 1).then(|| printable(&it.name))
 }
 
@@ -298,7 +298,7 @@ pub(crate) fn own_variable(
     code: CodeId,
     base: Base,
 ) -> Option<String> {
-    let node = program.clients[usize::from(client)].node;
+    let node = program.clients[client].node;
     let (variables, index) = match base {
         Base::Local(index) => (&program.codes[code].locals[..], index),
         Base::Client(index) => (program.variables_of(VariableOwner::Client(client)), index),

@@ -53,7 +53,7 @@ impl Step {
             | Event::Recover { machine, .. } => first_client(program, machine),
             Event::Jump { clock, .. } => {
                 let clock = &program.adversary.clocks.all[usize::from(clock)];
-                let clients = (0..).zip(&program.clients);
+                let clients = program.clients.iter_enumerated();
                 let mut here = clients.filter(|(_, it)| clock.of == ClockOwner::Node(it.node));
                 here.next().map(|(id, _)| id)
             }
@@ -108,7 +108,7 @@ impl Trace {
     }
 
     pub(super) fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
-        (0..).take(self.program().clients.len())
+        self.program().clients.keys()
     }
 
     /// The state before a step.
@@ -162,7 +162,7 @@ impl Trace {
     pub(super) fn active_clients(&self) -> Vec<ClientId> {
         let acts = |client: &ClientId| {
             let mut steps = self.steps.iter();
-            let node = Machine::Node(self.program().clients[usize::from(*client)].node);
+            let node = Machine::Node(self.program().clients[*client].node);
             steps.any(|step| {
                 step.client(self.program()) == Some(*client)
                     || step.seen.contains(&Observation::CutOff(node))
@@ -419,7 +419,8 @@ impl Trace {
 /// The clients that a quorum of servers records as holder.
 pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<ClientId> {
     if program.sharing.is_implicit() {
-        return (0..)
+        return ClientId(0)
+            .onwards()
             .zip(&now.believes)
             .filter_map(|(client, it)| it[0].then_some(client))
             .collect();
@@ -429,8 +430,9 @@ pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<Clien
         let fields = now.holders[usize::from(lock)].iter();
         fields.filter(|holder| **holder == Some(client)).count()
     };
-    (0..)
-        .take(program.clients.len())
+    program
+        .clients
+        .keys()
         .filter(|client| named(*client) >= quorum)
         .collect()
 }

@@ -222,7 +222,7 @@ impl<'a> Replay<'a> {
                 .count()
                 >= usize::from(quorum)
         };
-        let clients = || (0..).take(self.program.clients.len());
+        let clients = || self.program.clients.keys();
         locks
             .map(|(lock, it)| {
                 clients()

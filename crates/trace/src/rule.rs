@@ -1,7 +1,7 @@
 //! The `when` rule, action or declared fault that an event runs.
 
 use fencepost_language::program::{
-    Base, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,
+    Base, ClientId, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,
 };
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::{Event, Value};
@@ -58,7 +58,7 @@ impl<'a> Rule<'a> {
                 .iter()
                 .zip(&instance.bound)
                 .map(|(domain, &index)| match domain {
-                    Domain::Client => Value::Client(index),
+                    Domain::Client => Value::Client(ClientId(index)),
                     Domain::Server(_) => Value::Server(index),
                     Domain::Number(low, _) => Value::Number(low + i32::from(index)),
                     Domain::Choice(_) => Value::Choice(index),

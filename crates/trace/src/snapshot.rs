@@ -112,7 +112,7 @@ impl Trace {
         };
         let state = |(server, holder): (u8, &Option<ClientId>)| ServerState {
             server: u16::from(server) + 1,
-            holder: holder.map(|holder| self.program().clients[usize::from(holder)].name.clone()),
+            holder: holder.map(|holder| self.program().clients[holder].name.clone()),
             remaining: variables::lease_left(self.program(), now, server)
                 .filter(|_| self.program().timing.is_none())
                 .and_then(|it| it.try_into().ok()),
@@ -134,7 +134,7 @@ impl Trace {
     }
 
     fn client(&self, now: &Frame, id: ClientId) -> ClientState {
-        let it = &self.program().clients[usize::from(id)];
+        let it = &self.program().clients[id];
         let thread = it.threads.start;
         let status = if now.is_paused(self.program(), id) {
             "paused"
@@ -162,7 +162,7 @@ impl Trace {
     }
 
     pub(super) fn client_names(&self, value: &[ClientId]) -> Vec<String> {
-        let name = |client: &ClientId| self.program().clients[usize::from(*client)].name.clone();
+        let name = |client: &ClientId| self.program().clients[*client].name.clone();
         value.iter().map(name).collect()
     }
 }

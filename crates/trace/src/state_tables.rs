@@ -119,7 +119,7 @@ impl Trace {
 
     fn client_cells(&self, (tick, now): (u64, &Frame), id: ClientId) -> Vec<String> {
         let program = self.program();
-        let threads = program.clients[usize::from(id)].threads.clone();
+        let threads = program.clients[id].threads.clone();
         let mut does = Vec::new();
         let mut memory = Vec::new();
         let mut more = Vec::new();

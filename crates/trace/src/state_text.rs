@@ -227,7 +227,7 @@ fn server_rows(trace: &Trace, before: &Frame, now: &Frame, service: ServiceId) -
 fn client_rows(trace: &Trace, before: &Frame, now: &Frame) -> Vec<Row> {
     let program = trace.program();
     let mut rows = Vec::new();
-    for (id, client) in (0..).zip(&program.clients) {
+    for (id, client) in program.clients.iter_enumerated() {
         let has_threads = client.threads.len() > 1;
         for thread in client.threads.clone() {
             let cells = |frame| {

@@ -96,7 +96,7 @@ pub(crate) fn is_calling(
     client: ClientId,
     service: ServiceId,
 ) -> bool {
-    let mut threads = program.clients[usize::from(client)].threads.clone();
+    let mut threads = program.clients[client].threads.clone();
     threads.any(|thread| {
         matches!(line(program, now, thread), Some(Instruction::Call(call)) if call.service == service)
     })
@@ -122,7 +122,7 @@ pub(super) enum Status {
 pub(super) fn status(program: &Program, now: &Frame, thread: ThreadId) -> Status {
     let state = &now.node.state;
     let left = time::left(program, now, state.threads[usize::from(thread)].left);
-    let node = program.clients[usize::from(program.client_of(thread))].node;
+    let node = program.clients[program.client_of(thread)].node;
     if !state.is_up(Machine::Node(node)) {
         return Status::Blocked("is down".to_string());
     }
@@ -275,7 +275,7 @@ pub(super) fn describe_index(program: &Program, table: &Type, index: usize) -> S
     };
     let number = u8::try_from(index).unwrap_or(u8::MAX);
     match domain {
-        Domain::Client => phrase::name(program, number),
+        Domain::Client => phrase::name(program, ClientId(number)),
         Domain::Server(_) => format!("server {}", index + 1),
         Domain::Number(low, _) => (i64::from(*low) + i64::from(number)).to_string(),
         Domain::Choice(words) => plain(&words[index]),
@@ -403,7 +403,7 @@ pub(super) fn all(trace: &Trace, now: &Frame) -> Vec<(String, String)> {
             }
         }
     }
-    for (id, client) in (0..).zip(&program.clients) {
+    for (id, client) in program.clients.iter_enumerated() {
         let own = of_client(trace, now, id).into_iter();
         all.extend(own.filter_map(|text| split(&client.name, &text)));
         for thread in client.threads.clone() {
@@ -580,7 +580,7 @@ pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) 
         Scope::Routine(_) => true,
         Scope::Thread(thread) => dead(thread).is_none_or(|it| it.locals.contains(&variable)),
         Scope::State(VariableOwner::Client(client)) => {
-            let client = &program.clients[usize::from(client)];
+            let client = &program.clients[client];
             let mut threads = client.threads.clone();
             !program.outlasts_restarts(client.kind, variable)
                 && threads.all(|it| dead(it).is_some_and(|it| it.state.contains(&variable)))

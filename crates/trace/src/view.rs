@@ -111,9 +111,7 @@ pub fn steps_with_times(trace: &Trace) -> Vec<StepWithTime> {
 pub fn leases(trace: &Trace) -> Vec<LeaseView> {
     let view = |lease: &LeaseInterval| LeaseView {
         server: u16::from(lease.server) + 1,
-        client: trace.program().clients[usize::from(lease.client)]
-            .name
-            .clone(),
+        client: trace.program().clients[lease.client].name.clone(),
         token: lease.token,
         lock: trace.program().locks[lease.lock].name.clone(),
         start: lease.start,
@@ -129,7 +127,7 @@ impl<'a> ObservationView<'a> {
     pub fn of(program: &'a Program, observation: &Observation) -> ObservationView<'a> {
         let of = |kind, client: ClientId| ObservationView {
             kind,
-            client: Some(&program.clients[usize::from(client)].name),
+            client: Some(&program.clients[client].name),
             ..ObservationView::default()
         };
         let by = |kind, thread: ThreadId| of(kind, program.client_of(thread));

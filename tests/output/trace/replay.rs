@@ -1,5 +1,6 @@
 //! Replaying a path recovers its ticks, tokens, values and event descriptions.
 
+use fencepost_language::program::ClientId;
 use fencepost_loader::{Fencing, Model};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::Property;
@@ -43,7 +44,10 @@ fn the_study_guide_run_has_its_times_tokens_and_values() {
         .filter(|lease| lease.server == 0)
         .map(|lease| (lease.client, lease.start, lease.end))
         .collect();
-    assert_eq!(leases, [(0, 0, Some(10)), (1, 10, Some(20))]);
+    assert_eq!(
+        leases,
+        [(ClientId(0), 0, Some(10)), (ClientId(1), 10, Some(20))]
+    );
     let last = trace.steps.last().expect("there are steps");
     let value = trace.show(&last.after.values[0]);
     assert_eq!((last.tick, value), (12, "'A'".to_string()));
@@ -80,9 +84,12 @@ fn a_second_write_appends_to_the_first() {
 #[test]
 fn long_names_are_joined_and_long_values_are_abridged() {
     let mut model = study_guide(Fencing::Off);
-    std::sync::Arc::make_mut(&mut model.program).clients[0].name = "w1".to_string();
+    std::sync::Arc::make_mut(&mut model.program).clients[ClientId(0)].name = "w1".to_string();
     let trace = rounds_of_a(&model, 2, 4);
-    assert_eq!(trace.show(&[0, 1, 0]), "'w1+B+w1'");
+    assert_eq!(
+        trace.show(&[ClientId(0), ClientId(1), ClientId(0)]),
+        "'w1+B+w1'"
+    );
     assert_eq!(trace.show(&[]), "''");
     let long = rounds_of_a(&model, 14, 4);
     let text = timeline::draw(&long, Property::StaleOverwrite, timeline::Style::default());

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::program::ClientId;
 use fencepost_loader::Fencing;
 use fencepost_schedule::ScheduleFile;
 use fencepost_semantics::interpreter::{Event, Observation};
@@ -166,7 +167,7 @@ fn drifting_clocks_are_shown_with_each_time() {
 fn names_are_escaped() {
     let name = "<b>&\"'\u{1}</b>";
     let mut model = study_guide(Fencing::Off);
-    Arc::make_mut(&mut model.program).clients[0].name = name.to_string();
+    Arc::make_mut(&mut model.program).clients[ClientId(0)].name = name.to_string();
     let picture = svg::draw(&violation(&model, Property::StaleOverwrite));
     let shown = name.replace('\u{1}', "\u{fffd}");
     assert!(text_of(&picture).iter().any(|it| it.starts_with(&shown)));

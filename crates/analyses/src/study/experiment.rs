@@ -12,10 +12,10 @@ use fencepost_semantics::property::{Level, Property};
 use super::StudyError;
 
 /// The client that is paused.
-pub const A: ClientId = 0;
+pub const A: ClientId = ClientId(0);
 
 /// The client that arrives during the pause.
-pub const B: ClientId = 1;
+pub const B: ClientId = ClientId(1);
 
 static GUIDE: LazyLock<Result<ScheduleFile, SpecError>> =
     LazyLock::new(|| catalogue::resolve_built_in("study-guide").map_err(first));

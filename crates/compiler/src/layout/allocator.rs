@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
+use fencepost_language::program::{ClientId, Domain, Machine, Program, Type, Variable};
 use fencepost_semantics::next_state::{Owner, Slot, SlotType};
 use fencepost_semantics::property::Monitors;
 
@@ -16,7 +16,7 @@ use crate::ir::{MAX_RAISES, Sort, Timer, TimerDecl, TimerKind};
 
 pub(super) fn member_name(program: &Program, domain: &Domain, index: u16) -> String {
     match domain {
-        Domain::Client => program.clients[usize::from(index)].name.clone(),
+        Domain::Client => program.clients.raw[usize::from(index)].name.clone(),
         Domain::Server(_) => (index + 1).to_string(),
         Domain::Number(low, _) => (low + i32::from(index)).to_string(),
         Domain::Choice(_) => index.to_string(),
@@ -132,14 +132,14 @@ impl Allocator<'_> {
     pub(super) fn indexed(&mut self, owner: Owner, domain: &Domain, index: u16) -> Owner {
         let member = || u8::try_from(index).expect("clients and servers have 8-bit ids");
         match (owner, domain) {
-            (Owner::World, Domain::Client) => Owner::Client(member()),
+            (Owner::World, Domain::Client) => Owner::Client(ClientId(member())),
             (Owner::World, Domain::Server(service)) => Owner::Server(*service, member()),
-            (Owner::Client(client), Domain::Client) => Owner::Clients(client, member()),
+            (Owner::Client(client), Domain::Client) => Owner::Clients(client, ClientId(member())),
             (Owner::Client(client), Domain::Server(service)) => {
                 Owner::ServerOfClient(*service, member(), client)
             }
             (Owner::Server(service, server), Domain::Client) => {
-                Owner::ServerOfClient(service, server, member())
+                Owner::ServerOfClient(service, server, ClientId(member()))
             }
             (_, Domain::Client | Domain::Server(_)) => {
                 if !self.layout.unpermuted.contains(domain) {

@@ -35,7 +35,7 @@ impl Allocator<'_> {
             )?;
             self.layout.nodes.push(state);
         }
-        for (client, declared) in (0..).zip(&self.program.clients) {
+        for (client, declared) in self.program.clients.iter_enumerated() {
             let (kind, owner) = (
                 &self.program.kinds[usize::from(declared.kind)],
                 Owner::Client(client),
@@ -171,11 +171,7 @@ impl Allocator<'_> {
             self.program.notice_delay(client, notice)?,
             &self.program.notices[usize::from(notice)],
         );
-        let name = format!(
-            "{}: {}",
-            self.program.clients[usize::from(client)].name,
-            declared.name
-        );
+        let name = format!("{}: {}", self.program.clients[client].name, declared.name);
         Some(Mailbox {
             state: match delay {
                 0 => self.slot(name.clone(), mailbox::DELIVERED, owner),
@@ -218,7 +214,7 @@ impl Allocator<'_> {
             let contenders = program
                 .contenders(client, lock)
                 .map(|it| Believer::Contender(it.0));
-            let threads = program.clients[usize::from(client)].threads.clone();
+            let threads = program.clients[client].threads.clone();
             let workers = threads.filter(|it| {
                 let code = program.threads[usize::from(*it)].code;
                 program.annotations.work.beliefs.contains_key(&(code, lock))
@@ -238,9 +234,7 @@ impl Allocator<'_> {
                 };
                 let name = format!(
                     "{}: belief timer for {}{}",
-                    program.clients[usize::from(client)].name,
-                    program.locks[lock].name,
-                    thread
+                    program.clients[client].name, program.locks[lock].name, thread
                 );
                 let slot = self.slot(name, to_u16(timers.len()), owner);
                 self.layout.beliefs.push(Belief {
@@ -257,9 +251,9 @@ impl Allocator<'_> {
 
     /// The slot of a place in client code, if it is always the same.
     fn fixed_slot(&self, client: ClientId, thread: Option<ThreadId>, place: &Place) -> Option<u16> {
-        let node = self.program.clients[usize::from(client)].node;
+        let node = self.program.clients[client].node;
         let storage = match place.base {
-            Base::Client(index) => &self.layout.clients[usize::from(client)][usize::from(index)],
+            Base::Client(index) => &self.layout.clients[client][usize::from(index)],
             Base::Node(index) => &self.layout.nodes[usize::from(node)][usize::from(index)],
             Base::Local(index) => {
                 self.layout.threads[usize::from(thread?)].locals[usize::from(index)].as_ref()?
@@ -276,9 +270,8 @@ impl Allocator<'_> {
                 (PathStep::Index(Expr::Value(index), domain), Shape::Table(_, element)) => {
                     let position = match *index {
                         Literal::Number(it) => u16::try_from(it - lowest(domain)).ok()?,
-                        Literal::Choice(it) | Literal::Client(it) | Literal::Server(it) => {
-                            it.into()
-                        }
+                        Literal::Client(client) => client.into(),
+                        Literal::Choice(it) | Literal::Server(it) => it.into(),
                         Literal::YesNo(it) => it.into(),
                         _ => return None,
                     };

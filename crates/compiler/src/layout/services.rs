@@ -56,7 +56,7 @@ impl Allocator<'_> {
             }
             let Type::Grant(first) = *ty else { continue };
             let size = self.shapes.of(ty, false).size();
-            let mut clients = (0..).take(self.program.clients.len()).cycle();
+            let mut clients = self.program.clients.keys().cycle();
             for (position, holder) in storage.slots().step_by(size.into()).enumerate() {
                 let (lease, can_be_lost) = (
                     (size > 1).then_some(holder + 1),

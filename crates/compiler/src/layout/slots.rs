@@ -28,7 +28,7 @@ pub(crate) struct Layout {
     pub(crate) servers: Vec<Vec<Vec<Storage>>>,
     /// Shared variables, by service.
     pub(crate) shared: Vec<Vec<Storage>>,
-    pub(crate) clients: Vec<Vec<Storage>>,
+    pub(crate) clients: TiVec<ClientId, Vec<Storage>>,
     pub(crate) nodes: Vec<Vec<Storage>>,
     pub(crate) grants: Vec<GrantField>,
     pub(crate) actions: Vec<ActionSlots>,
@@ -83,7 +83,7 @@ impl Layout {
                 &self.servers[usize::from(service)][usize::from(server)]
             }
             VariableOwner::Node(node) => &self.nodes[usize::from(node)],
-            VariableOwner::Client(client) => &self.clients[usize::from(client)],
+            VariableOwner::Client(client) => &self.clients[client],
         }
     }
 

@@ -192,9 +192,8 @@ impl Shapes<'_> {
             (Literal::None, _) | (Literal::Empty, Some(Type::Grant(_))) => Constant::None,
             (Literal::YesNo(it), _) => Constant::Int((*it).into()),
             (Literal::Number(it), _) => Constant::Int(*it),
-            (Literal::Choice(it) | Literal::Client(it) | Literal::Server(it), _) => {
-                Constant::Int((*it).into())
-            }
+            (Literal::Client(client), _) => Constant::Int((*client).into()),
+            (Literal::Choice(it) | Literal::Server(it), _) => Constant::Int((*it).into()),
             (Literal::Empty, Some(Type::Queue(..) | Type::Set(..))) => {
                 Constant::Aggregate(Vec::new())
             }

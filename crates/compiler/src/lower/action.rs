@@ -195,7 +195,7 @@ impl<'a> Builder<'a> {
 
 fn bound_client(instance: &Instance) -> Option<ClientId> {
     let (_, client) = instance.binding.iter().find(|it| it.0 == Domain::Client)?;
-    ClientId::try_from(*client).ok()
+    u8::try_from(*client).map(ClientId).ok()
 }
 
 fn arguments(instance: &Instance) -> Vec<Value> {

@@ -141,7 +141,7 @@ impl Builder<'_> {
     }
 
     pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
-        (0..).take(self.program.clients.len())
+        self.program.clients.keys()
     }
 }
 

@@ -128,7 +128,7 @@ impl Builder<'_> {
                 .flat_map(Mailbox::slots),
         );
         self.reset(self.pauses_of(client).iter().map(|(_, it)| it.state));
-        for thread in self.program.clients[usize::from(client)].threads.clone() {
+        for thread in self.program.clients[client].threads.clone() {
             self.close_connections(thread);
             self.clear_thread(thread);
             self.reset_locals(thread, true);
@@ -153,7 +153,7 @@ impl Builder<'_> {
             }
             Machine::Node(node) => {
                 for client in self.program.inhabitants(node) {
-                    for thread in self.program.clients[usize::from(client)].threads.clone() {
+                    for thread in self.program.clients[client].threads.clone() {
                         let slots = &self.layout.threads[usize::from(thread)];
                         self.reset(slots.wait.into_iter().chain([slots.location]));
                         self.set(slots.stepped, skips_tick);

@@ -18,7 +18,7 @@ impl Builder<'_> {
             return;
         }
         self.shared(&Key::ResetDead(client, moved), |b| {
-            let (program, declared) = (b.program, &b.program.clients[usize::from(client)]);
+            let (program, declared) = (b.program, &b.program.clients[client]);
             let threads = declared
                 .threads
                 .clone()
@@ -29,7 +29,7 @@ impl Builder<'_> {
                     .iter()
                     .map(|(_, location, dead)| location.select(dead.iter().map(is_dead))))
             };
-            for (variable, storage) in (0..).zip(&b.layout.clients[usize::from(client)]) {
+            for (variable, storage) in (0..).zip(&b.layout.clients[client]) {
                 if !program.outlasts_restarts(declared.kind, variable) {
                     b.when(in_all_threads(&|it| it.state.contains(&variable)), |b| {
                         b.reset(storage.slots());

@@ -4,7 +4,7 @@
 //! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{Expr as Source, Literal, Place, ServiceId, Type};
+use fencepost_language::program::{ClientId, Expr as Source, Literal, Place, ServiceId, Type};
 use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::builder::{Builder, Scratch};
@@ -182,7 +182,7 @@ impl Builder<'_> {
         self.load(&address)
     }
 
-    pub(super) fn client(&mut self, actor: Actor) -> u8 {
+    pub(super) fn client(&mut self, actor: Actor) -> ClientId {
         self.fail_if(actor.client.is_none().into(), "there is no client here");
         actor.client.unwrap_or_default()
     }
@@ -194,17 +194,14 @@ impl Builder<'_> {
 
     /// The id of a thread of the executing client.
     pub(super) fn sibling(&mut self, actor: Actor, thread: u8) -> u8 {
-        self.program.clients[usize::from(self.client(actor))]
-            .threads
-            .start
-            + thread
+        self.program.clients[self.client(actor)].threads.start + thread
     }
 
     /// The executor's clock, as an offset from true time.
     fn now(&mut self, actor: Actor) -> Value {
         let owner = match actor.server {
             Some((service, server)) => ClockOwner::Server(service, server),
-            None => ClockOwner::Node(self.program.clients[usize::from(self.client(actor))].node),
+            None => ClockOwner::Node(self.program.clients[self.client(actor)].node),
         };
         let clocks = &self.program.adversary.clocks;
         clocks.of(owner).map_or(Value::int(0), |clock| {

@@ -41,7 +41,7 @@ impl<'a> Builder<'a> {
 
     /// The slot of a contender's variable.
     fn slot_of(&self, thread: ThreadId, variable: usize) -> u16 {
-        self.layout.clients[usize::from(self.program.client_of(thread))][variable].first
+        self.layout.clients[self.program.client_of(thread)][variable].first
     }
 
     fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: Expr) {

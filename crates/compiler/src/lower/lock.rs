@@ -34,7 +34,7 @@ impl Builder<'_> {
             let (lock, server) = (field.lock, b.grantor(scope.actor, field.lock));
             // A holder that passes the lock on releases it.
             if let Some(caller) = scope.actor.caller().filter(|it| *it != client && !joins) {
-                b.when(b.get(field.offset).is(caller + 1), |b| {
+                b.when(b.get(field.offset).is(u8::from(caller) + 1), |b| {
                     b.release(scope.actor, field, false);
                 });
             }
@@ -66,7 +66,7 @@ impl Builder<'_> {
                     length.as_ref().map_or(0.into(), |it| it.expr.clone()),
                 );
             }
-            b.set(field.offset, client + 1);
+            b.set(field.offset, u8::from(client) + 1);
         };
         let field = self.address(scope, place);
         self.with_target(&field, &mut |b, field| {
@@ -98,7 +98,7 @@ impl Builder<'_> {
             self.layout.grants.iter().filter(|it| {
                 it.lock == field.lock && it.holder != field.offset && it.can_name(client)
             });
-        let names_client = |slot| self.get(slot).is(client + 1);
+        let names_client = |slot| self.get(slot).is(u8::from(client) + 1);
         let quorum = self.program.locks[field.lock].quorum.max(1);
         names_client(field.offset)
             .not()

@@ -92,7 +92,7 @@ impl<'a> Builder<'a> {
 
     fn resolve(&mut self, scope: &Scope, place: &Place) -> Option<Address> {
         let layout = self.layout;
-        let client = scope.actor.client.map(usize::from);
+        let client = scope.actor.client;
         let server = scope
             .actor
             .server

@@ -153,7 +153,7 @@ impl Builder<'_> {
     }
 
     fn client_commands(&mut self, client: ClientId) {
-        let threads = &self.program.clients[usize::from(client)].threads;
+        let threads = &self.program.clients[client].threads;
         let pauses = self.pauses_of(client);
         pauses
             .iter()

@@ -22,7 +22,7 @@ use crate::layout::{Mailbox, mailbox};
 
 impl<'a> Builder<'a> {
     pub(super) fn kind_of(&self, client: ClientId) -> &'a ClientKind {
-        &self.program.kinds[usize::from(self.program.clients[usize::from(client)].kind)]
+        &self.program.kinds[usize::from(self.program.clients[client].kind)]
     }
 
     fn mailbox(&self, client: ClientId, notice: u8) -> Option<&'a Mailbox> {
@@ -50,7 +50,7 @@ impl<'a> Builder<'a> {
             .collect();
         let session = queue
             .session
-            .map(|it| self.get(self.layout.clients[usize::from(client)][usize::from(it)].first));
+            .map(|it| self.get(self.layout.clients[client][usize::from(it)].first));
         // An entry for an earlier session will be ignored, so it can be overwritten.
         let is_free = |entry: &&Mailbox| {
             let id = entry.value.as_ref().map(|it| self.get(it.first));
@@ -60,7 +60,7 @@ impl<'a> Builder<'a> {
             self.get(entry.state).is(mailbox::EMPTY).or(is_stale)
         };
         let free: Vec<_> = entries.iter().map(is_free).collect();
-        let node = Machine::Node(self.program.clients[usize::from(client)].node);
+        let node = Machine::Node(self.program.clients[client].node);
         self.when(self.is_reachable(scope, node), |b| {
             b.observe(Observation::Notified(client, notice));
             b.first_match(&free, &mut |b, index| {
@@ -134,7 +134,7 @@ impl<'a> Builder<'a> {
         let fact = idle_handlers_fact(self.program)?;
         let query = self.query(|builder| {
             let mut ready = Vec::new();
-            for client in (0..).take(builder.program.clients.len()) {
+            for client in builder.program.clients.keys() {
                 let handlers = builder.kind_of(client).handlers.iter();
                 ready.extend(handlers.map(|handler| builder.can_handle(client, handler)));
             }
@@ -144,7 +144,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn handler_commands(&mut self, client: ClientId) {
-        let declared = &self.program.clients[usize::from(client)];
+        let declared = &self.program.clients[client];
         for handler in &self.kind_of(client).handlers {
             let label = format!(
                 "{}: on {}",
@@ -216,8 +216,7 @@ impl<'a> Builder<'a> {
             };
             let label = format!(
                 "{} receives {}",
-                self.program.clients[usize::from(client)].name,
-                declared.name
+                self.program.clients[client].name, declared.name
             );
             let state = self.get(entry.state);
             self.command(

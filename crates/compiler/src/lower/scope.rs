@@ -46,7 +46,7 @@ impl Actor {
     /// The thread to which observations are attributed. A handler counts as its client's first thread.
     pub(super) fn thread(self, program: &Program) -> ThreadId {
         self.thread.unwrap_or_else(|| {
-            program.clients[usize::from(self.client.unwrap_or(0))]
+            program.clients[self.client.unwrap_or(ClientId(0))]
                 .threads
                 .start
         })

@@ -1,6 +1,6 @@
 //! The compiler's reductions and dependency matrix on the study guide's model.
 
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::naive::{SearchSummary, walk};
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{CheckSet, Property};
@@ -88,7 +88,7 @@ fn no_group_reads_the_remaining_lease() {
 #[test]
 fn copies_of_a_client_are_interchangeable() {
     let (compiled, _) = explore(1, "on", Options::default());
-    assert_eq!(compiled.like_clients(), [vec![0, 1]]);
+    assert_eq!(compiled.like_clients(), [[0, 1].map(ClientId)]);
 }
 
 #[test]

@@ -156,7 +156,7 @@ fn executed(
 /// The weight that a thread can send within `ticks`.
 fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
     let it = &program.threads[usize::from(thread)];
-    let client = &program.clients[usize::from(it.client)];
+    let client = &program.clients[it.client];
     let sent_by = |code| sent_by(program, code, weights);
     let at_least = sent_by(it.code).min(1);
     // Handlers send on behalf of the first thread, at most once per tick.

@@ -263,7 +263,7 @@ impl Analysis<'_> {
             arguments: Vec::new(),
             is_for_holder: false,
         };
-        for (id, client) in (0..).zip(&program.clients) {
+        for (id, client) in program.clients.iter_enumerated() {
             let (owner, kind) = (Owner::Client(id), &program.kinds[usize::from(client.kind)]);
             let threads = program.threads.iter().filter(|thread| {
                 thread.client == id
@@ -389,7 +389,7 @@ impl Analysis<'_> {
             (Owner::Service(id), Base::Server(index)) => (&program.services[id].state, index),
             (Owner::Service(id), Base::Shared(index)) => (&program.services[id].shared, index),
             (Owner::Client(id), Base::Client(index)) => {
-                let kind = program.clients[usize::from(id)].kind;
+                let kind = program.clients[id].kind;
                 (&program.kinds[usize::from(kind)].state, index)
             }
             _ => return Known::Unknown,

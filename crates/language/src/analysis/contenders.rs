@@ -146,7 +146,7 @@ impl Program {
         client: ClientId,
         lock: LockId,
     ) -> impl Iterator<Item = (ThreadId, &Contender)> {
-        let threads = self.clients[usize::from(client)].threads.clone();
+        let threads = self.clients[client].threads.clone();
         threads.filter_map(move |it| Some((it, self.contender(it, lock)?)))
     }
 
@@ -170,7 +170,7 @@ impl Program {
 
     /// The `want` of a thread that has no `hold`, and a rival without one. Nothing says which of them gets the lock.
     pub fn unclear_holder(&self) -> Option<Site> {
-        let clients = (0..).take(self.clients.len());
+        let clients = self.clients.keys();
         let mut pairs = clients.flat_map(|it| self.locks.keys().map(move |lock| (it, lock)));
         pairs.find_map(|(client, lock)| {
             let lines = |thread| &self.thread_code(thread).lines;

@@ -116,7 +116,7 @@ impl Program {
 
     /// The routines of a client: its threads, its handlers and `on restart`.
     pub fn codes_of(&self, client: ClientId) -> impl Iterator<Item = CodeId> {
-        let kind = &self.kinds[usize::from(self.clients[usize::from(client)].kind)];
+        let kind = &self.kinds[usize::from(self.clients[client].kind)];
         kind.codes()
     }
 
@@ -130,7 +130,7 @@ impl Program {
                 || lines(*code).iter().any(|it| it.holds(lock))
                 || self.depends_on_grant(*code, lock)
         };
-        let known = &self.clients[usize::from(client)];
+        let known = &self.clients[client];
         let is_thread = |code| {
             known
                 .threads
@@ -177,7 +177,7 @@ impl Program {
         else {
             return false;
         };
-        let mut threads = self.clients[usize::from(client)].threads.clone();
+        let mut threads = self.clients[client].threads.clone();
         let Some(thread) = threads.find(|it| self.threads[usize::from(*it)].code == user) else {
             return false;
         };

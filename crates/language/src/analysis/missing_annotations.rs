@@ -30,14 +30,14 @@ impl Program {
                 })
             })
         };
-        (0..).take(self.clients.len()).find_map(of_client)
+        self.clients.keys().find_map(of_client)
     }
 
     /// The requests for a lock that their thread may reach without a `want`. A request is a call that takes the lock if it
     /// is free, or one that can grant it and can block or repeat on the way to `hold`, in a thread that has a `want`.
     pub fn requests_without_want(&self) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();
-        for client in (0..).take(self.clients.len()) {
+        for client in self.clients.keys() {
             for id in self.codes_of(client) {
                 for lock in self.granted_by(id) {
                     sites.extend(self.unwanted_requests(id, lock).map(|pc| (id, pc, lock)));
@@ -96,10 +96,7 @@ impl Program {
     /// The calls that can write guarded data before their thread has taken a grant by `hold` or `under`.
     pub fn writes_without_under(&self) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();
-        for id in (0..)
-            .take(self.clients.len())
-            .flat_map(|it| self.codes_of(it))
-        {
+        for id in self.clients.keys().flat_map(|it| self.codes_of(it)) {
             let lines = &self.codes[id].lines;
             for lock in self.guards_of_writes(id) {
                 let takes_grant = |at: usize| {

@@ -52,7 +52,7 @@ impl Program {
     /// Each routine that does not ask for a lock, with a routine of its client that asks for it and drops it.
     pub(super) fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
         let mut all = BTreeSet::new();
-        for client in (0..).take(self.clients.len()) {
+        for client in self.clients.keys() {
             for lock in self.locks.keys() {
                 let (mut askers, helpers): (Vec<_>, Vec<_>) = self
                     .codes_of(client)

@@ -42,9 +42,7 @@ impl Program {
 
     /// All threads of the client that a thread belongs to.
     pub fn siblings(&self, thread: ThreadId) -> std::ops::Range<ThreadId> {
-        self.clients[usize::from(self.client_of(thread))]
-            .threads
-            .clone()
+        self.clients[self.client_of(thread)].threads.clone()
     }
 
     /// The lines of the handlers and of `on restart` of a thread's client.
@@ -95,7 +93,7 @@ impl Program {
     /// The kind of a thread's client.
     #[inline]
     pub fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
-        &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)]
+        &self.kinds[usize::from(self.clients[self.client_of(thread)].kind)]
     }
 
     /// Whether a thread or handler of its client has a `stop` that names this thread.

@@ -12,7 +12,7 @@ use crate::program::{ClientId, ClientKind, CodeId, Expr, Instruction, LockId, Pr
 impl Program {
     pub(super) fn unclear_work(&self) -> BTreeMap<Site, Unclear> {
         let mut all = BTreeMap::new();
-        let clients = || (0..).take(self.clients.len());
+        let clients = || self.clients.keys();
         for &site @ (id, pc, lock) in &self.annotations.under {
             let begins_work = self
                 .changes(id, lock)

@@ -124,7 +124,7 @@ impl Program {
         if self.has_hold(client, lock) {
             return vec![client];
         }
-        let on_node = self.inhabitants(self.clients[usize::from(client)].node);
+        let on_node = self.inhabitants(self.clients[client].node);
         on_node.filter(|it| self.has_hold(*it, lock)).collect()
     }
 
@@ -277,8 +277,9 @@ pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
         .flat_map(move |(thread, known)| {
             locks(known.code).map(move |lock| (known.client, Some(thread), lock))
         });
-    let handlers = (0..)
-        .zip(&program.clients)
+    let handlers = program
+        .clients
+        .iter_enumerated()
         .flat_map(move |(client, known)| {
             let codes = program.kinds[usize::from(known.kind)].other_codes();
             codes

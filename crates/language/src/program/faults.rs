@@ -127,8 +127,9 @@ impl Program {
             let is_on = self.allows_pause(&self.pauses_of_thread(thread));
             target(&self.thread_name(thread), None, is_on)
         });
-        let with_handlers = (0..)
-            .zip(&self.clients)
+        let with_handlers = self
+            .clients
+            .iter_enumerated()
             .filter(|(_, client)| !self.kinds[usize::from(client.kind)].handlers.is_empty());
         let handlers = with_handlers.map(|(id, client)| {
             let is_on = self.allows_pause(&self.pauses_of_client(id));

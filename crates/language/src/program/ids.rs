@@ -79,4 +79,6 @@ ids! {
     DataId(u8) into u8, usize;
     /// A class of counters that are compared with one another, by its position in [`Program::classes`](super::Program::classes).
     ClassId(u8) into u8, usize;
+    /// A client, by its position in [`Program::clients`](super::Program::clients).
+    ClientId(u8) into u8, u16, u32, u64, i32, usize;
 }

@@ -50,8 +50,8 @@ impl Program {
                 .map(|(node, _)| VariableOwner::Node(node)),
         );
         owners.extend(
-            (0..)
-                .zip(&self.clients)
+            self.clients
+                .iter_enumerated()
                 .map(|(client, _)| VariableOwner::Client(client)),
         );
         owners
@@ -82,7 +82,7 @@ impl Program {
             VariableOwner::Server(service, _) => &self.services[service].state,
             VariableOwner::Node(node) => &self.nodes[usize::from(node)].state,
             VariableOwner::Client(client) => {
-                let kind = self.clients[usize::from(client)].kind;
+                let kind = self.clients[client].kind;
                 &self.kinds[usize::from(kind)].state
             }
         }
@@ -111,7 +111,7 @@ impl Program {
                 words.map(|(word, _)| Literal::Choice(word)).collect()
             }
             Type::Client => {
-                let clients = (0..).zip(&self.clients);
+                let clients = self.clients.iter_enumerated();
                 clients.map(|(client, _)| Literal::Client(client)).collect()
             }
             Type::Server(service) => {

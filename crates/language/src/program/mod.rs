@@ -34,14 +34,12 @@ pub use typed_index_collections::{TiSlice, TiVec};
 
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
-pub use ids::{ClassId, CodeId, DataId, LockId, ServiceId};
+pub use ids::{ClassId, ClientId, CodeId, DataId, LockId, ServiceId};
 use properties::Properties;
 pub use sharing::Sharing;
 
 /// A number of ticks. One tick is the time a running thread needs for one step.
 pub type Ticks = u16;
-/// A client, by its position in [`Program::clients`].
-pub type ClientId = u8;
 /// A server, by its position in its service, from 0.
 pub type ServerId = u8;
 /// A thread, by its position in [`Program::threads`].
@@ -57,7 +55,7 @@ pub struct Program {
     /// The services, in the order of the file.
     pub services: TiVec<ServiceId, Service>,
     /// All clients, with copies expanded, in file order.
-    pub clients: Vec<Client>,
+    pub clients: TiVec<ClientId, Client>,
     /// The kinds of clients: copies that run the same code with the same parameters share one.
     pub kinds: Vec<ClientKind>,
     /// The nodes that clients live on; each client without `on` has one of its own.
@@ -130,7 +128,7 @@ impl Program {
     #[must_use]
     pub fn thread_name(&self, number: ThreadId) -> String {
         let thread = &self.threads[usize::from(number)];
-        let client = &self.clients[usize::from(thread.client)];
+        let client = &self.clients[thread.client];
         match client.threads.len() {
             1 => client.name.clone(),
             _ => format!("{}/{}", client.name, thread.name),
@@ -192,7 +190,7 @@ impl Program {
 
     /// The clients that live on a node.
     pub fn inhabitants(&self, node: u8) -> impl Iterator<Item = ClientId> + '_ {
-        let clients = (0..).zip(&self.clients);
+        let clients = self.clients.iter_enumerated();
         clients
             .filter(move |(_, client)| client.node == node)
             .map(|(number, _)| number)
@@ -203,7 +201,7 @@ impl Program {
     #[inline]
     pub fn node_of(&self, thread: ThreadId) -> u8 {
         let client = self.threads[usize::from(thread)].client;
-        self.clients[usize::from(client)].node
+        self.clients[client].node
     }
 
     /// The clock of a service's shared state. A single server uses its own.

@@ -9,7 +9,7 @@ pub fn is_client_paused(
     client: ClientId,
     is_paused: impl Fn(PauseTarget) -> bool,
 ) -> bool {
-    let mut threads = program.clients[usize::from(client)].threads.clone();
+    let mut threads = program.clients[client].threads.clone();
     program.pauses_of_client(client).into_iter().any(&is_paused)
         || !threads.is_empty() && threads.all(|it| is_paused(PauseTarget::Thread(it)))
 }
@@ -18,7 +18,7 @@ impl Program {
     /// The target that pauses one whole client and no other: its node, if it is alone there.
     #[must_use]
     pub fn client_pause(&self, client: ClientId) -> PauseTarget {
-        let node = self.clients[usize::from(client)].node;
+        let node = self.clients[client].node;
         match self.inhabitants(node).count() {
             1 => PauseTarget::Node(node),
             _ => PauseTarget::Client(client),
@@ -28,7 +28,7 @@ impl Program {
     /// The targets that stop a client's handlers and all its threads.
     #[must_use]
     pub fn pauses_of_client(&self, client: ClientId) -> [PauseTarget; 2] {
-        let node = self.clients[usize::from(client)].node;
+        let node = self.clients[client].node;
         [PauseTarget::Node(node), PauseTarget::Client(client)]
     }
 
@@ -43,7 +43,7 @@ impl Program {
     /// The targets whose events are listed with a client, in order. A node is listed with its first client.
     #[inline]
     pub fn pause_targets(&self, client: ClientId) -> impl Iterator<Item = PauseTarget> + use<> {
-        let declared = &self.clients[usize::from(client)];
+        let declared = &self.clients[client];
         let is_first = self.inhabitants(declared.node).next() == Some(client);
         let whole = self.pauses_of_client(client).into_iter();
         whole
@@ -59,7 +59,7 @@ impl Program {
 
     /// The clients whose handlers a pause stops.
     pub fn clients_paused_by(&self, target: PauseTarget) -> impl Iterator<Item = ClientId> + '_ {
-        let clients = (0..).take(self.clients.len());
+        let clients = self.clients.keys();
         clients.filter(move |it| self.pauses_of_client(*it).contains(&target))
     }
 
@@ -103,7 +103,7 @@ impl Program {
     pub fn node_of_pause(&self, target: PauseTarget) -> u8 {
         match target {
             PauseTarget::Node(node) => node,
-            PauseTarget::Client(client) => self.clients[usize::from(client)].node,
+            PauseTarget::Client(client) => self.clients[client].node,
             PauseTarget::Thread(thread) => self.node_of(thread),
         }
     }
@@ -113,7 +113,7 @@ impl Program {
     pub fn pause_name(&self, target: PauseTarget) -> String {
         match target {
             PauseTarget::Node(node) => self.machine_name(Machine::Node(node)),
-            PauseTarget::Client(client) => self.clients[usize::from(client)].name.clone(),
+            PauseTarget::Client(client) => self.clients[client].name.clone(),
             PauseTarget::Thread(thread) => self.thread_name(thread),
         }
     }

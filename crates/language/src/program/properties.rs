@@ -113,7 +113,7 @@ impl Ghost {
         match self {
             Ghost::At(thread, label) => format!("{} at {label}", program.thread_name(*thread)),
             Ghost::Holds(client, lock) => {
-                let client = &program.clients[usize::from(*client)].name;
+                let client = &program.clients[*client].name;
                 match &program.locks.raw[..] {
                     [_] => format!("{client} holds"),
                     locks => format!("{client} holds {}", locks[usize::from(*lock)].name),

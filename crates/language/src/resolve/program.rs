@@ -17,7 +17,7 @@ use super::{adversary, paths, summary};
 use crate::failed_calls::fails_at_any_time;
 use crate::program::parameter_uses::ParameterUses;
 use crate::program::{
-    Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
+    Client, ClientId, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
     Service, ServiceId, Thread, ThreadKind, TiSlice, TiVec, Type, Variable, YieldPoint,
 };
@@ -118,8 +118,8 @@ fn variable(variable: &VariableEnv) -> Variable {
     }
 }
 
-fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (Vec<Client>, Vec<Thread>) {
-    let mut clients = Vec::new();
+fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (TiVec<ClientId, Client>, Vec<Thread>) {
+    let mut clients = TiVec::new();
     let mut threads: Vec<Thread> = Vec::new();
     for (position, client) in env.clients.iter().enumerate() {
         let first = to_id(threads.len());

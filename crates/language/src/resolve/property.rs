@@ -116,10 +116,9 @@ impl<'p> Resolver<'_, 'p> {
         let name = &binder.name.node;
         let instance = |value: Literal| {
             let (text, client) = match (&value, &ty) {
-                (Literal::Client(client), _) => (
-                    self.program.clients[usize::from(*client)].name.clone(),
-                    Some(*client),
-                ),
+                (Literal::Client(client), _) => {
+                    (self.program.clients[*client].name.clone(), Some(*client))
+                }
                 (Literal::Server(server), Type::Server(service)) => (
                     self.program
                         .machine_name(Machine::Server(*service, *server)),

@@ -7,13 +7,13 @@ impl Program {
     /// executions is one of this program. `None` if there are no others, or they cannot stay idle.
     #[must_use]
     pub fn with_idle_clients(&self, active: usize) -> Option<Program> {
-        let kind = self.clients.get(active)?.kind;
+        let kind = self.clients.raw.get(active)?.kind;
         let copied = &self.kinds[usize::from(kind)];
         let can_idle = |thread: &ThreadKind| thread.stopped || self.begins_idle(thread.code);
         // A stopped thread stands for an idle one, so no handler may tell them apart.
         let lines = (copied.other_codes()).flat_map(|code| &self.codes[code].lines);
         let mut expressions = lines.flat_map(Instruction::expressions);
-        let is_possible = self.clients[active..]
+        let is_possible = self.clients.raw[active..]
             .iter()
             .all(|client| client.kind == kind)
             && copied.threads.iter().all(can_idle)
@@ -27,7 +27,7 @@ impl Program {
             .iter_mut()
             .for_each(|thread| thread.stopped = true);
         program.kinds.push(idle);
-        (program.clients[active..].iter_mut()).for_each(|client| client.kind = number);
+        (program.clients.raw[active..].iter_mut()).for_each(|client| client.kind = number);
         Some(program)
     }
 

@@ -57,7 +57,7 @@ impl Program {
         prefix: impl Fn(u8, Ticks) -> Vec<Instruction>,
     ) -> Option<Program> {
         let mut prefixes = std::collections::BTreeMap::new();
-        for (client, it) in (0..).zip(&self.clients) {
+        for (client, it) in self.clients.iter_enumerated() {
             for handler in &self.kinds[usize::from(it.kind)].handlers {
                 if self.notice_queue(client, handler.notice).merges
                     && !repeats(&self.codes[handler.code].lines)
@@ -99,7 +99,7 @@ impl Program {
 
     /// The queue of a notice at a client.
     pub fn notice_queue(&self, client: ClientId, notice: u8) -> NotificationQueue {
-        let client = &self.clients[usize::from(client)];
+        let client = &self.clients[client];
         let mut lines = client
             .threads
             .clone()

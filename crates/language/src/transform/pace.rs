@@ -113,7 +113,7 @@ impl Program {
     #[must_use]
     pub fn has_unlimited_pauses(&self) -> bool {
         let rules = &self.adversary.pauses;
-        let mut clients = (0..).take(self.clients.len());
+        let mut clients = self.clients.keys();
         rules
             .iter()
             .all(|it| it.count.is_none() && it.length != Some(0))

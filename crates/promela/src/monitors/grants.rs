@@ -369,7 +369,7 @@ impl Grants {
             return Vec::new();
         };
         let on_node = |agent: Agent| {
-            let node = cx.program.clients[usize::from(agent.client(cx.program))].node;
+            let node = cx.program.clients[agent.client(cx.program)].node;
             cx.program.inhabitants(node).map(|it| self.number(it))
         };
         let assuming = |agent: Agent| {

@@ -28,7 +28,9 @@ impl Context<'_> {
 
     /// The clients and their names.
     pub(super) fn clients(&self) -> impl Iterator<Item = (ClientId, &String)> {
-        (0..).zip(self.program.clients.iter().map(|it| &it.name))
+        ClientId(0)
+            .onwards()
+            .zip(self.program.clients.iter().map(|it| &it.name))
     }
 
     /// The message slots of a link and their names.

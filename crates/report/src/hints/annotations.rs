@@ -66,8 +66,9 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
     match cutoff {
         Cutoff::NoticeQueue => {
             let overflows = |notice| {
-                (0..)
-                    .take(program.clients.len())
+                program
+                    .clients
+                    .keys()
                     .any(|it| !program.notice_queue(it, notice).merges)
             };
             lines(&|it| matches!(it, Instruction::Notify { notice, .. } if overflows(*notice)))

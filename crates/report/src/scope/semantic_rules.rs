@@ -245,10 +245,10 @@ fn threads(program: &Program) -> impl Iterator<Item = ThreadId> {
 }
 
 fn clients(program: &Program) -> impl Iterator<Item = ClientId> {
-    (0..).take(program.clients.len())
+    program.clients.keys()
 }
 
 /// A client's handlers, including `on restart`.
 fn handlers(program: &Program, client: ClientId) -> impl Iterator<Item = CodeId> {
-    program.kinds[usize::from(program.clients[usize::from(client)].kind)].other_codes()
+    program.kinds[usize::from(program.clients[client].kind)].other_codes()
 }

@@ -322,9 +322,13 @@ fn place(owner: Owner) -> (u8, u8, u8, u8) {
     match owner {
         Owner::World => (0, 0, 0, 0),
         Owner::Server(service, server) => (1, service.into(), server, 0),
-        Owner::ServerOfClient(service, server, client) => (2, client, service.into(), server),
-        Owner::Client(client) => (2, client, u8::MAX, 0),
-        Owner::Clients(one, other) => (2, one, u8::MAX, 1 + other.min(u8::MAX - 1)),
+        Owner::ServerOfClient(service, server, client) => {
+            (2, client.into(), service.into(), server)
+        }
+        Owner::Client(client) => (2, client.into(), u8::MAX, 0),
+        Owner::Clients(one, other) => {
+            (2, one.into(), u8::MAX, 1 + u8::from(other).min(u8::MAX - 1))
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use fencepost_language::program::{ClassId, ServiceId};
+use fencepost_language::program::{ClassId, ClientId, ServiceId};
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
@@ -73,7 +73,7 @@ struct Random {
     tick_reads: SlotSet,
     urgency_reads: Vec<SlotSet>,
     checks: Checks,
-    like_clients: Vec<Vec<u8>>,
+    like_clients: Vec<Vec<ClientId>>,
     like_servers: Vec<ServiceId>,
     derived: Vec<u16>,
     fails: bool,
@@ -167,7 +167,7 @@ impl Random {
         if clients > 1 {
             random
                 .like_clients
-                .push((0..u8::try_from(clients).unwrap()).collect());
+                .push((0..u8::try_from(clients).unwrap()).map(ClientId).collect());
         }
         random.like_servers.push(ServiceId(0));
         if rng.happens(50) {
@@ -215,7 +215,7 @@ impl Random {
             );
         }
         for client in 0..u8::try_from(self.clients).unwrap() {
-            let owner = Owner::Client(client);
+            let owner = Owner::Client(ClientId(client));
             add(
                 format!("{client}.location"),
                 LOCATIONS - 1,
@@ -464,7 +464,7 @@ impl NextState for Random {
     fn checks(&self) -> &Checks {
         &self.checks
     }
-    fn like_clients(&self) -> &[Vec<u8>] {
+    fn like_clients(&self) -> &[Vec<ClientId>] {
         &self.like_clients
     }
     fn like_servers(&self) -> &[ServiceId] {

@@ -57,7 +57,7 @@ pub(super) struct Codec {
 impl Codec {
     pub(super) fn new(
         model: &Compiled,
-        clients: ClientId,
+        clients: u8,
         queue: Option<&OpenQueue>,
     ) -> Result<Codec, Unsupported> {
         let system = model.system();
@@ -76,9 +76,9 @@ impl Codec {
             ids_per_pool: system.fresh_id - 1,
         };
         codec.shape.global = codec.add_fields(model, None)?;
-        for client in 0..clients {
+        for client in (0..clients).map(ClientId) {
             let sorts = codec.add_fields(model, Some(client))?;
-            if client > 0 && sorts != codec.shape.client {
+            if client > ClientId(0) && sorts != codec.shape.client {
                 return Err(Unsupported::asymmetry());
             }
             codec.shape.client = sorts;

@@ -4,7 +4,7 @@
 //! and never blocks one or the tick.
 
 use fencepost_language::program::{
-    Base, Client, ClientKind, Domain, Expr, Literal, Node, Place, Program, Type,
+    Base, Client, ClientId, ClientKind, Domain, Expr, Literal, Node, Place, Program, Type,
 };
 
 use super::queue;
@@ -71,5 +71,5 @@ fn is_visible(local: u16) -> Expr {
         let client = Expr::Value(Literal::Client(client));
         Expr::Is(Expr::Load(place).into(), client.into())
     };
-    Expr::Or(is(0).into(), is(1).into())
+    Expr::Or(is(ClientId(0)).into(), is(ClientId(1)).into())
 }

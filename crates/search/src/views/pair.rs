@@ -54,7 +54,7 @@ impl Instance {
         };
         let model = Compiled::new(program, asked, options)
             .map_err(|it| Unsupported::new(format!("a model that cannot be compiled ({it})")))?;
-        let clients = ClientId::try_from(clients).expect("clients have 8-bit ids");
+        let clients = u8::try_from(clients).expect("clients have 8-bit ids");
         let codec = Codec::new(&model, clients, scope.queue.as_ref())?;
         Ok(Instance { model, codec })
     }
@@ -150,7 +150,7 @@ impl Pair {
         };
         let is_searched = scope.queue.as_ref().is_some_and(|it| it.is_searched);
         let commands = system.commands.iter().zip(&system.groups).enumerate();
-        let groups = commands.filter(|(_, it)| matches!(it.0.actor, None | Some(1)));
+        let groups = commands.filter(|(_, it)| matches!(it.0.actor, None | Some(ClientId(1))));
         let groups = groups.map(|(index, (command, group))| Group {
             index,
             has_actor: command.actor.is_some(),

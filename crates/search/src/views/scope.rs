@@ -40,7 +40,8 @@
 use fencepost_language::analysis::types::contains;
 use fencepost_language::program::operands::{Access, Operand};
 use fencepost_language::program::{
-    Base, Domain, Expr, Instruction, Literal, LockId, Machine, PathStep, Place, Program, Type,
+    Base, ClientId, Domain, Expr, Instruction, Literal, LockId, Machine, PathStep, Place, Program,
+    Type,
 };
 
 use super::Unsupported;
@@ -103,7 +104,7 @@ fn check_environment(program: &Program) -> Verdict {
     require(program.properties.selected.is_none(), "a user property")?;
     let clients = || program.clients.iter();
     require(
-        clients().all(|it| it.kind == program.clients[0].kind),
+        clients().all(|it| it.kind == program.clients[ClientId(0)].kind),
         "clients of several kinds",
     )?;
     require(

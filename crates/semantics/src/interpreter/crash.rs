@@ -94,8 +94,8 @@ impl<'a> Run<'a> {
 
     fn inhabitants(&self, node: u8) -> impl Iterator<Item = ClientId> + use<'a> {
         let program = self.program();
-        let clients = (0..).take(program.clients.len());
-        clients.filter(move |client: &ClientId| program.clients[usize::from(*client)].node == node)
+        let clients = program.clients.keys();
+        clients.filter(move |client: &ClientId| program.clients[*client].node == node)
     }
 
     /// Emits `Cleared` for each volatile lock field that is set.
@@ -159,8 +159,8 @@ impl<'a> Run<'a> {
     /// Clears a client's variables, beliefs, reads and notifications, and stops its threads.
     fn lose_client(&mut self, client: ClientId) {
         let program = self.program();
-        let it = &program.clients[usize::from(client)];
-        let state = &mut self.state.clients[usize::from(client)];
+        let it = &program.clients[client];
+        let state = &mut self.state.clients[client];
         lose(
             program,
             &program.kinds[usize::from(it.kind)].state,
@@ -225,7 +225,7 @@ impl<'a> Run<'a> {
     }
 
     fn boot_client(&mut self, client: ClientId, acted: bool) -> Fallible<()> {
-        let it = &self.program().clients[usize::from(client)];
+        let it = &self.program().clients[client];
         for thread in it.threads.clone() {
             let known = &self.program().threads[usize::from(thread)];
             self.state.threads[usize::from(thread)] = ThreadState {

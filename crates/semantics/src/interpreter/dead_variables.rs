@@ -18,16 +18,16 @@ impl Run<'_> {
             return;
         }
         let program = self.program();
-        let threads = program.clients[usize::from(client)].threads.clone();
-        let owner = ClockOwner::Node(program.clients[usize::from(client)].node);
+        let threads = program.clients[client].threads.clone();
+        let owner = ClockOwner::Node(program.clients[client].node);
         for thread in threads.clone() {
             self.reset_dead_locals(thread, owner);
         }
         let places: Vec<(ThreadId, Cow<'_, DeadVariables>)> = threads
             .map(|thread| (thread, dead_variables(self, thread)))
             .collect();
-        let kind = program.clients[usize::from(client)].kind;
-        let mut values = std::mem::take(&mut self.state.clients[usize::from(client)].state);
+        let kind = program.clients[client].kind;
+        let mut values = std::mem::take(&mut self.state.clients[client].state);
         for (at, variable) in (0..).zip(&program.kinds[usize::from(kind)].state) {
             if places.iter().all(|(_, place)| place.state.contains(&at))
                 && !program.outlasts_restarts(kind, at)
@@ -35,7 +35,7 @@ impl Run<'_> {
                 self.reset_dead(variable, &mut values[usize::from(at)], owner);
             }
         }
-        self.state.clients[usize::from(client)].state = values;
+        self.state.clients[client].state = values;
         if self.keeps_everything {
             return;
         }

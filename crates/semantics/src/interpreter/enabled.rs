@@ -56,7 +56,7 @@ impl State {
             }
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
-                let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let inbox = &self.clients[client].notices[usize::from(*notice)];
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 has_arrived || (within.is_some() && thread.left == 0)
             }
@@ -95,7 +95,7 @@ impl State {
             Some(Instruction::WaitUntil(condition)) => !self.holds(program, id, condition),
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
-                let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
+                let inbox = &self.clients[client].notices[usize::from(*notice)];
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 !has_arrived && within.is_none()
             }
@@ -179,7 +179,7 @@ impl State {
     pub(super) fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
         let targets = program.pauses_of_client(client);
         let is_paused = self.paused.iter().any(|it| targets.contains(&it.of));
-        let inbox = &self.clients[usize::from(client)].notices[usize::from(notice)];
+        let inbox = &self.clients[client].notices[usize::from(notice)];
         !is_paused && inbox.as_ref().is_some_and(|pending| pending.late.is_none())
     }
 
@@ -190,7 +190,7 @@ impl State {
 
 /// Whether any handler can run.
 pub fn has_ready_handler(program: &Program, state: &State) -> bool {
-    (0..).zip(&program.clients).any(|(id, client)| {
+    program.clients.iter_enumerated().any(|(id, client)| {
         let mut handlers = program.kinds[usize::from(client.kind)].handlers.iter();
         handlers.any(|handler| state.can_handle(program, id, handler.notice))
     })

@@ -14,7 +14,7 @@ use super::state::{Value, from_value, unset};
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
     let ids = (0..=u8::MAX).take(domain.size(program));
     match *domain {
-        Domain::Client => ids.map(Value::Client).collect(),
+        Domain::Client => ids.map(ClientId).map(Value::Client).collect(),
         Domain::Server(_) => ids.map(Value::Server).collect(),
         Domain::Choice(_) => ids.map(Value::Choice).collect(),
         Domain::Number(low, high) => (low..=high).map(Value::Number).collect(),
@@ -194,7 +194,7 @@ impl<'a> Run<'a> {
             return true;
         };
         let client = self.program().threads[usize::from(thread)].client;
-        let first = self.program().clients[usize::from(client)].threads.start;
+        let first = self.program().clients[client].threads.start;
         self.record(|_| Entry::Status(first + number));
         !self.state.threads[usize::from(first + number)].running
     }
@@ -202,7 +202,7 @@ impl<'a> Run<'a> {
     fn fresh_id(&mut self, executor: Executor) -> Value {
         let pool = self
             .client_of(executor)
-            .unwrap_or_else(|| self.pool_of_nobody());
+            .map_or_else(|| self.pool_of_nobody(), u8::from);
         // An id created in this event may not be stored anywhere yet.
         self.scratch.latest_id = self.before.highest_id(pool).max(self.scratch.latest_id) + 1;
         Value::Id {
@@ -405,7 +405,7 @@ impl<'a> Run<'a> {
                 field,
             ),
             Base::Client(field) => {
-                let client = usize::from(self.client_of(frame.executor).unwrap_or(0));
+                let client = self.client_of(frame.executor).unwrap_or_default();
                 (&self.state.clients[client].state, field)
             }
             Base::Node(field) => (&self.state.nodes[self.node_of(frame.executor)], field),
@@ -421,7 +421,7 @@ impl<'a> Run<'a> {
             Base::Shared(field) => (&program.services[server_of(frame.executor).0].shared, field),
             Base::Client(field) => {
                 let client = self.client_of(frame.executor)?;
-                let kind = program.clients[usize::from(client)].kind;
+                let kind = program.clients[client].kind;
                 (&program.kinds[usize::from(kind)].state, field)
             }
             Base::Node(field) => (&program.nodes[self.node_of(frame.executor)].state, field),
@@ -441,7 +441,7 @@ impl<'a> Run<'a> {
                 field,
             ),
             Base::Client(field) => {
-                let client = usize::from(self.client_of(frame.executor).unwrap_or(0));
+                let client = self.client_of(frame.executor).unwrap_or_default();
                 (&mut self.state.clients[client].state, field)
             }
             Base::Node(field) => {
@@ -453,7 +453,7 @@ impl<'a> Run<'a> {
     }
 
     fn node_of(&self, executor: Executor) -> usize {
-        let client = usize::from(self.client_of(executor).unwrap_or(0));
+        let client = self.client_of(executor).unwrap_or_default();
         usize::from(self.program().clients[client].node)
     }
 
@@ -467,7 +467,8 @@ impl<'a> Run<'a> {
                     .ok_or_else(|| {
                     self.error("the index of a protected value is out of range")
                 })?,
-                Value::Client(at) | Value::Server(at) | Value::Choice(at) => at,
+                Value::Client(client) => client.into(),
+                Value::Server(at) | Value::Choice(at) => at,
                 Value::YesNo(flag) => u8::from(flag),
                 _ => return Err(self.error("the index of a protected value is `none`")),
             },

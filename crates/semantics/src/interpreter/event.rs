@@ -3,7 +3,7 @@
 use std::iter::{RepeatN, repeat_n};
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_language::program::{Machine, PauseTarget, Program, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, Machine, PauseTarget, Program, ServerId, ThreadId};
 
 use super::instance::{Choices, Instance};
 
@@ -40,7 +40,7 @@ pub enum Event {
     /// A client's handler takes a notification.
     Handle {
         /// The client.
-        client: u8,
+        client: ClientId,
         /// The handler's index in the client kind.
         handler: u8,
         /// Its nondeterministic choices.
@@ -49,7 +49,7 @@ pub enum Event {
     /// A delayed notification arrives.
     Arrive {
         /// The client.
-        client: u8,
+        client: ClientId,
         /// The notification.
         notice: u8,
     },

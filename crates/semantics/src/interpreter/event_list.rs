@@ -59,7 +59,7 @@ impl Interpreter {
         if list.due().is_empty() && !state.has_to_arrive(&self.program) {
             list.act(thread);
             let own = self.program.pauses_of_thread(thread);
-            for client in (0..).take(self.program.clients.len()) {
+            for client in self.program.clients.keys() {
                 list.pauses(
                     self.program
                         .pause_targets(client)
@@ -113,8 +113,9 @@ impl<'a> EventList<'a> {
         }
         let due = self.due();
         if due.is_empty() && self.state.has_to_arrive(self.program()) {
-            (0..)
-                .take(self.program().clients.len())
+            self.program()
+                .clients
+                .keys()
                 .for_each(|client| self.deliveries(client));
             self.optional_actions();
             self.faults();
@@ -199,9 +200,9 @@ impl<'a> EventList<'a> {
     }
 
     fn clients(&mut self) {
-        let clients = (0..).take(self.program().clients.len());
+        let clients = self.program().clients.keys();
         for client in clients {
-            let threads = self.program().clients[usize::from(client)].threads.clone();
+            let threads = self.program().clients[client].threads.clone();
             for of in self.program().pause_targets(client) {
                 let is_paused = self.state.paused.iter().any(|paused| paused.of == of);
                 if is_paused && self.state.nobody_has_acted() {
@@ -250,7 +251,7 @@ impl<'a> EventList<'a> {
                 || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
         };
         let delays_handler = |client: ClientId| {
-            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            let kind = &program.kinds[usize::from(program.clients[client].kind)];
             kind.handlers
                 .iter()
                 .any(|it| state.can_handle(program, client, it.notice))
@@ -260,7 +261,7 @@ impl<'a> EventList<'a> {
     }
 
     fn handlers(&mut self, client: ClientId) {
-        let kind = self.program().clients[usize::from(client)].kind;
+        let kind = self.program().clients[client].kind;
         let handlers = &self.interpreter.program.kinds[usize::from(kind)].handlers;
         for (handler, it) in (0..).zip(handlers) {
             if self.state.can_handle(self.program(), client, it.notice) {
@@ -297,7 +298,7 @@ impl<'a> EventList<'a> {
 
     fn deliveries(&mut self, client: ClientId) {
         let program = self.program();
-        let own = program.clients[usize::from(client)].threads.clone();
+        let own = program.clients[client].threads.clone();
         let links = program.network.links.iter().zip(&self.state.letters);
         let links = links.filter(|it| !it.1.is_empty() && own.contains(&it.0.from.thread));
         for id in links.flat_map(in_flight) {
@@ -313,7 +314,7 @@ impl<'a> EventList<'a> {
     }
 
     fn late_notices(&mut self) {
-        for (client, it) in (0..).zip(&self.state.clients) {
+        for (client, it) in self.state.clients.iter_enumerated() {
             for (notice, pending) in (0..=u8::MAX).zip(&it.notices) {
                 if pending
                     .as_ref()

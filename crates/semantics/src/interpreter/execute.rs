@@ -175,7 +175,7 @@ impl Run<'_> {
                 client, handler, ..
             } => self.handle(client, handler)?,
             Event::Arrive { client, notice } => {
-                let notices = &mut self.state.clients[usize::from(client)].notices;
+                let notices = &mut self.state.clients[client].notices;
                 if let Some(pending) = &mut notices[usize::from(notice)] {
                     pending.late = None;
                 }

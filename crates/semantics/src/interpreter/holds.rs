@@ -31,7 +31,7 @@ impl<'a> Run<'a> {
 
     /// A variable of a contender.
     fn variable_of(&mut self, client: ClientId, index: usize) -> &mut i32 {
-        match &mut self.state.clients[usize::from(client)].state[index] {
+        match &mut self.state.clients[client].state[index] {
             Value::Number(number) => number,
             _ => unreachable!("the variables of a contender are numbers"),
         }
@@ -51,7 +51,7 @@ impl<'a> Run<'a> {
             Believer::Client(lock) => lock.into(),
             Believer::Thread(number) => number,
         };
-        &mut self.state.clients[usize::from(client)].holds[index]
+        &mut self.state.clients[client].holds[index]
     }
 
     fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: bool) {
@@ -219,7 +219,7 @@ impl<'a> Run<'a> {
 
     /// Updates each `hold while` belief from its timer.
     pub(super) fn follow_timers(&mut self) -> Fallible<()> {
-        for client in (0..).take(self.state.clients.len()) {
+        for client in self.program().clients.keys() {
             self.follow_work_timers(None, client)?;
             for lock in self.locks() {
                 let contenders = self.program().contenders(client, lock);
@@ -249,7 +249,12 @@ impl<'a> Run<'a> {
 
     /// The client's first `hold` on the same timer, so that equivalent beliefs are equal states.
     /// For a local or indexed timer only the same code is searched.
-    fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
+    fn first_named(
+        &self,
+        client: ClientId,
+        thread: u8,
+        at: (CodeId, Pc),
+    ) -> (ThreadId, (CodeId, Pc)) {
         let timer_of =
             |(code, pc): (CodeId, Pc)| match &self.program().codes[code].lines[usize::from(pc)] {
                 Instruction::Hold { while_, .. } => while_.as_ref(),
@@ -258,7 +263,7 @@ impl<'a> Run<'a> {
         let timer = timer_of(at);
         let is_own =
             timer.is_none_or(|it| matches!(it.base, Base::Local(_)) || !it.path.is_empty());
-        let client = &self.program().clients[usize::from(client)];
+        let client = &self.program().clients[client];
         let kind = &self.program().kinds[usize::from(client.kind)];
         let threads = kind.threads.iter().map(|thread| thread.code);
         let handlers = kind.handlers.iter().map(|handler| handler.code);

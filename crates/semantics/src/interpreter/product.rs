@@ -441,7 +441,7 @@ impl Product {
         let program = &self.world.program;
         let is_slow = |thread: &ThreadId| {
             let client = program.threads[usize::from(*thread)].client;
-            let kind = program.clients[usize::from(client)].kind;
+            let kind = program.clients[client].kind;
             program.kinds[usize::from(kind)].any_pace
         };
         let threads = (0..).take(program.threads.len()).filter(is_slow);

@@ -116,7 +116,7 @@ impl Run<'_> {
 /// An id, by the client for which it was made: "B's id 1".
 #[must_use]
 pub fn describe_id(program: &Program, pool: u16, number: u16) -> String {
-    match program.clients.get(usize::from(pool)) {
+    match program.clients.raw.get(usize::from(pool)) {
         Some(client) => format!("{}'s id {number}", client.name),
         None => format!("id {number}"),
     }
@@ -161,7 +161,7 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
                 to: Some(client), ..
             },
             _,
-        ) => program.clients[usize::from(*client)].name.clone(),
+        ) => program.clients[*client].name.clone(),
         (Value::YesNo(value), _) => if *value { "yes" } else { "no" }.to_owned(),
         (Value::Number(index), _) if ty.is_duration() => {
             program.describe_time(u16::try_from(*index).expect("the index of a duration"))

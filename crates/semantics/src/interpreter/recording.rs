@@ -1,7 +1,7 @@
 //! Records the [journal](super::journal) of an event.
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Base, ServiceId};
+use fencepost_language::program::{Base, ClientId, ServiceId};
 
 use super::journal::{Entry, Location, Scope};
 use super::run::{Executor, Frame, ModelError, Run};
@@ -32,7 +32,7 @@ impl Run<'_> {
     }
 
     pub(super) fn location(&self, frame: &Frame, base: Base, path: &[usize]) -> Location {
-        let client = self.client_of(frame.executor).unwrap_or(0);
+        let client = self.client_of(frame.executor).unwrap_or(ClientId(0));
         let (service, server) = match frame.executor {
             Executor::Server {
                 service, server, ..
@@ -44,7 +44,7 @@ impl Run<'_> {
             Base::Shared(it) => (Scope::State(VariableOwner::Service(service)), it),
             Base::Client(it) => (Scope::State(VariableOwner::Client(client)), it),
             Base::Node(it) => {
-                let node = self.program().clients[usize::from(client)].node;
+                let node = self.program().clients[client].node;
                 (Scope::State(VariableOwner::Node(node)), it)
             }
             Base::Local(it) => match self.agent(frame) {

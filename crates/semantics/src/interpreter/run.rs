@@ -8,7 +8,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{
-    ClassId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ServiceId, ThreadId,
+    ClassId, ClientId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ServiceId, ThreadId,
 };
 use fencepost_language::syntax::ast::Span;
 use fencepost_language::transform::notifications::NotificationQueue;
@@ -191,7 +191,7 @@ impl<'a> Run<'a> {
         self.program
     }
 
-    pub(super) fn notice_queue(&self, client: u8, notice: u8) -> Arc<NotificationQueue> {
+    pub(super) fn notice_queue(&self, client: ClientId, notice: u8) -> Arc<NotificationQueue> {
         let compute = || Arc::new(self.program.notice_queue(client, notice));
         let at = usize::from(client) * self.program.notices.len() + usize::from(notice);
         self.notice_queues
@@ -270,7 +270,7 @@ impl<'a> Run<'a> {
     }
 
     /// The client that executes this code, or on whose behalf it is executed.
-    pub(super) fn client_of(&self, executor: Executor) -> Option<u8> {
+    pub(super) fn client_of(&self, executor: Executor) -> Option<ClientId> {
         Some(self.program().client_of(thread_of(executor)?))
     }
 

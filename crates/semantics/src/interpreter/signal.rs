@@ -138,7 +138,7 @@ pub enum Agent {
 impl Agent {
     /// The agents of a client: its threads, then its handlers if it has any.
     pub fn all_of(program: &Program, client: ClientId) -> impl Iterator<Item = Agent> {
-        let threads = program.clients[usize::from(client)].threads.clone();
+        let threads = program.clients[client].threads.clone();
         let has_handlers = program.codes_of(client).count() > threads.len();
         threads
             .map(Agent::Thread)
@@ -178,7 +178,7 @@ impl Agent {
         match self {
             Agent::Thread(thread) => vec![program.threads[usize::from(thread)].code],
             Agent::Handler(client) => {
-                let threads = program.clients[usize::from(client)].threads.len();
+                let threads = program.clients[client].threads.len();
                 program.codes_of(client).skip(threads).collect()
             }
         }
@@ -189,7 +189,7 @@ impl Agent {
         match self {
             Agent::Thread(thread) => program.thread_name(thread),
             Agent::Handler(client) => {
-                format!("{}'s handler", program.clients[usize::from(client)].name)
+                format!("{}'s handler", program.clients[client].name)
             }
         }
     }

@@ -18,7 +18,7 @@ pub struct State {
     /// The services, in the order of the program.
     pub services: TiVec<ServiceId, ServiceState>,
     /// The clients, in the order of the program.
-    pub clients: Vec<ClientState>,
+    pub clients: TiVec<ClientId, ClientState>,
     /// The variables of each node.
     pub nodes: Vec<Vec<Value>>,
     /// The threads of all clients, in the order of the program.
@@ -340,7 +340,7 @@ impl State {
                 &self.services[service].servers[usize::from(server)]
             }
             VariableOwner::Node(node) => &self.nodes[usize::from(node)],
-            VariableOwner::Client(client) => &self.clients[usize::from(client)].state,
+            VariableOwner::Client(client) => &self.clients[client].state,
         }
     }
 
@@ -351,7 +351,7 @@ impl State {
                 &mut self.services[service].servers[usize::from(server)]
             }
             VariableOwner::Node(node) => &mut self.nodes[usize::from(node)],
-            VariableOwner::Client(client) => &mut self.clients[usize::from(client)].state,
+            VariableOwner::Client(client) => &mut self.clients[client].state,
         }
     }
 }
@@ -392,7 +392,7 @@ impl ThreadState {
         thread: &fencepost_language::program::Thread,
     ) -> ThreadState {
         let code = &program.codes[thread.code];
-        let kind = program.clients[usize::from(thread.client)].kind;
+        let kind = program.clients[thread.client].kind;
         let stopped = program.kinds[usize::from(kind)].threads[usize::from(thread.number)].stopped;
         let pc = code.rests_first();
         ThreadState {

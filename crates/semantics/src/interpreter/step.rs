@@ -4,7 +4,7 @@
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::program::{
-    Base, Call, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
+    Base, Call, ClientId, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
 
 use super::Observation;
@@ -279,7 +279,7 @@ impl Run<'_> {
 
     fn has_arrived(&self, id: ThreadId, notice: u8) -> bool {
         let client = self.program().threads[usize::from(id)].client;
-        let notices = &self.state.clients[usize::from(client)].notices;
+        let notices = &self.state.clients[client].notices;
         notices[usize::from(notice)]
             .as_ref()
             .is_some_and(|pending| pending.late.is_none())
@@ -292,7 +292,7 @@ impl Run<'_> {
         }
         let client = self.program().threads[usize::from(id)].client;
         let queue = self.notice_queue(client, notice);
-        let notices = &mut self.state.clients[usize::from(client)].notices;
+        let notices = &mut self.state.clients[client].notices;
         let taken = notices[usize::from(notice)].take();
         for &[place, next] in queue.places.array_windows() {
             notices.swap(place.into(), next.into());
@@ -302,8 +302,8 @@ impl Run<'_> {
     }
 
     /// Runs a handler on its notification, as one step.
-    pub(super) fn handle(&mut self, client: u8, handler: u8) -> Fallible<()> {
-        let it = &self.program().clients[usize::from(client)];
+    pub(super) fn handle(&mut self, client: ClientId, handler: u8) -> Fallible<()> {
+        let it = &self.program().clients[client];
         let handler = &self.program().kinds[usize::from(it.kind)].handlers[usize::from(handler)];
         let first = it.threads.start;
         let value = self

@@ -3,7 +3,7 @@
 
 use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{
-    Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
+    Basis, ClientId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
 
 use super::cutoff::Cutoff;
@@ -161,7 +161,7 @@ impl Run<'_> {
         &mut self,
         frame: &mut Frame,
         place: &Place,
-        client: u8,
+        client: ClientId,
         length: Option<u16>,
         promised: Option<u16>,
     ) -> Fallible<()> {
@@ -365,7 +365,7 @@ impl Run<'_> {
         };
         // The notification is dropped if the client's node is down or unreachable.
         let from = self.machine_of(frame.executor, frame.code);
-        let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
+        let node = |client: ClientId| Machine::Node(self.program().clients[client].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
             let late = (within > 0).then_some(within);
             let queue = self.notice_queue(client, notice);
@@ -373,7 +373,7 @@ impl Run<'_> {
                 state,
                 notices: waiting,
                 ..
-            } = &mut self.state.clients[usize::from(client)];
+            } = &mut self.state.clients[client];
             let is_void = |it: &PendingNotification| {
                 queue
                     .session
@@ -396,7 +396,7 @@ impl Run<'_> {
 
     fn sibling(&self, executor: Executor, number: u8) -> Option<ThreadId> {
         let client = self.client_of(executor)?;
-        Some(self.program().clients[usize::from(client)].threads.start + number)
+        Some(self.program().clients[client].threads.start + number)
     }
 
     fn start_thread(&mut self, executor: Executor, number: u8) -> Fallible<()> {

@@ -71,7 +71,7 @@ impl Run<'_> {
         running: Option<&Frame>,
         client: ClientId,
     ) -> Fallible<()> {
-        for thread in self.program().clients[usize::from(client)].threads.clone() {
+        for thread in self.program().clients[client].threads.clone() {
             for (lock, believer) in beliefs(self.program(), thread) {
                 if let Some(held) = *self.belief(client, believer)
                     && self.timer_runs(running, held)? != held.runs

@@ -72,7 +72,7 @@ impl Attempts {
         is_read: impl Fn(ClientId, LockId) -> bool,
     ) -> Attempts {
         let mut attempts = Attempts::default();
-        for (client, known) in (0..).zip(&program.clients) {
+        for (client, known) in program.clients.iter_enumerated() {
             for lock in program.locks.keys().filter(|it| is_read(client, *it)) {
                 for agent in Agent::all_of(program, client) {
                     let wants =
@@ -113,7 +113,7 @@ impl Attempts {
     /// Watches for the requests that a client makes outside its attempts.
     pub(crate) fn watch_requests(&mut self, program: &Program) {
         let sites = program.requests_without_want();
-        let clients = (0..).take(program.clients.len());
+        let clients = program.clients.keys();
         for agent in clients.flat_map(|it| Agent::all_of(program, it)) {
             let codes = agent.codes(program);
             for &(code, pc, _) in sites.iter().filter(|it| codes.contains(&it.0)) {

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::basis::{Store, Term};
-use super::count::count;
 use super::layout::{Footprint, Layout, SlotIndex, of_lock};
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property};
@@ -25,7 +24,7 @@ impl Beliefs {
     ) -> Beliefs {
         let is_read = reads_beliefs(program, asked);
         let mut slots = BTreeMap::new();
-        for (client, known) in (0..count(program.clients.len())).zip(&program.clients) {
+        for (client, known) in (program.clients.keys()).zip(&program.clients) {
             let locks = program.locks.keys();
             for lock in locks.filter(|it| is_read && uses.can_hold(client, *it)) {
                 let suffix = of_lock(program, lock);

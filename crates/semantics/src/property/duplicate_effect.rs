@@ -84,13 +84,16 @@ impl JobSlots {
         let words =
             range((0..jobs.words).map(|word| bit(format!(" for word {word}"), Owner::World)));
         let clients = if jobs.clients {
-            &program.clients[..]
+            &program.clients.raw[..]
         } else {
             &[]
         };
-        let clients = range((0..).zip(clients).map(|(client, known): (ClientId, _)| {
-            bit(format!(" for {}", known.name), Owner::Client(client))
-        }));
+        let clients = range(
+            ClientId(0)
+                .onwards()
+                .zip(clients)
+                .map(|(client, known)| bit(format!(" for {}", known.name), Owner::Client(client))),
+        );
         let servers = range(
             jobs.servers
                 .into_iter()
@@ -174,7 +177,7 @@ impl JobSlots {
                     .nth(usize::try_from(number.checked_sub(*low)?).ok()?)
             }
             ObservedValue::Choice(word) => nth(&self.words, word),
-            ObservedValue::Client(client) => nth(&self.clients, client),
+            ObservedValue::Client(client) => nth(&self.clients, client.into()),
             ObservedValue::Server(server) => nth(&self.servers, server),
             _ => None,
         }

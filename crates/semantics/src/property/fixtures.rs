@@ -1,7 +1,7 @@
 //! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
 
 use fencepost_language::program::*;
-use fencepost_language::program::{ClassId, CodeId, DataId, LockId, ServiceId};
+use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, LockId, ServiceId};
 
 pub(crate) const LOCK: ServiceId = ServiceId(0);
 pub(crate) const STORE: ServiceId = ServiceId(1);
@@ -228,7 +228,8 @@ impl Small {
                 kind: 0,
                 node: at,
                 threads: at..at + 1,
-            }),
+            })
+            .into(),
             kinds: vec![kind],
             nodes: each(&self.clients, |_, name| Node {
                 name: name.to_owned(),
@@ -236,7 +237,7 @@ impl Small {
             }),
             threads: each(&self.clients, |at, name| Thread {
                 name: name.to_owned(),
-                client: at,
+                client: ClientId(at),
                 number: 0,
                 code: CodeId(0),
             }),

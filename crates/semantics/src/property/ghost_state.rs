@@ -121,7 +121,9 @@ impl GhostState {
     }
 
     fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
-        (0..count(self.threads.len())).filter(move |it| *it != client)
+        (0..count(self.threads.len()))
+            .map(ClientId)
+            .filter(move |it| *it != client)
     }
 
     /// Each component writes only its own slots. One that reads another's needs the old values, so it comes first: the

@@ -24,7 +24,7 @@ mod tracking;
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{
-    ClientId, DataId, LockId, Machine, Program, ServiceId, ThreadId,
+    ClientId, DataId, LockId, Machine, Program, ServiceId, ThreadId, TiVec,
 };
 
 use super::attempts::Attempts;
@@ -45,7 +45,7 @@ pub use tracking::{DeadGrant, GrantTracking, TrackedAgent, TrackedClient};
 pub(crate) struct GrantOrder {
     lock: LockId,
     ranks: Ranks,
-    clients: Vec<Client>,
+    clients: TiVec<ClientId, Client>,
     /// For each thread and message: its client, and the thread that it is or that has sent it.
     origins: Vec<(ClientId, ThreadId)>,
     /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
@@ -81,7 +81,7 @@ impl GrantOrder {
         let of = of_lock(program, lock);
         let (mut principals, mut clients) = (Vec::new(), Vec::new());
         let mut obtained = BTreeMap::new();
-        for ((id, known), tracked) in (0..).zip(&program.clients).zip(tracking.clients) {
+        for ((id, known), tracked) in program.clients.iter_enumerated().zip(tracking.clients) {
             let owner = Owner::Client(id);
             let mut flag =
                 |name: &str, what: &str| layout.plain(format!("{name}: {what}{of}"), 1, owner);
@@ -148,7 +148,7 @@ impl GrantOrder {
         GrantOrder {
             lock,
             ranks: Ranks::new(layout, &of, principals, data),
-            clients,
+            clients: clients.into(),
             origins: (0..)
                 .take(program.threads_and_letters())
                 .map(|it| (program.client_of(it), program.sender(it)))
@@ -169,7 +169,7 @@ impl GrantOrder {
     }
 
     fn client(&self, client: ClientId) -> &Client {
-        &self.clients[usize::from(client)]
+        &self.clients[client]
     }
 
     fn client_of(&self, agent: Agent) -> ClientId {
@@ -180,8 +180,8 @@ impl GrantOrder {
     }
 
     fn on_node(&self, node: u8) -> impl Iterator<Item = ClientId> {
-        (0..)
-            .zip(&self.clients)
+        self.clients
+            .iter_enumerated()
             .filter(move |it| it.1.node == node)
             .map(|it| it.0)
     }

@@ -519,7 +519,7 @@ impl LockLedger {
         } else {
             program.services[lock.service].servers
         };
-        let clients = 0..count(program.clients.len());
+        let clients = program.clients.keys();
         let clients: Vec<_> = clients
             .map(|client| uses.can_be_granted(client, id).then_some(client))
             .collect();
@@ -561,7 +561,7 @@ impl Lease {
             "promise{} {} to {}",
             of_lock(program, lock),
             server_name(program, lock, server),
-            program.clients[usize::from(client)].name
+            program.clients[client].name
         );
         let longest = uses.longest_promise(program, lock);
         Lease {

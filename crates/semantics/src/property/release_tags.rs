@@ -28,10 +28,7 @@ impl ReleaseTags {
         (what, max): (&str, u16),
         allocate: &mut Allocate<'_>,
     ) -> ReleaseTags {
-        let (known, of) = (
-            &program.clients[usize::from(client)],
-            of_lock(program, lock),
-        );
+        let (known, of) = (&program.clients[client], of_lock(program, lock));
         let mut messages = BTreeMap::new();
         for link in &program.network.links {
             if known.threads.contains(&link.from.thread)

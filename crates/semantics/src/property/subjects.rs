@@ -97,9 +97,9 @@ impl Subjects {
     fn add(&self, property: Property, lock: LockId, client: ClientId) {
         // A read alone does not take the cache line from other threads.
         if let Some(clients) = self.of(property, lock)
-            && clients.load(Relaxed) >> client & 1 == 0
+            && clients.load(Relaxed) >> u8::from(client) & 1 == 0
         {
-            clients.fetch_or(1 << client, Relaxed);
+            clients.fetch_or(1 << u8::from(client), Relaxed);
         }
     }
 
@@ -181,9 +181,10 @@ impl Subjects {
     /// can do, although a reduced search sees it only once.
     #[must_use]
     pub fn absent(&self, symmetric: &[Vec<ClientId>]) -> CheckSet {
-        let sets = symmetric
-            .iter()
-            .map(|set| set.iter().fold(0, |all, it| all | 1_u64 << it));
+        let sets = symmetric.iter().map(|set| {
+            set.iter()
+                .fold(0, |all, client| all | 1_u64 << u8::from(*client))
+        });
         let occurs = |property: Property, lock: LockId| {
             let clients = |lock| {
                 let seen = self.of(property, lock).map_or(0, |it| it.load(Relaxed));

@@ -63,8 +63,9 @@ impl TokenOrder {
             let of = of_lock(program, lock);
             let (max, meaning) = kind(program, &tokens);
             let mut pending = Vec::new();
-            for (client, known) in (0..)
-                .zip(&program.clients)
+            for (client, known) in program
+                .clients
+                .iter_enumerated()
                 .filter(|(it, _)| uses.can_hold(*it, lock))
             {
                 let (name, owner) = (&known.name, Owner::Client(client));

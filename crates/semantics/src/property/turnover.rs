@@ -32,7 +32,7 @@ impl Turnover {
             if lock.shared || !is_delayed || !(2..servers).contains(&lock.quorum) {
                 continue;
             }
-            for (client, known) in (0..).zip(&program.clients) {
+            for (client, known) in program.clients.iter_enumerated() {
                 let flags = (0..servers).map(|server| {
                     let (suffix, place) = (of_lock(program, id), server_name(program, id, server));
                     let name = format!("released{suffix} at {place} by {}", known.name);

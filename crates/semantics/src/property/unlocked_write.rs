@@ -63,8 +63,8 @@ pub fn holders_for(program: &Program, client: ClientId) -> Vec<ClientId> {
     if locks.any(|lock| uses.can_hold(client, lock)) {
         return vec![client];
     }
-    let node = |client: ClientId| program.clients[usize::from(client)].node;
-    let all = (0..).take(program.clients.len());
+    let node = |client: ClientId| program.clients[client].node;
+    let all = program.clients.keys();
     all.filter(|other| node(*other) == node(client)).collect()
 }
 
@@ -75,9 +75,9 @@ impl WriteWithoutGrant {
                 let name = format!("{}: has had a grant{}", client.name, of_lock(program, lock));
                 layout.plain(name, 1, Owner::Client(id))
             };
-            (0..).zip(&program.clients).map(flag).collect()
+            program.clients.iter_enumerated().map(flag).collect()
         };
-        let (locks, clients) = (program.locks.keys(), (0..).take(program.clients.len()));
+        let (locks, clients) = (program.locks.keys(), program.clients.keys());
         WriteWithoutGrant {
             contested: contested_values(program),
             families: locks
@@ -101,7 +101,8 @@ impl WriteWithoutGrant {
 
     /// Each other client with each lock whose quorum forbids the write.
     fn rivals(&self, lock: LockId, client: ClientId) -> impl Iterator<Item = (LockId, ClientId)> {
-        let others = (0..)
+        let others = ClientId(0)
+            .onwards()
             .take(self.holders.len())
             .filter(move |other| *other != client);
         let locks = &self.families[usize::from(lock)];

@@ -80,7 +80,7 @@ impl<'a> Uses<'a> {
     /// Whether a thread can clear a lock while it is under an older grant than its client's newest.
     pub fn can_release_newer_grant(&self, lock: LockId) -> bool {
         let program = self.program;
-        (0..).take(program.clients.len()).any(|client| {
+        program.clients.keys().any(|client| {
             program.can_miss_grants(client, lock)
                 && program
                     .codes_of(client)
@@ -253,7 +253,7 @@ impl<'a> Uses<'a> {
 }
 
 fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
-    let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+    let kind = &program.kinds[usize::from(program.clients[client].kind)];
     let threads = program
         .threads
         .iter()

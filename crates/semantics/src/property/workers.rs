@@ -91,7 +91,7 @@ impl Worker {
             agent,
             lock,
             holder: worker.holder,
-            node: program.clients[usize::from(client)].node,
+            node: program.clients[client].node,
             job_of,
             has_outer_work: resumes.then(|| allocate(format!("{name}, outer"), 1, owner)),
             state: allocate(name, EXPIRED, owner),

@@ -60,7 +60,7 @@ fn has_step<'a>(
 ) -> bool {
     let (trace, program) = (execution.trace, execution.trace.program());
     let client = trace.steps[execution.position].client(program);
-    let thread = client.map(|it| program.clients[usize::from(it)].threads.start + number);
+    let thread = client.map(|it| program.clients[it].threads.start + number);
     steps.any(|it| trace.steps[*it].thread() == thread)
 }
 

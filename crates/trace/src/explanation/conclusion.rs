@@ -421,7 +421,7 @@ impl Context<'_> {
         let (program, end) = (self.program, self.trace.before(self.trace.steps.len()));
         let mut text = String::new();
         for holder in &contention.holders {
-            let client = &program.clients[usize::from(holder.client)];
+            let client = &program.clients[holder.client];
             let state = if !end.node.state.is_up(Machine::Node(client.node)) {
                 Some("stays down")
             } else if end.is_paused(program, holder.client) {

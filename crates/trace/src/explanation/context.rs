@@ -105,7 +105,7 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn threads(&self, client: ClientId) -> Range<ThreadId> {
-        self.program.clients[usize::from(client)].threads.clone()
+        self.program.clients[client].threads.clone()
     }
 
     pub(super) fn tick(&self, position: usize) -> u64 {

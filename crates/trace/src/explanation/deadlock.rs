@@ -148,7 +148,7 @@ fn block(context: &Context<'_>, client: ClientId, position: usize) -> Option<Blo
         context.program,
         context.trace.before(position),
     );
-    let node = Machine::Node(program.clients[usize::from(client)].node);
+    let node = Machine::Node(program.clients[client].node);
     if now.is_paused(program, client) || !now.node.state.is_up(node) {
         return None;
     }

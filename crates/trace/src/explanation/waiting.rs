@@ -45,7 +45,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
     let others = holders.iter().map(|it| it.client);
     let others = others.filter(|it| !waiters.contains(it));
     for (index, client) in waiters.iter().copied().chain(others).enumerate() {
-        let node = Machine::Node(context.program.clients[usize::from(client)].node);
+        let node = Machine::Node(context.program.clients[client].node);
         if !context.trace.before(from).node.state.is_up(node) {
             continue;
         }

@@ -177,7 +177,7 @@ fn access(trace: &Trace, position: usize, at: usize) -> Option<Json> {
     };
     Some(json!({
         "kind": kind,
-        "client": trace.program().clients[usize::from(trace.client_of(thread))].name,
+        "client": trace.program().clients[trace.client_of(thread)].name,
         "what": trace.program().data[data].name,
         "value": trace.client_names(trace.accessed(position, at, data)),
     }))

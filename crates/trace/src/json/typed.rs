@@ -47,7 +47,7 @@ pub(super) fn call(program: &Program, tracked: &Tracked) -> Json {
     json!({
         "id": tracked.id,
         "stage": stage,
-        "client": program.clients[usize::from(thread.client)].name,
+        "client": program.clients[thread.client].name,
         "thread": thread.name,
         "service": program.services[call.service].name,
         "server": u16::from(call.server) + 1,
@@ -106,7 +106,7 @@ fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
             ObservedValue::Id(it) | ObservedValue::Counter(it) => json!(it),
             ObservedValue::Timer(left) if program.timing.is_some() => json!(left > 0),
             ObservedValue::Timer(left) => json!(left),
-            ObservedValue::Client(client) => json!(program.clients[usize::from(client)].name),
+            ObservedValue::Client(client) => json!(program.clients[client].name),
             ObservedValue::Server(index) | ObservedValue::Choice(index) => {
                 json!(u16::from(index) + 1)
             }

@@ -20,7 +20,7 @@ pub(super) fn with_former_numbers(program: &Program, mut wordings: Vec<String>) 
             }
         }
         if text.contains("id ") {
-            for pool in (0..).take(program.clients.len()) {
+            for pool in program.clients.keys().map(u16::from) {
                 for number in (1..IDS_PER_POOL).rev() {
                     let old = format!("id {}", pool * IDS_PER_POOL + number);
                     text = text.replace(&describe_id(program, pool, number), &old);

@@ -45,7 +45,7 @@ impl Narrator<'_> {
     }
 
     pub(super) fn handler(&self, out: &mut Narration, client: ClientId, handler: u8) {
-        let kind = self.program.clients[usize::from(client)].kind;
+        let kind = self.program.clients[client].kind;
         let notice = self
             .notice(self.program.kinds[usize::from(kind)].handlers[usize::from(handler)].notice);
         let mut actions = vec![Action::new(format!("hears: {notice}"))];

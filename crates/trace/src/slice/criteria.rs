@@ -62,7 +62,7 @@ impl Criteria {
         for client in &clients {
             // These steps show why no thread has renewed the lease or noticed its end.
             for end in (0..length).filter(|it| trace.lost_lock(*it, *client).is_some()) {
-                let threads = program.clients[usize::from(*client)].threads.clone();
+                let threads = program.clients[*client].threads.clone();
                 let before =
                     threads.filter_map(|it| trace.steps[..=end].iter().rposition(acts(it)));
                 criteria.context.extend(before);
@@ -92,7 +92,7 @@ impl Criteria {
             clients.extend(trace.client_ids().filter(|_| witness.claims().is_empty()));
             let threads = clients
                 .iter()
-                .flat_map(|it| program.clients[usize::from(*it)].threads.clone());
+                .flat_map(|it| program.clients[*it].threads.clone());
             for thread in threads {
                 criteria.context.extend(last(&acts(thread)));
                 criteria

@@ -373,7 +373,7 @@ pub(super) fn client_branches(
     let is_branch = |it: &(CodeId, Pc)| {
         it.0 == code && matches!(lines.get(usize::from(it.1)), Some(Instruction::Branch(..)))
     };
-    let node = VariableOwner::Node(program.clients[usize::from(client)].node);
+    let node = VariableOwner::Node(program.clients[client].node);
     let branches = step.lines.iter().any(is_branch);
     Vec::from_iter(branches.then_some((code, VariableOwner::Client(client), node)))
 }

@@ -102,7 +102,7 @@ pub(crate) fn awaited(program: &Program, now: &Frame, thread: ThreadId) -> Vec<L
         return Vec::new();
     };
     let client = program.client_of(thread);
-    let node = VariableOwner::Node(program.clients[usize::from(client)].node);
+    let node = VariableOwner::Node(program.clients[client].node);
     read_by(condition, VariableOwner::Client(client), node)
 }
 

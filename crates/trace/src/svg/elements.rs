@@ -22,7 +22,7 @@ impl Actor {
     /// A client's only thread runs on the lifeline of the client.
     pub(super) fn thread(program: &Program, thread: ThreadId) -> Actor {
         let client = program.client_of(thread);
-        match program.clients[usize::from(client)].threads.len() {
+        match program.clients[client].threads.len() {
             1 => Actor::Client(client),
             _ => Actor::Thread(client, thread),
         }

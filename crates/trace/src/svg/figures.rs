@@ -220,7 +220,7 @@ fn acting(rows: &Rows<'_>, index: usize) -> Vec<Actor> {
     let mut actors = Vec::new();
     for &(client, ..) in &row.actions {
         let mut own = threads
-            .range(program.clients[usize::from(client)].threads.clone())
+            .range(program.clients[client].threads.clone())
             .peekable();
         actors.extend(own.peek().is_none().then_some(Actor::Client(client)));
         actors.extend(own.map(|it| Actor::thread(program, *it)));

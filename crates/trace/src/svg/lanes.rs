@@ -339,7 +339,7 @@ fn client_lanes(
 ) -> Vec<Lane> {
     let program = rows.trace.program();
     let lane = |actor| Lane::new(vec![actor], spans::of(rows, timers, actor));
-    let threads = program.clients[usize::from(client)].threads.clone();
+    let threads = program.clients[client].threads.clone();
     let threads = threads.filter_map(|thread| {
         let name = phrase::thread_of_several(program, thread)?;
         Some(Lane {

@@ -2,7 +2,7 @@
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::counted;
-use fencepost_language::program::{LockId, ServiceId};
+use fencepost_language::program::{ClientId, LockId, ServiceId};
 
 use super::Diagram;
 use super::elements::{Actor, Condition, Fate, Symbol};
@@ -125,7 +125,9 @@ impl<'a> Scene<'a> {
     fn new(steps: &'a [Step], servers: Vec<&'a String>, width: f64) -> Scene<'a> {
         let clients = distinct(steps.iter().flat_map(|it| &it.client));
         // An actor only selects the colour here.
-        let owners = clients.iter().zip((0..=u8::MAX).cycle().map(Actor::Client));
+        let owners = clients
+            .iter()
+            .zip(ClientId(0).onwards().cycle().map(Actor::Client));
         let owners = owners.chain(
             servers
                 .iter()

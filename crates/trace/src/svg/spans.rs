@@ -33,7 +33,7 @@ pub(super) fn of(rows: &Rows<'_>, timers: &[Period], actor: Actor) -> Vec<Span> 
     match actor {
         Actor::Thread(client, thread) => spans.add_faults(client, Some(thread)),
         Actor::Client(client) => {
-            if program.clients[usize::from(client)].threads.len() <= 1 {
+            if program.clients[client].threads.len() <= 1 {
                 spans.add_faults(client, None);
             }
             spans.add_beliefs(client);
@@ -97,7 +97,7 @@ impl Spans<'_> {
     /// The pauses and downtime of a client, or of one of its threads.
     fn add_faults(&mut self, client: ClientId, thread: Option<ThreadId>) {
         let program = self.rows.trace.program();
-        let machine = Machine::Node(program.clients[usize::from(client)].node);
+        let machine = Machine::Node(program.clients[client].node);
         self.add(Condition::Paused, |_, now| match thread {
             Some(thread) => now.node.state.pause_of(program, thread).is_some(),
             None => now.is_paused(program, client),

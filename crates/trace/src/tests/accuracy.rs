@@ -86,7 +86,7 @@ pub(super) fn check(trace: &Trace, property: Property) {
     if let Ok(Witness::StaleOverwrite(_, [newer, stale])) = witness(trace, property.into())
         && newer.client != stale.client
     {
-        let victim = &trace.program().clients[usize::from(newer.client)].name;
+        let victim = &trace.program().clients[newer.client].name;
         for call in crate::calls::of_step(trace, newer.step) {
             let operation = &call.callee(trace.program()).name;
             assert!(
@@ -180,7 +180,7 @@ fn assert_observed(trace: &Trace, cause: &str) {
             );
         }
     }
-    for (id, client) in (0..).zip(&program.clients) {
+    for (id, client) in program.clients.iter_enumerated() {
         for event in EVENTS {
             let verb = if event == "'s lease" { "ends " } else { "" };
             for rest in cause

@@ -52,8 +52,8 @@ pub(crate) struct ThreadPrefix {
 
 impl Row {
     pub(crate) fn new(program: &Program, position: usize, tick: u64, now: &Frame) -> Row {
-        let clients = || (0..).take(program.clients.len());
-        let node = |client: ClientId| Machine::Node(program.clients[usize::from(client)].node);
+        let clients = || program.clients.keys();
+        let node = |client: ClientId| Machine::Node(program.clients[client].node);
         Row {
             position,
             tick,

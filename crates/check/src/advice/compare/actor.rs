@@ -23,7 +23,7 @@ impl Actor {
             _ => None,
         };
         Actor {
-            client: client.map(|it| program.clients[usize::from(it)].name.clone()),
+            client: client.map(|it| program.clients[it].name.clone()),
             name: name(program, state, event),
             is_thread: matches!(event, Event::Act { .. }),
         }
@@ -34,7 +34,7 @@ impl Actor {
 pub(super) fn thread_name(program: &Program, thread: ThreadId) -> String {
     let it = &program.threads[usize::from(thread)];
     let name = if it.number == 0 { "" } else { &it.name };
-    format!("{}/{name}", program.clients[usize::from(it.client)].name)
+    format!("{}/{name}", program.clients[it.client].name)
 }
 
 fn name(program: &Program, state: &State, event: &Event) -> String {
@@ -51,7 +51,7 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
         Event::Handle {
             client, handler, ..
         } => {
-            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            let kind = &program.kinds[usize::from(program.clients[client].kind)];
             let handler = &kind.handlers[usize::from(handler)];
             format!("handler {}", notice(handler.notice))
         }

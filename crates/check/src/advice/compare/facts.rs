@@ -106,7 +106,7 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
     let mut facts = Vec::new();
     let mut add = |(client, topic, outcome): Parts| {
         let fact = Fact {
-            client: client.map(|it| program.clients[usize::from(it)].name.clone()),
+            client: client.map(|it| program.clients[it].name.clone()),
             topic,
             outcome,
         };
@@ -125,7 +125,7 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
         .filter_map(|it| of_observation(trace, position, it, has_refusal))
         .for_each(&mut add);
     let (before, after) = (trace.before(position), &step.after);
-    for client in (0..).take(program.clients.len()) {
+    for client in program.clients.keys() {
         for lock in program.locks.keys() {
             if has_quorum(trace, position + 1, client, lock)
                 && !has_quorum(trace, position, client, lock)
@@ -197,7 +197,7 @@ fn of_observation(
             by: ClearedBy::Client(by),
             ..
         } => {
-            let by = program.clients[usize::from(by)].name.clone();
+            let by = program.clients[by].name.clone();
             (Some(client), Topic::LeaseEnd, FactOutcome::Value(by))
         }
         Seen::Cleared { client, .. } | Seen::Expired { client, .. } => {

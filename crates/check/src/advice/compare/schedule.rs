@@ -1,5 +1,6 @@
 //! [`Schedule`]: the steps to follow, and what they suggest where the other configuration has steps of its own.
 
+use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
@@ -21,7 +22,7 @@ impl Schedule {
         let steps = trace.steps.iter().enumerate();
         let moves =
             steps.map_while(|(at, it)| Move::new(&trace.model, trace.before(at), &it.event));
-        let name = |client: u8| program.clients[usize::from(client)].name.clone();
+        let name = |client: ClientId| program.clients[client].name.clone();
         let clients = trace.steps.iter().map(|it| it.client(program).map(name));
         Schedule {
             moves: moves.collect(),

@@ -3,7 +3,7 @@
 //! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
 //! or says why the original step cannot happen.
 
-use fencepost_language::program::LockId;
+use fencepost_language::program::{ClientId, LockId};
 use fencepost_schedule::without_outcome;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, Response, TimeEvent, runs_action, runs_rule};
@@ -144,17 +144,17 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
     let reason = first.reason.as_ref().map(|it| format!(": {it}"));
     Some(format!(
         "{}'s {what} at {time} is refused{}{}",
-        program.clients[usize::from(first.client)].name,
+        program.clients[first.client].name,
         server.unwrap_or_default(),
         reason.unwrap_or_else(|| other_holder(trace, position, first.client))
     ))
 }
 
 /// " while B holds the lock", or nothing.
-fn other_holder(trace: &Trace, position: usize, client: u8) -> String {
+fn other_holder(trace: &Trace, position: usize, client: ClientId) -> String {
     let program = trace.program();
     let holds = |it| program.locks.len() == 1 && has_quorum(trace, position, it, LockId(0));
-    let mut clients = (0..).zip(&program.clients);
+    let mut clients = program.clients.iter_enumerated();
     let holder = clients.find(|it| it.0 != client && holds(it.0));
     holder.map_or_else(String::new, |it| {
         format!(" while {} holds the lock", it.1.name)
@@ -179,8 +179,8 @@ fn lasting(trace: &Trace, position: usize, ending: &Fact) -> Option<String> {
     }
 }
 
-fn client_named(trace: &Trace, name: &str) -> Option<u8> {
-    let mut clients = (0..).zip(&trace.program().clients);
+fn client_named(trace: &Trace, name: &str) -> Option<ClientId> {
+    let mut clients = trace.program().clients.iter_enumerated();
     clients.find(|it| it.1.name == name).map(|it| it.0)
 }
 

@@ -106,8 +106,9 @@ pub(super) fn live_sets<'c>(
     inherited: &'c [Live],
 ) -> LiveSets<'c> {
     let is_own = |it| std::ptr::eq(&program.codes[it], code);
-    let client = (0..)
-        .take(program.clients.len())
+    let client = program
+        .clients
+        .keys()
         .find(|it| program.codes_of(*it).any(is_own));
     let locks = program.locks.keys();
     let flow = Flow {

@@ -195,7 +195,7 @@ impl Program {
 
     /// What is dead, as far as a thread is concerned, while it is stopped.
     pub fn forget_when_stopped(&self, thread: ThreadId) -> DeadVariables {
-        let number = self.clients[usize::from(self.client_of(thread))].kind;
+        let number = self.clients[self.client_of(thread)].kind;
         let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
         let mut forget = DeadVariables {
             locals: Vec::new(),

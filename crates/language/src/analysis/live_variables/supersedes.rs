@@ -42,7 +42,7 @@ impl Program {
             let codes = self.codes_of(client);
             codes.flat_map(|it| &self.codes[it].lines)
         };
-        let node = self.clients[usize::from(client)].node;
+        let node = self.clients[client].node;
         let releases = |code| self.cleared_by(code).contains(&lock);
         let only_lets_it_expire = !self.sharing.is_implicit()
             && self.inhabitants(node).count() == 1

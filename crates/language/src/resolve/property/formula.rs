@@ -7,7 +7,7 @@
 use fencepost_document::wording::{listed, quoted};
 
 use crate::program::call_failure::Failure;
-use crate::program::{Domain, Expr, Literal, PathStep, Type};
+use crate::program::{ClientId, Domain, Expr, Literal, PathStep, Type};
 use crate::resolve::env::{Part, member_at};
 use crate::resolve::expr::negated;
 use crate::resolve::lower::{Binding, Context, Lower, Symbol, Typed};
@@ -198,7 +198,9 @@ impl Lower<'_, '_> {
         let copies = (0..)
             .zip(&env.clients)
             .filter(|(_, it)| env.kinds[it.kind].name == name);
-        let copies: Vec<_> = copies.map(|(client, _)| Literal::Client(client)).collect();
+        let copies: Vec<_> = copies
+            .map(|(client, _)| Literal::Client(ClientId(client)))
+            .collect();
         let own = self.context.service().filter(|_| name == "server");
         let (values, ty) = if !copies.is_empty() {
             (copies, Type::Client)

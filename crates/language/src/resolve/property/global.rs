@@ -223,7 +223,7 @@ impl<'a> Lower<'a, '_> {
         let subject = self.subject(base)?;
         let program = self.global().program;
         let owner = match subject {
-            Subject::Client(client) => program.clients[usize::from(client)].name.clone(),
+            Subject::Client(client) => program.clients[client].name.clone(),
             Subject::Node(node) => program.machine_name(Machine::Node(node)),
             Subject::Service(service, Some(server)) => {
                 program.machine_name(Machine::Server(service, server))
@@ -289,7 +289,7 @@ impl<'a> Lower<'a, '_> {
                 );
             }
             Subject::Client(client) => {
-                let declared = &program.clients[usize::from(client)];
+                let declared = &program.clients[client];
                 add(
                     VariableOwner::Client(client),
                     Variable::Client,
@@ -389,7 +389,7 @@ impl<'a> Lower<'a, '_> {
                 first
                     .onwards()
                     .take(count)
-                    .map(|lock| Ghost::Holds(client, lock)),
+                    .map(|lock| Ghost::Holds(ClientId(client), lock)),
             )
         }))
     }
@@ -453,9 +453,7 @@ impl<'a> Lower<'a, '_> {
         let subject = self.client_operand(client)?;
         // A variable may range over kinds of which only some have the label.
         let threads = match self.client_literal(client, None).map(|it| it.expr) {
-            Some(Expr::Value(Literal::Client(client))) => {
-                program.clients[usize::from(client)].threads.clone()
-            }
+            Some(Expr::Value(Literal::Client(client))) => program.clients[client].threads.clone(),
             _ => 0..to_id(program.threads.len()),
         };
         let labels = threads
@@ -468,7 +466,7 @@ impl<'a> Lower<'a, '_> {
             return None;
         }
         Some(self.dispatch(&subject, &Domain::Client, |lower, client| {
-            let threads = program.clients[usize::from(client)].threads.clone();
+            let threads = program.clients[ClientId(client)].threads.clone();
             let threads: Vec<_> = threads
                 .filter(|it| lower.thread_names(*it).labels.contains(&label.node))
                 .collect();
@@ -484,7 +482,7 @@ impl<'a> Lower<'a, '_> {
     /// whether it has. `nobody` and `none` are neither up nor down.
     pub(in crate::resolve) fn machine_is(&mut self, of: &SpannedExpr, up: bool) -> Typed {
         let program = self.global().program;
-        let node = |client: ClientId| Machine::Node(program.clients[usize::from(client)].node);
+        let node = |client: ClientId| Machine::Node(program.clients[client].node);
         let is_so = |lower: &mut Self, machine| {
             let name = format!("{} is up", program.machine_name(machine));
             let is_up = lower.boolean_probe(&name, Probe::Up(machine));
@@ -516,7 +514,7 @@ impl<'a> Lower<'a, '_> {
             }
             _ if self.check(of, &typed, &Type::Client) => {
                 self.dispatch(&typed.expr, &Domain::Client, |lower, it| {
-                    is_so(lower, node(it))
+                    is_so(lower, node(ClientId(it)))
                 })
             }
             _ => Typed::unknown(),

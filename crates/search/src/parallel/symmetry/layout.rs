@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 use foldhash::fast::FixedState;
 
@@ -96,7 +96,7 @@ impl Layout {
     pub(super) fn new(
         system: &dyn NextState,
         packing: &Packing,
-        classes: &[Vec<u8>],
+        classes: &[Vec<ClientId>],
         services: &[ServiceId],
     ) -> Option<Layout> {
         let slots = system.slots();
@@ -212,8 +212,8 @@ impl Layout {
 }
 
 /// Equal for owners that a permutation can exchange.
-fn orbit(owner: Owner, classes: &[Vec<u8>], services: &[ServiceId]) -> (Owner, bool) {
-    let first = |client: u8| {
+fn orbit(owner: Owner, classes: &[Vec<ClientId>], services: &[ServiceId]) -> (Owner, bool) {
+    let first = |client: ClientId| {
         let class = classes.iter().find(|class| class.contains(&client));
         class.map_or(client, |class| class[0])
     };

@@ -5,7 +5,6 @@ use std::mem::take;
 use std::sync::Arc;
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_language::program::{ServiceId, TiVec};
 use fencepost_semantics::interpreter::timed::{Site, Timer};
 use fencepost_semantics::interpreter::{
     ClientState, Message, ProductState, ServiceState, State, ThreadState,
@@ -35,7 +34,7 @@ pub(super) struct States {
 struct Lists {
     timers: Vec<Timer>,
     threads: Vec<ThreadState>,
-    services: TiVec<ServiceId, ServiceState>,
+    services: Vec<ServiceState>,
     clients: Vec<ClientState>,
     links: Vec<Vec<Message>>,
 }
@@ -45,15 +44,16 @@ impl Lists {
         Lists {
             timers: take(&mut state.timers),
             threads: take(&mut state.threads),
-            services: take(&mut state.services.raw).into(),
-            clients: take(&mut state.clients),
+            services: take(&mut state.services.raw),
+            clients: take(&mut state.clients.raw),
             links: take(&mut state.letters),
         }
     }
 
     fn restore(self, state: &mut State) {
-        (state.timers, state.threads, state.services) = (self.timers, self.threads, self.services);
-        (state.clients, state.letters) = (self.clients, self.links);
+        (state.timers, state.threads, state.services.raw) =
+            (self.timers, self.threads, self.services);
+        (state.clients.raw, state.letters) = (self.clients, self.links);
     }
 }
 
@@ -138,7 +138,7 @@ impl States {
         key.push(narrow(timers));
         key.push(number(&mut self.memories, &memory, similar.get(2)));
         self.threads.insert(&lists.threads, &mut key, similar);
-        self.services.insert(&lists.services.raw, &mut key, similar);
+        self.services.insert(&lists.services, &mut key, similar);
         self.clients.insert(&lists.clients, &mut key, similar);
         self.links.insert(&lists.links, &mut key, similar);
         lists.restore(&mut node.state);
@@ -154,7 +154,7 @@ impl States {
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
         node.state.threads = self.threads.get(&mut key);
         node.state.services = self.services.get(&mut key).into();
-        node.state.clients = self.clients.get(&mut key);
+        node.state.clients = self.clients.get(&mut key).into();
         node.state.letters = self.links.get(&mut key);
         node
     }
@@ -186,7 +186,7 @@ impl States {
         let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
         self.threads.update(&mut state.threads, &mut numbers);
         self.services.update(&mut state.services.raw, &mut numbers);
-        self.clients.update(&mut state.clients, &mut numbers);
+        self.clients.update(&mut state.clients.raw, &mut numbers);
         self.links.update(&mut state.letters, &mut numbers);
         node
     }

@@ -111,8 +111,8 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
         for (node, values) in (0..).zip(&mut state.nodes) {
             self.values(ClockOwner::Node(node), values);
         }
-        for (id, client) in (0..).zip(&mut state.clients) {
-            let owner = ClockOwner::Node(self.program.clients[usize::from(id)].node);
+        for (id, client) in state.clients.iter_mut_enumerated() {
+            let owner = ClockOwner::Node(self.program.clients[id].node);
             self.values(owner, &mut client.state);
             for pending in client.notices.iter_mut().flatten() {
                 self.values(owner, std::slice::from_mut(&mut pending.value));

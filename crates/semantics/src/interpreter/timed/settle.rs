@@ -135,7 +135,7 @@ impl Run<'_> {
                 ready.push((Site::Step(id), has_stepped));
             }
         }
-        for (id, client) in (0..).zip(&program.clients) {
+        for (id, client) in program.clients.iter_enumerated() {
             for handler in &program.kinds[usize::from(client.kind)].handlers {
                 if !program.mode.has_slow_handlers
                     && self.state.can_handle(program, id, handler.notice)

@@ -4,7 +4,7 @@
 //! signatures; that only leaves several representatives.
 
 use fencepost_language::program::PauseTarget;
-use fencepost_language::program::{Domain, Machine, Program, ServiceId, Type, Variable};
+use fencepost_language::program::{ClientId, Domain, Machine, Program, ServiceId, Type, Variable};
 use smallvec::SmallVec;
 
 use crate::interpreter::{DeliveryStage, Message, ProductState, State, Value};
@@ -92,8 +92,8 @@ impl SignatureBuilder<'_> {
         }
     }
 
-    fn client(&self, place: Place, client: u8) -> Place {
-        self.enter(place, &Domain::Client, client)
+    fn client(&self, place: Place, client: ClientId) -> Place {
+        self.enter(place, &Domain::Client, client.into())
     }
 
     fn server(&self, place: Place, service: ServiceId, server: u8) -> Place {
@@ -162,7 +162,7 @@ impl SignatureBuilder<'_> {
                 self.mention(place, &Domain::Server(*service), *it);
             }
             (_, Value::Client(it) | Value::Grant { to: Some(it), .. }) => {
-                self.mention(place, &Domain::Client, *it);
+                self.mention(place, &Domain::Client, (*it).into());
             }
             (_, Value::Id { pool, number }) => {
                 self.mention(place.then(*number), &Domain::Client, *pool);
@@ -200,7 +200,7 @@ impl SignatureBuilder<'_> {
 
     fn clients(&mut self, state: &State) {
         let program = self.program;
-        for ((id, client), own) in (0..).zip(&program.clients).zip(&state.clients) {
+        for ((id, client), own) in program.clients.iter_enumerated().zip(&state.clients) {
             let (place, node) = (self.client(Place::root(3), id), usize::from(client.node));
             self.variables(
                 place,

@@ -48,7 +48,12 @@ impl Symmetry {
         if program.properties.selected.is_some() || program.adversary.partitions().is_some() {
             return None;
         }
-        let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
+        let clients = alike.clients.iter().map(|class| {
+            (
+                Domain::Client,
+                Vec::from_iter(class.iter().copied().map(u8::from)),
+            )
+        });
         let servers = alike.services.iter().map(|it| {
             let servers = program.services[*it].servers;
             (Domain::Server(*it), (0..servers).collect())

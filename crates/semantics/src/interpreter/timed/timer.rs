@@ -42,7 +42,7 @@ impl Hash for Timer {
             .iter()
             .fold(self.least, |all, it| all.rotate_left(11) ^ it);
         let promises = self.promises.iter().fold(0_u32, |all, it| {
-            all.rotate_left(7) ^ u32::from_le_bytes([it.0.into(), it.1, it.2, 1])
+            all.rotate_left(7) ^ u32::from_le_bytes([it.0.into(), it.1, it.2.into(), 1])
         });
         (self.site, self.clock, promises, mixed).hash(hasher);
     }

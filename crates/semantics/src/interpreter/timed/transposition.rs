@@ -48,7 +48,7 @@ impl Pair {
     }
 
     fn client(&self, it: ClientId) -> ClientId {
-        self.member(&Domain::Client, it)
+        ClientId(self.member(&Domain::Client, it.into()))
     }
 
     fn server(&self, service: ServiceId, it: ServerId) -> ServerId {
@@ -57,15 +57,13 @@ impl Pair {
 
     pub(super) fn thread(&self, program: &Program, id: ThreadId) -> ThreadId {
         let thread = &program.threads[usize::from(id)];
-        let client = &program.clients[usize::from(self.client(thread.client))];
+        let client = &program.clients[self.client(thread.client)];
         client.threads.start + thread.number
     }
 
     fn node(&self, program: &Program, node: u8) -> u8 {
         let client = program.inhabitants(node).next();
-        client.map_or(node, |it| {
-            program.clients[usize::from(self.client(it))].node
-        })
+        client.map_or(node, |it| program.clients[self.client(it)].node)
     }
 
     fn machine(&self, program: &Program, it: Machine) -> Machine {
@@ -142,12 +140,8 @@ impl Pair {
 
     fn value(&self, ty: &Type, value: &mut Value) {
         match (ty, value) {
-            (
-                _,
-                Value::Client(it) | Value::Grant { to: Some(it), .. } | Value::Id { pool: it, .. },
-            ) => {
-                *it = self.client(*it);
-            }
+            (_, Value::Client(it) | Value::Grant { to: Some(it), .. }) => *it = self.client(*it),
+            (_, Value::Id { pool, .. }) => *pool = self.member(&Domain::Client, *pool),
             (Type::Server(service), Value::Server(it)) => *it = self.server(*service, *it),
             (Type::Table(domain, _), Value::Table(entries)) if *domain == self.domain => {
                 entries.swap(self.members[0].into(), self.members[1].into());
@@ -234,7 +228,7 @@ impl Transposition {
                 && let Ok(pool) = u8::try_from((*slot - offset) / IDS_PER_POOL)
             {
                 let first = |pool: u8| u16::from(pool) * IDS_PER_POOL;
-                *slot = *slot - first(pool) + first(pair.client(pool));
+                *slot = *slot - first(pool) + first(pair.member(&Domain::Client, pool));
             }
         }
     }
@@ -251,7 +245,7 @@ impl Transposition {
         let [one, other] = self.pair.members.map(usize::from);
         match self.pair.domain {
             Domain::Server(service) => state.services[service].servers.swap(one, other),
-            _ => state.clients.swap(one, other),
+            _ => state.clients.raw.swap(one, other),
         }
         exchange(&mut state.nodes, &self.nodes);
         exchange(&mut state.threads, &self.threads);

@@ -274,8 +274,9 @@ impl Table {
                 || checks_serves && it.serves_basis
                 || (checks_writes || checks_serves) && is_replicated && it.writes
         };
-        let clients: BTreeSet<ClientId> = (0..)
-            .take(program.clients.len())
+        let clients: BTreeSet<ClientId> = program
+            .clients
+            .keys()
             .filter(|it| needs_rows(&Usage::of(uses, uses.lines_for(*it), data)))
             .into_set();
         let usage = Usage::of(uses, uses.lines(), data);
@@ -360,7 +361,7 @@ impl Builder<'_, '_> {
             let links = program.network.links.iter();
             links.filter(move |it| program.client_of(it.from.thread) == client)
         };
-        let known = |client: ClientId| &program.clients[usize::from(client)];
+        let known = |client: ClientId| &program.clients[client];
         let suspended_name = |client| {
             let mut handlers = program.kinds[usize::from(known(client).kind)].other_codes();
             let name = format!("{} while suspended", known(client).name);

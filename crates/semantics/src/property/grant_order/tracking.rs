@@ -90,7 +90,7 @@ impl GrantTracking {
             let can_be_late = checks_releases && program.can_release_missed_grant(id, lock);
             TrackedClient::of(program, uses, id, lock, asked, can_be_late)
         };
-        let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
+        let clients: Vec<TrackedClient> = program.clients.keys().map(client).collect();
         let guarded: Vec<DataId> = program
             .data
             .iter_enumerated()

@@ -205,7 +205,7 @@ impl<'a> Builder<'a> {
                 marked.extend(all.map(|rival| (Party { client, rival }, lock)));
             }
         }
-        let clients = (0..).take(program.clients.len());
+        let clients = program.clients.keys();
         let all = clients.flat_map(|client| {
             program
                 .locks

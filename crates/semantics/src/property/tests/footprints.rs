@@ -1,7 +1,7 @@
 //! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
 use fencepost_language::program::{
-    Base, ClassId, DataId, Expr, Instruction, Link, LockId, ServiceId, Type,
+    Base, ClassId, ClientId, DataId, Expr, Instruction, Link, LockId, ServiceId, Type,
 };
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
@@ -79,7 +79,10 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
         below(program.threads_and_letters()),
         DataId(below(program.data.len())),
     );
-    let (client, other) = (program.client_of(thread), below(program.clients.len()));
+    let (client, other) = (
+        program.client_of(thread),
+        ClientId(below(program.clients.len())),
+    );
     let (small, now) = (below(4), below(2) == 0);
     let (from, token) = (Provenance::LastRead, Some(small.into()));
     let lease = token.filter(|_| lock == LockId(0) || now);
@@ -305,7 +308,7 @@ fn only_a_clients_own_lease_events_access_its_remaining_time() {
     );
     for seen in [
         wrote(A),
-        WriteRefused(A, DataId(0)),
+        WriteRefused(thread_of(A), DataId(0)),
         held(A, 1),
         Dropped(A, LockId(0)),
     ] {
@@ -324,7 +327,7 @@ fn only_a_clients_own_lease_events_access_its_remaining_time() {
         server: 1,
         client: A,
         by: ClearedBy::Client(A),
-        thread: Some(A),
+        thread: Some(thread_of(A)),
     };
     let ended = monitors.touches(&ended);
     assert_eq!((ended.reads.len(), ended.writes.len()), (0, 2));
@@ -391,9 +394,9 @@ fn a_client_that_is_never_granted_the_lock_needs_no_slots() {
         ..program.kinds[0].clone()
     };
     program.kinds.push(operator);
-    program.clients[1].kind = 1;
+    program.clients[ClientId(1)].kind = 1;
     program.threads.pop();
-    program.clients[1].threads = 1..1;
+    program.clients[ClientId(1)].threads = 1..1;
     let monitors = Monitors::new(&program, Property::ALL.into_iter().collect());
     assert!(
         monitors.slots().iter().all(|slot| !slot.name.contains('B')),
@@ -415,7 +418,7 @@ fn slots_have_a_range_an_owner_and_a_type() {
         slot("promise lock.owner0 lock[3] to A: left"),
         Some((
             10,
-            Owner::ServerOfClient(ServiceId(0), 2, 0),
+            Owner::ServerOfClient(ServiceId(0), 2, ClientId(0)),
             SlotType::Plain
         ))
     );
@@ -434,6 +437,6 @@ fn slots_have_a_range_an_owner_and_a_type() {
     );
     assert_eq!(
         slot("pay done for B"),
-        Some((1, Owner::Client(1), SlotType::Plain))
+        Some((1, Owner::Client(ClientId(1)), SlotType::Plain))
     );
 }

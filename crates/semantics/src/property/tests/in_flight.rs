@@ -130,7 +130,11 @@ fn leases_of_different_servers_are_released_separately() {
 
     let message = program
         .network
-        .link(fencepost_language::program::Sender::of(B), ServiceId(0), 1)
+        .link(
+            fencepost_language::program::Sender::of(thread_of(B)),
+            ServiceId(0),
+            1,
+        )
         .map(|at| program.network.links[at].first);
     let lease = || granted_by(1, B, Some(1));
     let release = Cleared {
@@ -184,7 +188,12 @@ fn a_write_stays_under_the_grant_at_the_time_of_sending() {
 fn a_removed_message_leaves_no_state() {
     let after = |messages: &[_]| {
         let mut harness = Harness::new(&with_timeouts(&Small::default()));
-        harness.watch(&[granted(A, 1), Read(A, DataId(0)), granted(B, 1), wrote(B)]);
+        harness.watch(&[
+            granted(A, 1),
+            Read(thread_of(A), DataId(0)),
+            granted(B, 1),
+            wrote(B),
+        ]);
         harness.watch(messages);
         assert_eq!(harness.remembered("A to store (1): order of its grant"), 0);
         harness.memory

@@ -20,7 +20,7 @@ fn paying_for(jobs: &[Expr]) -> Program {
 
 fn is_tracked(program: &Program, job: Job) -> bool {
     let paid = Observation::Effect {
-        thread: A,
+        thread: thread_of(A),
         effect: 0,
         job,
     };
@@ -116,7 +116,7 @@ fn none_no_and_yes_are_distinct_jobs() {
     let mut memory = monitors.initial();
     for job in [Job::None, Job::YesNo(false), Job::YesNo(true)] {
         let paid = Observation::Effect {
-            thread: A,
+            thread: thread_of(A),
             effect: 0,
             job,
         };

@@ -175,7 +175,13 @@ fn accepts(
         .insert((program.threads[0].code, MARKED));
     let mut harness = Harness::new(&program);
     harness.watch(&[prefix, cycle].concat());
-    let activity = |thread| if thread == A { of_a } else { ELSEWHERE };
+    let activity = |thread| {
+        if thread == thread_of(A) {
+            of_a
+        } else {
+            ELSEWHERE
+        }
+    };
     let (mut marks, mut always, mut ever) = (0, u64::MAX, 0);
     for seen in cycle.iter().chain([&Ticked]) {
         marks |= harness.observe(seen).marks;
@@ -207,7 +213,7 @@ fn granted_for_ever(client: ClientId, lock: LockId) -> Observation {
         server: 0,
         client,
         lease: None,
-        thread: Some(client),
+        thread: Some(thread_of(client)),
     }
 }
 
@@ -216,7 +222,7 @@ fn released(client: ClientId, lock: LockId) -> Observation {
         lock,
         server: 0,
         client,
-        thread: client,
+        thread: thread_of(client),
     }
 }
 

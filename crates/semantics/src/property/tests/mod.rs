@@ -23,8 +23,8 @@ use crate::interpreter::signal::{Agent, Signal};
 use crate::interpreter::{ClearedBy, Values};
 
 /// Clients, and their only threads.
-const A: ClientId = 0;
-const B: ClientId = 1;
+const A: ClientId = ClientId(0);
+const B: ClientId = ClientId(1);
 
 fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation {
     Observation::Granted {
@@ -32,7 +32,7 @@ fn granted_by(server: u8, client: ClientId, lease: Option<Ticks>) -> Observation
         server,
         client,
         lease,
-        thread: Some(client),
+        thread: Some(thread_of(client)),
     }
 }
 
@@ -49,7 +49,13 @@ fn held(client: ClientId, token: u16) -> Observation {
     }
 }
 
-fn wrote(thread: ThreadId) -> Observation {
+/// Each client of a small program has one thread, with the same number. A thread or a message stands for itself.
+fn thread_of(sender: impl Into<u8>) -> ThreadId {
+    sender.into()
+}
+
+fn wrote(sender: impl Into<u8>) -> Observation {
+    let thread = thread_of(sender);
     Observation::Wrote {
         thread,
         data: DataId(0),
@@ -78,12 +84,16 @@ impl Harness {
     fn observe(&mut self, seen: &Observation) -> MonitorOutput {
         let mut output = self.monitors.observe(&mut self.memory, seen);
         let signal = match *seen {
-            Observation::Wanted(client, lock) => Signal::Wants(Agent::Thread(client), lock),
-            Observation::Held { client, lock, .. } => {
-                Signal::TakesGrant(Agent::Thread(client), lock)
+            Observation::Wanted(client, lock) => {
+                Signal::Wants(Agent::Thread(thread_of(client)), lock)
             }
-            Observation::Dropped(client, lock) => Signal::Drops(Agent::Thread(client), lock),
-            Observation::Rests(client) => Signal::GivesUp(client),
+            Observation::Held { client, lock, .. } => {
+                Signal::TakesGrant(Agent::Thread(thread_of(client)), lock)
+            }
+            Observation::Dropped(client, lock) => {
+                Signal::Drops(Agent::Thread(thread_of(client)), lock)
+            }
+            Observation::Rests(client) => Signal::GivesUp(thread_of(client)),
             _ => return output,
         };
         output.marks |= self
@@ -172,7 +182,8 @@ fn with_delay(mut program: Program) -> Program {
 }
 
 /// The monitors take the destination from the message's id.
-fn sent(thread: ThreadId, message: ThreadId, operation: u8) -> Observation {
+fn sent(sender: impl Into<u8>, message: ThreadId, operation: u8) -> Observation {
+    let thread = thread_of(sender);
     Observation::Sent {
         letter: message,
         thread,

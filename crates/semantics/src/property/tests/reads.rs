@@ -5,7 +5,7 @@ use crate::interpreter::Observation::*;
 use crate::interpreter::Provenance;
 use crate::interpreter::observation::Window;
 use crate::interpreter::signal::{Agent, Invocation, Signal};
-use fencepost_language::program::{DataId, ServiceId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, ServiceId, ThreadId};
 
 /// The threads of the client A are 0 and 1, and B has thread 2.
 const OTHER: ThreadId = 2;
@@ -74,10 +74,10 @@ fn a_write_needs_an_answer_only_if_the_call_computed_it() {
         assert!(!harness.call(0, during, is_answered));
         harness.loses(0)
     };
-    let increment = [Read(0, DataId(0)), wrote(0)];
+    let increment = [Read(0, DataId(0)), wrote(ClientId(0))];
     assert!(!is_next_lost(&increment, true));
     assert!(is_next_lost(&increment, false));
-    assert!(!is_next_lost(&[wrote(0)], false));
+    assert!(!is_next_lost(&[wrote(ClientId(0))], false));
 }
 
 #[test]
@@ -134,12 +134,15 @@ fn a_write_does_not_outdate_another_value() {
         ..Default::default()
     };
     let other = Wrote {
-        thread: B,
+        thread: thread_of(B),
         data: DataId(1),
         from: Provenance::Nothing,
     };
     assert_eq!(
-        violated_in(&small.program(), &[Read(A, DataId(0)), other, wrote(A)]),
+        violated_in(
+            &small.program(),
+            &[Read(thread_of(A), DataId(0)), other, wrote(A)]
+        ),
         [""; 0]
     );
 }

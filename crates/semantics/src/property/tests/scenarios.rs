@@ -21,7 +21,7 @@ fn cleared(client: ClientId, by: ClearedBy) -> Observation {
         client,
         by,
         thread: match by {
-            ClearedBy::Client(by) => Some(by),
+            ClearedBy::Client(by) => Some(thread_of(by)),
             ClearedBy::Contract | ClearedBy::Nobody => None,
         },
     }
@@ -65,7 +65,7 @@ fn a_release_ends_a_lease_that_the_server_has_forgotten() {
         lock: LockId(0),
         server: 0,
         client: A,
-        thread: A,
+        thread: thread_of(A),
     };
     assert_eq!(
         violated(&[
@@ -275,7 +275,7 @@ fn an_older_grants_write_after_a_newer_ones_is_stale() {
         "in order"
     );
     assert_eq!(
-        history(&[wrote(B), WriteRefused(A, DataId(0))]),
+        history(&[wrote(B), WriteRefused(thread_of(A), DataId(0))]),
         [""; 0],
         "a refused write lands on nothing"
     );
@@ -298,8 +298,8 @@ fn writes_are_tracked_per_value() {
         ..Small::default()
     }
     .program();
-    let writes = |thread, data| Wrote {
-        thread,
+    let writes = |client, data| Wrote {
+        thread: thread_of(client),
         data,
         from: Provenance::Nothing,
     };
@@ -320,7 +320,7 @@ fn writes_are_tracked_per_value() {
 #[test]
 fn a_write_based_on_a_replaced_value_is_a_lost_update() {
     let lost = |history: &[Observation]| violated(history).contains(&"lost-update");
-    let reads = |thread| Read(thread, DataId(0));
+    let reads = |client| Read(thread_of(client), DataId(0));
     assert!(lost(&[reads(A), reads(B), wrote(B), wrote(A)]));
     assert!(
         !lost(&[reads(B), wrote(B), reads(A), wrote(A)]),
@@ -334,8 +334,8 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
         lost(&[reads(A), reads(B), wrote(A), wrote(B), wrote(A)]),
         "but not over B's"
     );
-    let from = |thread, from| Wrote {
-        thread,
+    let from = |client, from| Wrote {
+        thread: thread_of(client),
         data: DataId(0),
         from,
     };
@@ -349,7 +349,7 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
 
 #[test]
 fn only_the_newest_live_holders_write_is_falsely_refused() {
-    let refused = WriteRefused(A, DataId(0));
+    let refused = WriteRefused(thread_of(A), DataId(0));
     assert_eq!(
         violated(&[granted(A, 9), refused.clone()]),
         ["false-rejection"]
@@ -407,7 +407,7 @@ fn paying_for(ty: Type, jobs: &[ObservedValue]) -> Vec<MonitorOutput> {
     let history: Vec<_> = jobs
         .iter()
         .map(|job| Effect {
-            thread: A,
+            thread: thread_of(A),
             effect: 0,
             job: *job,
         })
@@ -488,7 +488,7 @@ fn the_job_list_holds_eight_ids_and_frees_those_that_are_dropped() {
         .push(Instruction::Effect(0, Some(Expr::FreshId)));
     let mut harness = Harness::new(&small.program());
     let paid = |id| Effect {
-        thread: A,
+        thread: thread_of(A),
         effect: 0,
         job: ObservedValue::Id(id),
     };
@@ -503,7 +503,7 @@ fn the_job_list_holds_eight_ids_and_frees_those_that_are_dropped() {
 
 #[test]
 fn a_token_shown_late_must_lie_between_those_of_earlier_and_later_grants() {
-    const C: ClientId = 2;
+    const C: ClientId = ClientId(2);
     let program = Small {
         clients: vec!["A", "B", "C"],
         ..Small::default()
@@ -617,21 +617,21 @@ fn refusing_a_live_but_superseded_holder_is_correct() {
     assert!(!refused(&[
         granted(A, 9),
         granted(B, 9),
-        WriteRefused(A, DataId(0))
+        WriteRefused(thread_of(A), DataId(0))
     ]));
     assert!(!refused(&[
         granted(A, 9),
         granted(B, 1),
         Ticked,
         Idle(B, LockId(0)),
-        WriteRefused(A, DataId(0))
+        WriteRefused(thread_of(A), DataId(0))
     ]));
     assert!(refused(&[
         granted(A, 1),
         granted(B, 9),
         Ticked,
         Idle(A, LockId(0)),
-        WriteRefused(B, DataId(0))
+        WriteRefused(thread_of(B), DataId(0))
     ]));
 }
 

@@ -223,7 +223,7 @@ impl<'a> Story<'a> {
 
     fn add_client(&mut self, client: ClientId) {
         let (rows, program) = (self.rows, self.rows.trace.program());
-        let (actor, declared) = (Actor::Client(client), &program.clients[usize::from(client)]);
+        let (actor, declared) = (Actor::Client(client), &program.clients[client]);
         for lock in program.locks.keys() {
             if !program.sharing.is_implicit() {
                 self.add_leases(client, lock);

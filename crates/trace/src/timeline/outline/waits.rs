@@ -89,7 +89,7 @@ impl Outline<'_> {
     /// `None` if the client is idle, paused or down before this step.
     fn reason(&self, client: ClientId, position: usize) -> Option<Reason> {
         let (trace, program, now) = (self.trace, self.program, self.trace.before(position));
-        let known = &program.clients[usize::from(client)];
+        let known = &program.clients[client];
         if now.is_paused(program, client) || !now.node.state.is_up(Machine::Node(known.node)) {
             return None;
         }
