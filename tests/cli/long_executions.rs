@@ -23,7 +23,7 @@ fn a_long_wait_has_the_report_of_a_short_one() {
     // Only the longer wait is folded.
     let short = shows(&run(&long_pause(28)), 1, &["violated, tick 28"]);
     let long = shows(&run(&long_pause(98)), 1, &["violated, tick 98"]);
-    let without_numbers = |text: &str| text.replace(|letter: char| letter.is_ascii_digit(), "");
+    let without_numbers = |text: &str| text.replace(|message: char| message.is_ascii_digit(), "");
     assert_eq!(without_numbers(&short), without_numbers(&long));
 }
 

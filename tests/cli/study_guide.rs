@@ -5,7 +5,7 @@
 use fencepost_analyses::study::experiment::{A, B, Experiment};
 use fencepost_analyses::study::grid::{self, Outcome};
 use fencepost_analyses::study::{GuideSection, SearchOptions};
-use fencepost_language::program::{ClientId, LockId, PauseTarget, ServiceId};
+use fencepost_language::program::{ClientId, LockId, PauseTarget, ServiceId, ThreadId};
 use fencepost_loader::Fencing;
 use fencepost_report::{Invocation, ReportOptions};
 use fencepost_schedule::Execution;
@@ -436,7 +436,7 @@ fn a_check_before_the_pause_is_answered_truthfully_and_does_not_help() {
         let mut seen = execution.trace.steps.iter().flat_map(|step| &step.seen);
         seen.find_map(|seen| match seen {
             Observation::Called {
-                thread: 0,
+                thread: ThreadId(0),
                 service: ServiceId(0),
                 operation,
                 answer,

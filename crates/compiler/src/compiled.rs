@@ -236,7 +236,8 @@ fn weak_fairness(
     system: &System,
     response_facts: usize,
 ) -> impl Iterator<Item = (u32, u64, &Query)> {
-    let threads = (0..)
+    let threads = ThreadId(0)
+        .onwards()
         .zip(&system.threads)
         .filter_map(|(thread, it)| marks::acted(thread).zip(it.idle.as_ref()));
     threads

@@ -14,7 +14,7 @@ pub(crate) fn client_lines(
     let threads = client
         .threads
         .clone()
-        .map(|it| (Some(it), program.threads[usize::from(it)].code));
+        .map(|it| (Some(it), program.threads[it].code));
     let handlers = program.kinds[usize::from(client.kind)]
         .other_codes()
         .map(|code| (None, code));

@@ -149,7 +149,7 @@ fn has_pending_replicated_writes(program: &Program) -> bool {
         .keys()
         .filter(|it| program.replicas(*it).len() > 1);
     values.any(|data| {
-        let mut threads = (0..).take(program.threads.len());
+        let mut threads = program.threads.keys();
         let is_continued = threads.any(|it| !continued_writes(program, it, data).is_empty());
         program
             .operations_with(data)

@@ -119,7 +119,7 @@ pub fn forgets_timeout(program: &Program, call: &Call) -> bool {
 
 /// All calls that [fail at any time](fails_at_any_time).
 pub fn lossy_calls(program: &Program) -> impl Iterator<Item = &Call> {
-    let threads = (0..).take(program.threads.len());
+    let threads = program.threads.keys();
     let lines = threads.flat_map(|thread| &program.thread_code(thread).lines);
     lines.filter_map(|line| match line {
         Instruction::Call(call) if fails_at_any_time(program, call) => Some(call),

@@ -1,6 +1,6 @@
 //! Loader tests on whole files: diagnostics, overrides and short-form expansion.
 
-use fencepost_language::program::{ClientId, PauseTarget, Program};
+use fencepost_language::program::{ClientId, PauseTarget, Program, ThreadId};
 use fencepost_language::settings::Override;
 use fencepost_test_support::catalogue;
 
@@ -551,8 +551,8 @@ fn a_thread_pause_rule_overrides_its_node() {
     };
     // Threads 0 and 2 are the `heart` threads of the two clients.
     let (heartbeats, works) = (
-        [0, 2].map(PauseTarget::Thread),
-        [1, 3].map(PauseTarget::Thread),
+        [0, 2].map(ThreadId).map(PauseTarget::Thread),
+        [1, 3].map(ThreadId).map(PauseTarget::Thread),
     );
     for all in ["pauses = \"any\"", "worker.pauses = \"any\""] {
         let of = |heartbeat: &str| pauses(&format!("{all}\nworker.heart.pauses = {heartbeat}"));
@@ -565,7 +565,10 @@ fn a_thread_pause_rule_overrides_its_node() {
         assert!(both.contains(&works.to_vec()), "{all}");
     }
     let one = pauses("pauses = \"any\"\nA.heart.pauses = \"none\"");
-    assert_eq!(one, [[PauseTarget::Node(1), PauseTarget::Thread(1)]]);
+    assert_eq!(
+        one,
+        [[PauseTarget::Node(1), PauseTarget::Thread(ThreadId(1))]]
+    );
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use fencepost_document::duration;
 use fencepost_language::program::{
-    ClientId, Expr, Instruction, Literal, LockId, Program, ServiceId,
+    ClientId, Expr, Instruction, Literal, LockId, Program, ServiceId, ThreadId,
 };
 use fencepost_loader::{Model, ModelFile, Override};
 
@@ -75,7 +75,7 @@ fn shown(program: &Program, index: impl Into<i32>) -> String {
 
 /// The upper bounds of the constant waits.
 fn waits(program: &Program) -> Vec<String> {
-    let lines = program.thread_code(0).lines.iter();
+    let lines = program.thread_code(ThreadId(0)).lines.iter();
     lines
         .filter_map(|line| match line {
             Instruction::Wait {
@@ -161,7 +161,7 @@ fn durations_can_be_returned_compared_and_passed() {
     let code =
         "d = lock.renew\nif d is 0 or d < 5s or 1 > d\n  d = ttl\nagain: lock.acquire(d) within d";
     let program = with_code(code, &[]).unwrap().program;
-    assert!(program.thread_code(0).locals[0].ty.is_duration());
+    assert!(program.thread_code(ThreadId(0)).locals[0].ty.is_duration());
     assert!(program.services[ServiceId(0)].operations[1].answers[0].is_duration());
 }
 

@@ -99,7 +99,7 @@ impl<'a> History<'a> {
         match *seen {
             Observation::Ticked => self.now += 1,
 
-            Observation::Sent { letter: slot, .. } | Observation::Doubled { copy: slot, .. } => {
+            Observation::Sent { message: slot, .. } | Observation::Doubled { copy: slot, .. } => {
                 in_flight.insert(slot, at);
             }
             Observation::Renumbered { from, to } => {
@@ -187,7 +187,7 @@ impl<'a> History<'a> {
     pub(super) fn route(&self, message: Position) -> (Option<usize>, (Position, Position)) {
         let record = &self.records[message];
         let (slot, sent) = match record.what {
-            What::Seen(Observation::Sent { letter: slot, .. }) => (*slot, message),
+            What::Seen(Observation::Sent { message: slot, .. }) => (*slot, message),
             What::Seen(Observation::Doubled { copy, .. }) => {
                 (*copy, record.message.unwrap_or(message))
             }
@@ -295,7 +295,7 @@ fn actor(seen: &Observation) -> Option<ThreadId> {
         | Observation::Wrote { thread, .. }
         | Observation::WriteRefused(thread, _)
         | Observation::Sent { thread, .. } => Some(thread),
-        Observation::Heard { letter: slot, .. } | Observation::Doubled { letter: slot, .. } => {
+        Observation::Heard { message: slot, .. } | Observation::Doubled { message: slot, .. } => {
             Some(slot)
         }
         _ => None,

@@ -5,7 +5,7 @@ mod starvation;
 mod work_done;
 
 use fencepost_language::program::work::Change;
-use fencepost_language::program::{ClientId, Instruction, LockId, Pc, ThreadId};
+use fencepost_language::program::{ClientId, IdRange, Instruction, LockId, Pc, ThreadId};
 use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -67,7 +67,7 @@ impl<'a> Cycle<'a> {
                 || steps
                     .iter()
                     .any(|step| !has_ready_handler(history.program, &step.after)))
-            && (0..).take(history.program.threads.len()).all(is_scheduled);
+            && history.program.threads.keys().all(is_scheduled);
         is_fair.then_some(cycle)
     }
 
@@ -248,11 +248,8 @@ impl<'a> Cycle<'a> {
 
     /// The statement at which a thread that is not paused stays, or the outermost one to which it keeps returning.
     fn stays_at(&self, thread: ThreadId) -> Option<(ThreadId, Pc)> {
-        let (program, state) = (
-            self.history.program,
-            &self.steps[0].after.threads[usize::from(thread)],
-        );
-        let own = program.threads[usize::from(thread)].code;
+        let (program, state) = (self.history.program, &self.steps[0].after.threads[thread]);
+        let own = program.threads[thread].code;
         let lines = self
             .steps_of(thread)
             .flat_map(|step| &step.lines)
@@ -312,7 +309,7 @@ impl<'a> Cycle<'a> {
             passes
                 .chain(self.suspensions(client))
                 .any(|(at, thread, pc)| {
-                    let names = program.marked_locks(program.threads[usize::from(thread)].code, pc);
+                    let names = program.marked_locks(program.threads[thread].code, pc);
                     let means_lock = |name: Vec<LockId>| {
                         name.contains(&lock)
                             && name
@@ -341,7 +338,7 @@ impl<'a> Cycle<'a> {
                 self.threads(client)
                     .filter(|it| !self.is_paused(*it))
                     .filter_map(|thread| {
-                        let state = &step.after.threads[usize::from(thread)];
+                        let state = &step.after.threads[thread];
                         state.running.then_some((*at, thread, state.pc))
                     })
             })
@@ -385,7 +382,7 @@ impl<'a> Cycle<'a> {
             self.steps.iter().zip(self.ends).any(|(step, at)| {
                 let mut running = self
                     .threads(client)
-                    .filter(|it| step.after.threads[usize::from(*it)].running);
+                    .filter(|it| step.after.threads[*it].running);
                 let has_handlers = !program
                     .kind_of_thread(self.threads(client).start)
                     .handlers
@@ -425,7 +422,7 @@ impl<'a> Cycle<'a> {
             .filter(|client| !self.threads(*client).all(|it| self.is_paused(it)))
     }
 
-    fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
+    fn threads(&self, client: ClientId) -> IdRange<ThreadId> {
         self.history.program.clients[client].threads.clone()
     }
 

@@ -290,7 +290,10 @@ impl<'a> Versions<'a> {
                     serving.answered.insert(server.into());
                 }
             }
-            Observation::Sent { thread, .. } | Observation::Doubled { letter: thread, .. } => {
+            Observation::Sent { thread, .. }
+            | Observation::Doubled {
+                message: thread, ..
+            } => {
                 let (from, to) = (request(thread), Holder::Message(at));
                 let mut request = *self.requests.get(&from)?;
                 if matches!(seen, Observation::Doubled { .. }) {
@@ -306,7 +309,7 @@ impl<'a> Versions<'a> {
             Observation::Stopped(thread) => self.end_continued(thread),
             Observation::Crashed(machine) | Observation::Restarted(machine) => {
                 let program = self.history.program;
-                let threads = (0..).take(program.threads.len());
+                let threads = program.threads.keys();
                 threads
                     .filter(|it| program.home(*it) == machine)
                     .for_each(|it| self.end_continued(it));

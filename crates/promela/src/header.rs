@@ -154,7 +154,7 @@ fn legend(program: &Program) -> Vec<String> {
             numbered(program.clients.iter().map(|it| it.name.clone()).collect())
         ));
     }
-    for thread in (0..).take(program.threads.len()) {
+    for thread in program.threads.keys() {
         let steps = program.thread_code(thread).rests.iter();
         let steps = steps.map(|it| {
             it.label

@@ -62,7 +62,7 @@ fn all(program: &Program, state: &State) -> Timers {
             &state.state,
         );
     }
-    for ((id, thread), state) in (0..).zip(&program.threads).zip(&state.threads) {
+    for ((id, thread), state) in program.threads.iter_enumerated().zip(&state.threads) {
         let code = &program.codes[thread.code];
         let left = match code.lines.get(usize::from(state.pc)) {
             Some(Instruction::Call(_)) => state.left,

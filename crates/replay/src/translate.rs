@@ -246,7 +246,7 @@ impl<'a> Translator<'a> {
             Observation::Read(..) => self.has_read = true,
             Observation::Wrote { .. } => self.has_written = true,
             Observation::Sent {
-                letter: message,
+                message,
                 thread,
                 service,
                 operation,
@@ -269,7 +269,7 @@ impl<'a> Translator<'a> {
             }
             Observation::Renumbered { from, to }
             | Observation::Doubled {
-                letter: from,
+                message: from,
                 copy: to,
             } => {
                 if let Some((&(_, server), call)) =

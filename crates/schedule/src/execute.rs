@@ -216,7 +216,7 @@ impl Executor<'_> {
 
     /// Whether the client is blocked, or has lost this tick to a restart.
     fn has_no_step(&self, client: ClientId) -> bool {
-        let own = usize::from(self.thread_of(client));
+        let own = self.thread_of(client);
         self.is_blocked(client) || self.node.state.threads[own].acted
     }
 
@@ -226,7 +226,7 @@ impl Executor<'_> {
     }
 
     fn waits(&self, client: ClientId) -> Ticks {
-        let own = &self.node.state.threads[usize::from(self.thread_of(client))];
+        let own = &self.node.state.threads[self.thread_of(client)];
         match self.status(client) {
             ThreadStatus::Next(_) => own.left,
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => 0,
@@ -299,7 +299,7 @@ impl Executor<'_> {
         let mut clients = self.model.client_ids();
         clients.all(|client| self.has_finished(client))
             && self.fired.iter().all(|has| *has)
-            && self.node.state.letters.iter().all(Vec::is_empty)
+            && self.node.state.messages.iter().all(Vec::is_empty)
     }
 
     fn has_finished(&self, client: ClientId) -> bool {

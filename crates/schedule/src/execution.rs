@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId, PropertyInfo};
@@ -204,14 +204,14 @@ impl Execution {
     /// The tick of the client's first accepted read.
     #[must_use]
     pub fn read_at(&self, client: ClientId) -> Option<u64> {
-        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        let of = |thread: ThreadId| self.model.program.threads[thread].client;
         self.first(|seen| matches!(seen, Observation::Read(thread, _) if of(*thread) == client))
     }
 
     /// The ticks of the client's writes, in order, each with whether it was accepted.
     #[must_use]
     pub fn writes(&self, client: ClientId) -> Vec<(u64, bool)> {
-        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        let of = |thread: ThreadId| self.model.program.threads[thread].client;
         let of_step = |step: &Step| {
             step.seen.iter().find_map(|seen| match seen {
                 Observation::Wrote { thread, .. } if of(*thread) == client => {

@@ -80,7 +80,7 @@ impl Executor<'_> {
         let own = self.thread_of(client);
         let links = self.model.program.network.links.iter();
         let mut own = links
-            .zip(&self.node.state.letters)
+            .zip(&self.node.state.messages)
             .filter(|(link, _)| link.from == Sender::of(own));
         own.any(|(_, messages)| messages.iter().any(|message| message.is_awaited))
     }
@@ -142,7 +142,7 @@ impl Executor<'_> {
         let client = match events[0] {
             Event::Act { thread, .. } => {
                 self.stepped_at[usize::from(thread)] = Some(self.tick);
-                Some(self.model.program.threads[usize::from(thread)].client)
+                Some(self.model.program.threads[thread].client)
             }
             _ => None,
         };

@@ -194,7 +194,7 @@ impl Walk {
     fn name(&self, event: &Event) -> String {
         let program = &self.product.world.program;
         if let Event::Act { thread, .. } = *event {
-            let pc = self.node.state.threads[usize::from(thread)].pc;
+            let pc = self.node.state.threads[thread].pc;
             let point = program
                 .thread_code(thread)
                 .rests

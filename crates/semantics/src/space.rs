@@ -4,7 +4,7 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use fencepost_language::program::ClassId;
+use fencepost_language::program::{ClassId, ThreadId};
 
 use super::next_state::{AcceptanceCondition, NextState, TransitionLabel};
 use super::trap::{self, Traps};
@@ -131,6 +131,7 @@ impl StateSpace for InterpretedSpace {
         let traps = self.traps.as_ref().filter(|_| self.lagged().is_none())?;
         // Most states have a tick or a thread step, and need no search.
         let progress = (0..marks::THREADS)
+            .map(ThreadId)
             .filter_map(marks::acted)
             .fold(marks::TICK, |all, it| all | it);
         let has_progress = transitions

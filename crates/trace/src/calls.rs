@@ -92,7 +92,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
     for (at, seen) in step.seen.iter().enumerate() {
         let (stage, thread, server) = match *seen {
             Observation::Sent {
-                letter: message_id,
+                message: message_id,
                 server,
                 ..
             } => (Stage::Sent, message_id, server),
@@ -170,7 +170,8 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
     let (mut stage, mut arguments) = (Stage::Executed(Response::Later), Vec::new());
     let (thread, service, server, operation) = match step.event {
         Event::Deliver {
-            letter: message_id, ..
+            message: message_id,
+            ..
         } => {
             let (link, old) = message(program, before, message_id)?;
             if let DeliveryStage::Answers { .. } = old.way {
@@ -215,7 +216,7 @@ pub(crate) fn message<'a>(
     let link = program.network.links[index];
     Some((
         link,
-        now.node.state.letters[index].get(usize::from(slot - link.first))?,
+        now.node.state.messages[index].get(link.position_of(slot))?,
     ))
 }
 
@@ -265,7 +266,7 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
             let (from, to, is_copy) = match step.seen.get(at) {
                 Some(Observation::Renumbered { from, to }) => (*from, *to, false),
                 Some(Observation::Doubled {
-                    letter: message_id,
+                    message: message_id,
                     copy,
                 }) => (*message_id, *copy, true),
                 _ => continue,

@@ -145,7 +145,7 @@ pub(crate) fn content<'a>(
 ) -> Option<(&'a Type, &'a Value)> {
     let values: &[Value] = match location.scope {
         Scope::State(owner) => now.node.state.of(owner),
-        Scope::Thread(thread) => &now.node.state.threads[usize::from(thread)].locals,
+        Scope::Thread(thread) => &now.node.state.threads[thread].locals,
         Scope::Routine(_) => return None,
     };
     let whole = values.get(usize::from(location.variable))?;

@@ -84,17 +84,14 @@ impl Tracker<'_> {
                 // A read after this is of the next server, or of the same value.
                 self.answered.clear();
             }
-            Observation::Heard {
-                letter: message,
-                thread,
-            } => {
+            Observation::Heard { message, thread } => {
                 for (data, value) in DataId(0).onwards().zip(self.memory(message).clone()) {
                     self.learn(thread, data, value.as_ref());
                 }
             }
             Observation::Sent {
                 thread: from,
-                letter: to,
+                message: to,
                 ..
             }
             | Observation::Renumbered { from, to } => {
@@ -102,7 +99,7 @@ impl Tracker<'_> {
             }
             // The copy writes the same value as the original.
             Observation::Doubled {
-                letter: original,
+                message: original,
                 copy,
             } => {
                 *self.memory(copy) = self.before[usize::from(original)].clone();

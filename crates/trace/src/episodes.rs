@@ -25,7 +25,8 @@ impl Step {
     fn class(&self, program: &Program) -> impl Eq + Hash {
         let (link, event) = match self.event {
             Event::Deliver {
-                letter: message_id, ..
+                message: message_id,
+                ..
             } => (program.network.link_of(message_id), None),
             Event::Time(_) => (None, None),
             _ => (None, Some(&self.event)),

@@ -32,7 +32,7 @@ impl Frame {
             let all = program.services[lock.service].servers;
             usize::from(if lock.shared { 1 } else { all })
         };
-        let (threads, clients) = (program.threads_and_letters(), program.clients.len());
+        let (threads, clients) = (program.threads_and_messages(), program.clients.len());
         let (locks, data) = (program.locks.len(), program.data.len());
         Frame {
             node,

@@ -35,7 +35,7 @@ pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
 
 /// "A", or "A's heart" if the client has several threads.
 pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
-    let it = &program.threads[usize::from(thread)];
+    let it = &program.threads[thread];
     let client = name(program, it.client);
     match program.clients[it.client].threads.len() {
         1 => client,
@@ -53,7 +53,7 @@ pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
 
 /// A thread's name, if its client has several.
 pub(super) fn thread_of_several(program: &Program, thread: ThreadId) -> Option<String> {
-    let it = &program.threads[usize::from(thread)];
+    let it = &program.threads[thread];
     let threads = program.clients[it.client].threads.len();
     (threads > 1).then(|| printable(&it.name))
 }

@@ -43,7 +43,7 @@ impl Step {
         match self.event {
             Event::Act { thread: id, .. }
             | Event::Proceed { thread: id, .. }
-            | Event::Deliver { letter: id, .. } => Some(program.client_of(id)),
+            | Event::Deliver { message: id, .. } => Some(program.client_of(id)),
             Event::Pause(target) | Event::Resume(target) => {
                 paused_by(program, target).first().copied()
             }
@@ -243,7 +243,7 @@ impl Trace {
             variables::line(program, &step.after, thread)?,
             Instruction::Wait { .. }
         );
-        let countdown = step.after.node.state.threads[usize::from(thread)].left;
+        let countdown = step.after.node.state.threads[thread].left;
         let one_step = program
             .timing
             .as_ref()
@@ -341,7 +341,7 @@ impl Trace {
             for seen in step.seen.iter().rev() {
                 match seen {
                     Observation::Sent {
-                        letter: sent,
+                        message: sent,
                         thread: by,
                         ..
                     } if *sent == message_id => {
@@ -352,7 +352,7 @@ impl Trace {
                     }
                     Observation::Renumbered { from, to }
                     | Observation::Doubled {
-                        letter: from,
+                        message: from,
                         copy: to,
                     } if *to == message_id => message_id = *from,
                     _ => {}

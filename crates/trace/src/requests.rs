@@ -69,7 +69,7 @@ pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<Str
                 return None;
             };
             let state = &now.node.state;
-            if state.threads[usize::from(thread)].acted || state.is_due(program, thread) {
+            if state.threads[thread].acted || state.is_due(program, thread) {
                 return None;
             }
             let operation = &program.callee(call).name;

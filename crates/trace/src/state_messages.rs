@@ -67,7 +67,7 @@ impl InFlight<'_> {
 }
 
 pub(crate) fn in_flight<'a>(program: &Program, now: &'a Frame) -> Vec<InFlight<'a>> {
-    let links = program.network.links.iter().zip(&now.node.state.letters);
+    let links = program.network.links.iter().zip(&now.node.state.messages);
     links
         .flat_map(|(&link, all)| all.iter().map(move |message| InFlight { link, message }))
         .filter(|it| it.is_reply() || matches!(it.message.way, DeliveryStage::Asks { .. }))

@@ -1,6 +1,6 @@
 //! Each state of a trace as display tables, with absolute times and changed cells marked.
 
-use fencepost_language::program::{ClientId, Machine, ServiceId};
+use fencepost_language::program::{ClientId, Machine, ServiceId, ThreadId};
 use serde::Serialize;
 
 use super::narrate::grouped;
@@ -143,7 +143,7 @@ impl Trace {
         ]
     }
 
-    fn does(&self, tick: u64, now: &Frame, thread: u8) -> String {
+    fn does(&self, tick: u64, now: &Frame, thread: ThreadId) -> String {
         let thread_status = variables::thread_status(self.program(), now, thread);
         match variables::pause_left(self.program(), now, thread) {
             Some(Some(ticks)) => {

@@ -38,7 +38,7 @@ pub(super) fn rest<'a>(
 }
 
 fn pc(now: &Frame, thread: ThreadId) -> Option<Pc> {
-    let thread = &now.node.state.threads[usize::from(thread)];
+    let thread = &now.node.state.threads[thread];
     thread.running.then_some(thread.pc)
 }
 
@@ -85,7 +85,7 @@ pub(super) fn begins_first_wait(
 
 /// Whether the thread has stepped in this tick.
 pub(super) fn has_acted(now: &Frame, thread: ThreadId) -> bool {
-    let thread = &now.node.state.threads[usize::from(thread)];
+    let thread = &now.node.state.threads[thread];
     thread.running && thread.acted
 }
 
@@ -121,7 +121,7 @@ pub(super) enum Status {
 
 pub(super) fn status(program: &Program, now: &Frame, thread: ThreadId) -> Status {
     let state = &now.node.state;
-    let left = time::left(program, now, state.threads[usize::from(thread)].left);
+    let left = time::left(program, now, state.threads[thread].left);
     let node = program.clients[program.client_of(thread)].node;
     if !state.is_up(Machine::Node(node)) {
         return Status::Blocked("is down".to_string());
@@ -336,7 +336,7 @@ pub(super) fn cells(
 /// A thread's non-empty locals: "token 1".
 pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<String> {
     let code = trace.program().thread_code(thread);
-    let locals = &now.node.state.threads[usize::from(thread)].locals;
+    let locals = &now.node.state.threads[thread].locals;
     named(trace, now, Scope::Thread(thread), &code.locals, locals)
 }
 

@@ -251,7 +251,7 @@ impl<'a> ObservationView<'a> {
                 about(&format!("{}.{operation}", service.name), view)
             }
             Observation::Heard { thread, .. } => by("heard", *thread),
-            Observation::Doubled { letter, .. } => by("message-doubled", *letter),
+            Observation::Doubled { message, .. } => by("message-doubled", *message),
             Observation::Gone(message_id) => by("message-over", *message_id),
             Observation::Renumbered { to, .. } => by("message-renumbered", *to),
             Observation::Notified(client, notice) => about(

@@ -1,6 +1,6 @@
 //! Replaying a path recovers its ticks, tokens, values and event descriptions.
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_loader::{Fencing, Model};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::Property;
@@ -11,7 +11,7 @@ use super::fixtures::*;
 /// A path on which only A runs, for `rounds` rounds at one step per tick.
 fn rounds_of_a(model: &Model, rounds: usize, steps: usize) -> Trace {
     let act = Event::Act {
-        thread: 0,
+        thread: ThreadId(0),
         choices: Default::default(),
     };
     let tick = [act, Event::Tick];

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_loader::Fencing;
 use fencepost_schedule::ScheduleFile;
 use fencepost_semantics::interpreter::{Event, Observation};
@@ -440,7 +440,15 @@ fn the_range_of_a_step_contains_its_labels() {
         .descendants()
         .find(|it| it.attribute("data-label") == Some("A's timer estimate"));
     let y = label.and_then(|it| it.first_child()?.attribute("y1")?.parse::<f64>().ok());
-    let renews = |it: &fencepost_trace::Step| matches!(it.event, Event::Act { thread: 1, .. });
+    let renews = |it: &fencepost_trace::Step| {
+        matches!(
+            it.event,
+            Event::Act {
+                thread: ThreadId(1),
+                ..
+            }
+        )
+    };
     let position = trace.steps.iter().rposition(renews).expect("a renewal");
     let (top, bottom) = diagram.y_range(position..position + 1).expect("a step");
     assert!((top..bottom).contains(&y.expect("a label")));
@@ -450,7 +458,7 @@ fn the_range_of_a_step_contains_its_labels() {
 fn the_names_of_threads_and_timers_are_escaped() {
     let mut model = with_long_estimate("", "");
     let program = Arc::make_mut(&mut model.program);
-    program.threads[1].name = "<i>\"".to_string();
+    program.threads[ThreadId(1)].name = "<i>\"".to_string();
     program.kinds[0].state[0].name = "<u>\"&".to_string();
     let picture = counterexample_picture(&model, Property::BeliefOverlap);
     assert_has_row(

@@ -45,7 +45,7 @@ pub(super) fn answer(execution: &Execution) -> Option<bool> {
                 answer,
                 ..
             } => {
-                let is_a = program.threads[usize::from(*thread)].client == A;
+                let is_a = program.threads[*thread].client == A;
                 (is_a && checks(*service, *operation)).then_some(*answer == Response::Yes)
             }
             _ => None,

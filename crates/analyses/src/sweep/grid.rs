@@ -238,8 +238,11 @@ impl Grid {
             warnings,
             rounded,
             assumes_lockstep: !plan.is_timed()
-                && (0..)
-                    .take(plan.first.program.threads.len())
+                && plan
+                    .first
+                    .program
+                    .threads
+                    .keys()
                     .any(|thread| plan.first.program.states_lockstep(thread)),
             code_warnings,
             cells,

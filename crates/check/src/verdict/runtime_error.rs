@@ -151,8 +151,8 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
                 program.thread_name(thread)
             )
         }
-        Event::Deliver { letter, .. } => {
-            let sender = program.sender(letter);
+        Event::Deliver { message, .. } => {
+            let sender = program.sender(message);
             format!("a message from {} arrives", program.thread_name(sender))
         }
         Event::Handle { client, .. } | Event::Arrive { client, .. } => {

@@ -216,7 +216,7 @@ impl Allocator<'_> {
                 .map(|it| Believer::Contender(it.0));
             let threads = program.clients[client].threads.clone();
             let workers = threads.filter(|it| {
-                let code = program.threads[usize::from(*it)].code;
+                let code = program.threads[*it].code;
                 program.annotations.work.beliefs.contains_key(&(code, lock))
             });
             // In the order in which the interpreter follows them.
@@ -256,7 +256,7 @@ impl Allocator<'_> {
             Base::Client(index) => &self.layout.clients[client][usize::from(index)],
             Base::Node(index) => &self.layout.nodes[usize::from(node)][usize::from(index)],
             Base::Local(index) => {
-                self.layout.threads[usize::from(thread?)].locals[usize::from(index)].as_ref()?
+                self.layout.threads[thread?].locals[usize::from(index)].as_ref()?
             }
             Base::Server(_) | Base::Shared(_) => return None,
         };

@@ -26,9 +26,9 @@ impl Allocator<'_> {
             let receiver = program.machine_name(Machine::Server(link.service, link.server));
             let name = format!("{} to {receiver}", program.sender_name(link.from));
             let first = self.layout.messages.len();
-            for id in link.letters() {
+            for id in link.messages() {
                 self.message(
-                    &format!("{name} ({})", id - link.first + 1),
+                    &format!("{name} ({})", link.position_of(id) + 1),
                     id,
                     index,
                     owner,

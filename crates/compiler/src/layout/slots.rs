@@ -32,7 +32,7 @@ pub(crate) struct Layout {
     pub(crate) nodes: Vec<Vec<Storage>>,
     pub(crate) grants: Vec<GrantField>,
     pub(crate) actions: Vec<ActionSlots>,
-    pub(crate) threads: Vec<ThreadSlots>,
+    pub(crate) threads: TiVec<ThreadId, ThreadSlots>,
     /// By client and notification.
     pub(crate) mailboxes: Vec<Vec<Option<Mailbox>>>,
     pub(crate) beliefs: Vec<Belief>,
@@ -94,7 +94,7 @@ impl Layout {
     /// The message with an id; `None` for the id of a thread.
     pub(crate) fn message(&self, id: ThreadId) -> Option<&MessageSlots> {
         self.messages
-            .get(usize::from(id.checked_sub(self.messages.first()?.id)?))
+            .get(usize::from(id).checked_sub(self.messages.first()?.id.into())?)
     }
 
     pub(crate) fn messages_on(&self, link: usize) -> &[MessageSlots] {

@@ -101,7 +101,7 @@ impl Builder<'_> {
     /// Operations that wait at the server never reply.
     fn kill_server(&mut self, service: ServiceId, server: ServerId) {
         self.reset_volatile(VariableOwner::Server(service, server));
-        for (thread, slots) in (0..).zip(&self.layout.threads) {
+        for (thread, slots) in self.layout.threads.iter_enumerated() {
             for (pc, states) in &slots.calls {
                 if matches!(&self.program.thread_code(thread).lines[usize::from(*pc)], Instruction::Call(it) if it.service == service)
                 {
@@ -154,7 +154,7 @@ impl Builder<'_> {
             Machine::Node(node) => {
                 for client in self.program.inhabitants(node) {
                     for thread in self.program.clients[client].threads.clone() {
-                        let slots = &self.layout.threads[usize::from(thread)];
+                        let slots = &self.layout.threads[thread];
                         self.reset(slots.wait.into_iter().chain([slots.location]));
                         self.set(slots.stepped, skips_tick);
                         if skips_tick {

@@ -231,7 +231,7 @@ impl Builder<'_> {
                 .flatten()
                 .for_each(|(slot, value)| b.set(slot, value));
             b.observe(Observation::Doubled {
-                letter: message.id,
+                message: message.id,
                 copy: copy.id,
             });
         });

@@ -4,7 +4,9 @@
 //! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{ClientId, Expr as Source, Literal, Place, ServiceId, Type};
+use fencepost_language::program::{
+    ClientId, Expr as Source, Literal, Place, ServiceId, ThreadId, Type,
+};
 use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::builder::{Builder, Scratch};
@@ -193,7 +195,7 @@ impl Builder<'_> {
     }
 
     /// The id of a thread of the executing client.
-    pub(super) fn sibling(&mut self, actor: Actor, thread: u8) -> u8 {
+    pub(super) fn sibling(&mut self, actor: Actor, thread: u8) -> ThreadId {
         self.program.clients[self.client(actor)].threads.start + thread
     }
 

@@ -30,8 +30,7 @@ impl<'a> Builder<'a> {
 
     /// A message and those behind it on its link.
     pub(super) fn tail(&self, message: &MessageSlots) -> &'a [MessageSlots] {
-        &self.layout.messages_on(message.link)
-            [usize::from(message.id - self.link_of(message).first)..]
+        &self.layout.messages_on(message.link)[self.link_of(message).position_of(message.id)..]
     }
 
     /// The links on which a thread itself sends.
@@ -147,7 +146,7 @@ impl<'a> Builder<'a> {
         }
         let (thread, server) = (sender.thread(self.program), self.link_of(message).server);
         self.observe(Observation::Sent {
-            letter: message.id,
+            message: message.id,
             thread,
             service,
             operation,
@@ -247,7 +246,7 @@ impl<'a> Builder<'a> {
                 b.when(b.get(message.stage).is(stage::YES), |b| {
                     b.assign(outcome, status::YES);
                     b.observe(Observation::Heard {
-                        letter: message.id,
+                        message: message.id,
                         thread,
                     });
                 });

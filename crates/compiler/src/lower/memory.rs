@@ -79,7 +79,7 @@ impl<'a> Builder<'a> {
     pub(super) fn persistent_local(&self, actor: Actor, index: usize) -> Option<&'a Storage> {
         match actor.server {
             Some(_) => self.continuation(actor)?.locals.get(index),
-            None => self.layout.threads[usize::from(actor.thread?)].locals[index].as_ref(),
+            None => self.layout.threads[actor.thread?].locals[index].as_ref(),
         }
     }
 

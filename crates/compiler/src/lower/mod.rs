@@ -80,8 +80,9 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     let status_update = builder.status_update();
     let mut system = System {
         tick: builder.tick(monitors.parts().len()),
-        threads: (0..)
-            .take(program.threads.len())
+        threads: program
+            .threads
+            .keys()
             .map(|it| builder.thread_status(it))
             .collect(),
         idle_handlers: builder.idle_handlers(),

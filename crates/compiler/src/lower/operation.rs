@@ -41,7 +41,7 @@ impl<'a> Builder<'a> {
                     (server == (link.service, link.server)).then_some(&message.operations)?;
                 operations.get(&actor.operation?)
             }
-            None => self.layout.threads[usize::from(thread)]
+            None => self.layout.threads[thread]
                 .calls
                 .get(&actor.call?)?
                 .get(usize::from(server.1)),

@@ -97,7 +97,7 @@ impl<'a> Builder<'a> {
                     let must_step =
                         b.and_then((!b.has_any_pace(thread)).into(), |b| b.is_ready(thread));
                     b.when(must_step, |b| {
-                        b.set(b.layout.threads[usize::from(thread)].stepped, 1);
+                        b.set(b.layout.threads[thread].stepped, 1);
                     });
                 }
                 b.first_match(&affordable, &mut |b, index| {

@@ -75,7 +75,7 @@ impl Builder<'_> {
                     }
                     &self.layout.variables_of(owner)[usize::from(index)]
                 }
-                Probe::Local(thread, index) => self.layout.threads[usize::from(thread)].locals
+                Probe::Local(thread, index) => self.layout.threads[thread].locals
                     [usize::from(index)]
                 .as_ref()
                 .expect("selection keeps probed locals live"),

@@ -359,7 +359,7 @@ impl<'a> Builder<'a> {
     /// The commands that resume the operations which a thread has called on the instant network.
     pub(super) fn resume_commands(&mut self, thread: ThreadId) {
         let program = self.program;
-        for (pc, states) in &self.layout.threads[usize::from(thread)].calls {
+        for (pc, states) in &self.layout.threads[thread].calls {
             let Instruction::Call(call) = &program.thread_code(thread).lines[usize::from(*pc)]
             else {
                 continue;

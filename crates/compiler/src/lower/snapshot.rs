@@ -31,7 +31,7 @@ impl Builder<'_> {
         };
         let bit = 1_i32 << (FIRST_MARK + mark);
         let unmarked = |cell: Expr| has_mark(&cell, Some(mark)).if_else(cell.minus(bit), &cell);
-        let locals = layout.threads[usize::from(thread)].locals.iter().flatten();
+        let locals = layout.threads[thread].locals.iter().flatten();
         let own = Vec::from_iter(locals.flat_map(Storage::slots));
         for slot in layout.snapshots.values().flatten() {
             if requests.has_shared_marks() || own.contains(slot) {

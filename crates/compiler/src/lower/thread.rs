@@ -23,7 +23,7 @@ use crate::layout::{Continuation, Storage, ThreadSlots, location_at, status};
 
 impl<'a> Builder<'a> {
     fn slots_of(&self, thread: ThreadId) -> &'a ThreadSlots {
-        &self.layout.threads[usize::from(thread)]
+        &self.layout.threads[thread]
     }
 
     pub(super) fn thread_actor(&self, thread: ThreadId) -> Actor {
@@ -152,7 +152,7 @@ impl<'a> Builder<'a> {
             (Instruction::Wait { .. }, _) => FALSE,
             (Instruction::WaitUntil(condition), _) => {
                 let scope = self.read_only_scope(
-                    self.program.threads[usize::from(thread)].code,
+                    self.program.threads[thread].code,
                     self.thread_actor(thread),
                     &[],
                 );
@@ -265,7 +265,7 @@ impl<'a> Builder<'a> {
     }
 
     fn step(&mut self, thread: ThreadId, pc: Pc) {
-        let declared = &self.program.threads[usize::from(thread)];
+        let declared = &self.program.threads[thread];
         let scope = &self.scope(declared.code, self.thread_actor(thread), &[]);
         let requests = &self.program.annotations.requests;
         self.lines(
@@ -287,7 +287,7 @@ impl<'a> Builder<'a> {
 
     fn thread_line(&mut self, scope: &Scope, point: Point, line: &Instruction) {
         let thread = scope.actor.thread(self.program);
-        let declared = &self.program.threads[usize::from(thread)];
+        let declared = &self.program.threads[thread];
         match line {
             Instruction::Step if point.progress != Progress::Idle => {
                 if point.progress == Progress::Tested {
@@ -457,10 +457,7 @@ impl<'a> Builder<'a> {
     }
 
     fn signal_giving_up(&mut self, thread: ThreadId, pc: Pc) {
-        if self
-            .program
-            .gives_up(self.program.threads[usize::from(thread)].code, pc)
-        {
+        if self.program.gives_up(self.program.threads[thread].code, pc) {
             self.signal(Signal::GivesUp(thread));
         }
     }

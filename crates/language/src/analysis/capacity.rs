@@ -155,7 +155,7 @@ fn executed(
 
 /// The weight that a thread can send within `ticks`.
 fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
-    let it = &program.threads[usize::from(thread)];
+    let it = &program.threads[thread];
     let client = &program.clients[it.client];
     let sent_by = |code| sent_by(program, code, weights);
     let at_least = sent_by(it.code).min(1);
@@ -273,7 +273,7 @@ fn max_sent(
     restarts: bool,
     shortest_step: Ticks,
 ) -> u8 {
-    let code = program.threads[usize::from(thread)].code;
+    let code = program.threads[thread].code;
     let code = &program.codes[code];
     let pcs: Vec<Pc> = code.rests.iter().map(|point| point.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));

@@ -135,7 +135,7 @@ impl Program {
     /// A thread as a contender, if it needs state for that.
     #[inline]
     pub fn contender(&self, thread: ThreadId, lock: LockId) -> Option<&Contender> {
-        let code = self.threads[usize::from(thread)].code;
+        let code = self.threads[thread].code;
         self.annotations.contenders.get(&(code, lock))
     }
 
@@ -181,7 +181,7 @@ impl Program {
             let (pc, _) = (0..)
                 .zip(lines(thread))
                 .find(|it| *it.1 == Instruction::Want(lock))?;
-            Some((self.threads[usize::from(thread)].code, pc, lock))
+            Some((self.threads[thread].code, pc, lock))
         })
     }
 }

@@ -1,14 +1,13 @@
 //! What a call can do to a lock, and which threads need a grant of their own. Every answer over-approximates.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 use fencepost_document::collections::IntoTree;
 
 use crate::program::control_flow::reach_from;
 use crate::program::{
-    Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,
-    ThreadId, Type,
+    Call, ClientId, CodeId, Domain, Expr, IdRange, Instruction, Literal, LockId, PathStep, Place,
+    Program, ThreadId, Type,
 };
 
 impl Instruction {
@@ -44,9 +43,9 @@ impl Instruction {
 
 impl Program {
     /// The locks that a `grant` field in code can be.
-    pub fn locks_of(&self, place: &Place) -> Range<LockId> {
+    pub fn locks_of(&self, place: &Place) -> IdRange<LockId> {
         let Type::Grant(first) = place.ty else {
-            return LockId(0)..LockId(0);
+            return IdRange::new(LockId(0), LockId(0));
         };
         let sizes = place.path.iter().map(|step| match step {
             PathStep::Index(_, Domain::Client) => self.clients.len(),
@@ -56,7 +55,7 @@ impl Program {
             PathStep::Index(_, Domain::YesNo) => 2,
             PathStep::Field(_) => 1,
         });
-        first..self.lock_at(first, sizes.product())
+        IdRange::new(first, self.lock_at(first, sizes.product()))
     }
 
     /// The lines of a routine and of the operations that it calls, directly or not.
@@ -75,7 +74,7 @@ impl Program {
             .filter_map(Instruction::assigned_grant);
         assignments
             .filter(|it| counts(it.1))
-            .flat_map(|it| LockId::each(self.locks_of(it.0)))
+            .flat_map(|it| self.locks_of(it.0))
             .into_set()
     }
 
@@ -135,7 +134,7 @@ impl Program {
             known
                 .threads
                 .clone()
-                .any(|it| self.threads[usize::from(it)].code == code)
+                .any(|it| self.threads[it].code == code)
         };
         self.inhabitants(known.node).count() == 1
             && matches!(self.codes_of(client).filter(uses_lock).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
@@ -144,7 +143,7 @@ impl Program {
     /// Whether no other code of a thread's client has a `want` for a lock or, if there is none at all, can obtain it.
     /// Only such a thread can cancel a request with a release that it sends before the grant.
     pub fn is_only_asker(&self, thread: ThreadId, lock: LockId) -> bool {
-        let own = &self.threads[usize::from(thread)];
+        let own = &self.threads[thread];
         let wants = |code: CodeId| self.codes[code].lines.contains(&Instruction::Want(lock));
         let mut others = self.codes_of(own.client).filter(|it| *it != own.code);
         !others.any(|it| wants(it) || !wants(own.code) && self.granted_by(it).contains(&lock))
@@ -178,10 +177,10 @@ impl Program {
             return false;
         };
         let mut threads = self.clients[client].threads.clone();
-        let Some(thread) = threads.find(|it| self.threads[usize::from(*it)].code == user) else {
+        let Some(thread) = threads.find(|it| self.threads[*it].code == user) else {
             return false;
         };
-        let start = Instruction::StartThread(self.threads[usize::from(thread)].number);
+        let start = Instruction::StartThread(self.threads[thread].number);
         let holds = |at: usize| lines(user)[at].holds(lock);
         let before_hold = reach_from(lines(user), vec![0], &holds);
         let mut early_calls = (lines(user).iter().zip(before_hold))

@@ -13,9 +13,6 @@ impl Program {
             Some(Instruction::WaitAny | Instruction::WaitUntil(_)) => true,
             _ => false,
         };
-        is_endless
-            && self
-                .annotations
-                .is_marked(self.threads[usize::from(thread)].code, pc)
+        is_endless && self.annotations.is_marked(self.threads[thread].code, pc)
     }
 }

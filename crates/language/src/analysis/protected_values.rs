@@ -101,7 +101,7 @@ impl Program {
         lock: LockId,
         values: &[DataId],
     ) -> bool {
-        let code_of = |thread: ThreadId| self.threads[usize::from(thread)].code;
+        let code_of = |thread: ThreadId| self.threads[thread].code;
         let is_of_rival = |code| {
             thread.is_some_and(|own| code_of(own) != code)
                 && self

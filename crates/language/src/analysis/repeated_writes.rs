@@ -14,7 +14,7 @@ impl Program {
     /// Fills [`Annotations::writes`](crate::program::annotations::Annotations::writes).
     pub(crate) fn number_writes(&mut self) {
         let mut all = BTreeMap::new();
-        for (id, thread) in (0..).zip(&self.threads) {
+        for (id, thread) in self.threads.iter_enumerated() {
             // The monitors see the calls of a handler as those of a thread.
             let mut of_handlers = self.handler_lines(id).filter_map(Instruction::request);
             if of_handlers.all(|it| self.bases_of(it).next().is_none()) {
@@ -104,7 +104,7 @@ pub fn continued_writes(program: &Program, thread: ThreadId, data: DataId) -> BT
     if program.replicas(data).len() == 1 {
         return BTreeSet::new();
     }
-    let code = program.threads[usize::from(thread)].code;
+    let code = program.threads[thread].code;
     let operations = program.operations_with(data);
     let numbered = program
         .annotations

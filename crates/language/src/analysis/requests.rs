@@ -21,7 +21,7 @@ impl Program {
             shares_snapshots: self.shares_snapshots(),
             ..Requests::default()
         };
-        for (id, thread) in (0..=ThreadId::MAX).zip(&self.threads) {
+        for (id, thread) in ThreadId(0).onwards().zip(&self.threads) {
             let code = &self.codes[thread.code];
             let served = Vec::from_iter(code.lines.iter().filter_map(|line| match line {
                 Instruction::Serve(snapshot) => Some(snapshot),

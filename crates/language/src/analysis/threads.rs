@@ -1,15 +1,15 @@
 //! Lookups and small questions about threads and their calls.
 
 use crate::program::{
-    Call, CallTarget, ClientKind, Code, Instruction, Machine, Operation, Program, ReplyMode,
-    ServiceId, ThreadId, Type,
+    Call, CallTarget, ClientKind, Code, IdRange, Instruction, Machine, Operation, Program,
+    ReplyMode, ServiceId, ThreadId, Type,
 };
 
 impl Program {
     /// The code of a thread.
     #[inline]
     pub fn thread_code(&self, thread: ThreadId) -> &Code {
-        &self.codes[self.threads[usize::from(thread)].code]
+        &self.codes[self.threads[thread].code]
     }
 
     /// The operation that a call invokes.
@@ -41,7 +41,7 @@ impl Program {
     }
 
     /// All threads of the client that a thread belongs to.
-    pub fn siblings(&self, thread: ThreadId) -> std::ops::Range<ThreadId> {
+    pub fn siblings(&self, thread: ThreadId) -> IdRange<ThreadId> {
         self.clients[self.client_of(thread)].threads.clone()
     }
 
@@ -98,7 +98,7 @@ impl Program {
 
     /// Whether a thread or handler of its client has a `stop` that names this thread.
     pub fn can_be_stopped(&self, thread: ThreadId) -> bool {
-        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
+        let stop = Instruction::StopThread(self.threads[thread].number);
         self.siblings(thread)
             .any(|other| self.lines_of(other).any(|line| *line == stop))
     }

@@ -72,10 +72,7 @@ pub struct Worker {
 /// Whether a thread's first statement is a `want` that ends its work. It then has none to inherit from its starter.
 #[must_use]
 pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bool {
-    let (id, work) = (
-        program.threads[usize::from(thread)].code,
-        &program.annotations.work,
-    );
+    let (id, work) = (program.threads[thread].code, &program.annotations.work);
     let code = program.code(id);
     let entry = code.rests_first();
     let first = entry + u16::from(code.lines.get(usize::from(entry)) == Some(&Instruction::Step));
@@ -272,8 +269,9 @@ pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
         all.range((code, LockId(0))..=(code, LockId::MAX))
             .map(|it| it.1)
     };
-    let threads = (0..)
-        .zip(&program.threads)
+    let threads = program
+        .threads
+        .iter_enumerated()
         .flat_map(move |(thread, known)| {
             locks(known.code).map(move |lock| (known.client, Some(thread), lock))
         });
@@ -311,7 +309,7 @@ pub fn inherits_hold(
     lock: LockId,
 ) -> bool {
     let is_separate = |it: ThreadId| {
-        program.is_rival(it, lock) && !program.is_background(program.threads[usize::from(it)].code)
+        program.is_rival(it, lock) && !program.is_background(program.threads[it].code)
     };
     !program.thread_code(thread).has(Instruction::Want(lock)) && !starter.is_some_and(is_separate)
 }
@@ -319,7 +317,7 @@ pub fn inherits_hold(
 /// Whether other code of its holder can release the lock while a worker is at work.
 pub fn can_release_beside(program: &Program, worker: Worker) -> bool {
     worker.thread.is_some_and(|thread| {
-        let own = program.threads[usize::from(thread)].code;
+        let own = program.threads[thread].code;
         program
             .codes_of(worker.holder)
             .any(|it| it != own && program.cleared_by(it).contains(&worker.lock))

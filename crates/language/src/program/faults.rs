@@ -123,7 +123,7 @@ impl Program {
 
     /// Each thread, and the handlers of each client that has some.
     fn of_threads(&self) -> Vec<FaultTarget> {
-        let threads = (0..).take(self.threads.len()).map(|thread| {
+        let threads = self.threads.keys().map(|thread| {
             let is_on = self.allows_pause(&self.pauses_of_thread(thread));
             target(&self.thread_name(thread), None, is_on)
         });

@@ -1,8 +1,7 @@
 //! The ids of a program's parts. Each is a position in one list of [`Program`](super::Program), and indexes no other.
 
 use std::fmt;
-use std::iter::Map;
-use std::ops::{Add, Range};
+use std::ops::Add;
 
 macro_rules! ids {
     ($($(#[$doc:meta])* $id:ident($number:ty) into $($wider:ty),*;)*) => {$(
@@ -14,12 +13,6 @@ macro_rules! ids {
         impl $id {
             /// The upper end for a range in an ordered set.
             pub const MAX: $id = $id(<$number>::MAX);
-
-            /// A range of ids is no iterator itself.
-            #[inline]
-            pub fn each(range: Range<$id>) -> Map<Range<$number>, impl Fn($number) -> $id + Clone> {
-                (range.start.into()..range.end.into()).map($id)
-            }
 
             /// This id and all that follow it.
             #[inline]
@@ -81,4 +74,61 @@ ids! {
     ClassId(u8) into u8, usize;
     /// A client, by its position in [`Program::clients`](super::Program::clients).
     ClientId(u8) into u8, u16, u32, u64, i32, usize;
+    /// A thread, by its position in [`Program::threads`](super::Program::threads). The ids after the last
+    /// thread's stand for the messages in flight.
+    ThreadId(u8) into u8, u16, u32, u64, i32, usize;
 }
+
+/// Consecutive ids, from `start` to before `end`. The standard range iterates only over numbers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct IdRange<Id> {
+    /// The first.
+    pub start: Id,
+    /// The one after the last.
+    pub end: Id,
+}
+
+impl<Id: Ord> IdRange<Id> {
+    /// From `start` to before `end`.
+    #[inline]
+    pub fn new(start: Id, end: Id) -> IdRange<Id> {
+        IdRange { start, end }
+    }
+
+    /// Whether it has this id.
+    #[inline]
+    pub fn contains(&self, id: &Id) -> bool {
+        self.start <= *id && *id < self.end
+    }
+
+    /// Whether it has no id.
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.start >= self.end
+    }
+}
+
+impl<Id: Copy + Ord + From<usize> + Into<usize>> Iterator for IdRange<Id> {
+    type Item = Id;
+
+    #[inline]
+    fn next(&mut self) -> Option<Id> {
+        let after = Id::from(self.start.into() + 1);
+        (self.start < self.end).then(|| std::mem::replace(&mut self.start, after))
+    }
+
+    #[inline]
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        (self.start.into()..self.end.into()).size_hint()
+    }
+}
+
+impl<Id: Copy + Ord + From<usize> + Into<usize>> DoubleEndedIterator for IdRange<Id> {
+    #[inline]
+    fn next_back(&mut self) -> Option<Id> {
+        self.end = (self.start.into()..self.end.into()).next_back()?.into();
+        Some(self.end)
+    }
+}
+
+impl<Id: Copy + Ord + From<usize> + Into<usize>> ExactSizeIterator for IdRange<Id> {}

@@ -34,7 +34,7 @@ pub use typed_index_collections::{TiSlice, TiVec};
 
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
-pub use ids::{ClassId, ClientId, CodeId, DataId, LockId, ServiceId};
+pub use ids::{ClassId, ClientId, CodeId, DataId, IdRange, LockId, ServiceId, ThreadId};
 use properties::Properties;
 pub use sharing::Sharing;
 
@@ -42,8 +42,6 @@ pub use sharing::Sharing;
 pub type Ticks = u16;
 /// A server, by its position in its service, from 0.
 pub type ServerId = u8;
-/// A thread, by its position in [`Program::threads`].
-pub type ThreadId = u8;
 /// A program counter: a position in [`Code::lines`].
 pub type Pc = u16;
 /// A number that may be unlimited; `None` means without bound.
@@ -61,7 +59,7 @@ pub struct Program {
     /// The nodes that clients live on; each client without `on` has one of its own.
     pub nodes: Vec<Node>,
     /// Every thread of every client, client by client.
-    pub threads: Vec<Thread>,
+    pub threads: TiVec<ThreadId, Thread>,
     /// All routines: operations, internal actions, faults, threads and handlers.
     pub codes: TiVec<CodeId, Code>,
     /// The locks: `grant` fields, one for each index if they have any.
@@ -127,7 +125,7 @@ impl Program {
     /// A thread's display name: `client`, or `client/thread` if there are several.
     #[must_use]
     pub fn thread_name(&self, number: ThreadId) -> String {
-        let thread = &self.threads[usize::from(number)];
+        let thread = &self.threads[number];
         let client = &self.clients[thread.client];
         match client.threads.len() {
             1 => client.name.clone(),
@@ -200,7 +198,7 @@ impl Program {
     #[must_use]
     #[inline]
     pub fn node_of(&self, thread: ThreadId) -> u8 {
-        let client = self.threads[usize::from(thread)].client;
+        let client = self.threads[thread].client;
         self.clients[client].node
     }
 
@@ -477,7 +475,7 @@ pub struct Client {
     /// The node that it lives on.
     pub node: u8,
     /// Its threads, as a range of [`Program::threads`].
-    pub threads: std::ops::Range<ThreadId>,
+    pub threads: IdRange<ThreadId>,
 }
 
 /// The code and declarations shared by copies of a client.

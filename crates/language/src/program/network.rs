@@ -6,14 +6,22 @@
 //! is checked against the state in which it was sent.
 
 use crate::program::{
-    ClientId, Delay, Link, Machine, Network, Program, Sender, ServerId, ServiceId, ThreadId,
+    ClientId, Delay, IdRange, Link, Machine, Network, Program, Sender, ServerId, ServiceId,
+    ThreadId,
 };
 
 impl Link {
     /// The ids of its message slots.
     #[must_use]
-    pub fn letters(&self) -> std::ops::Range<ThreadId> {
-        self.first..self.first + self.room
+    pub fn messages(&self) -> IdRange<ThreadId> {
+        IdRange::new(self.first, self.first + self.room)
+    }
+
+    /// The position of one of its messages, from 0.
+    #[must_use]
+    #[inline]
+    pub fn position_of(&self, message: ThreadId) -> usize {
+        usize::from(message) - usize::from(self.first)
     }
 
     /// Whether both links connect the same two servers, on behalf of any threads.
@@ -50,7 +58,7 @@ impl Network {
     pub fn link_of(&self, message: ThreadId) -> Option<usize> {
         self.links
             .iter()
-            .position(|link| link.letters().contains(&message))
+            .position(|link| link.messages().contains(&message))
     }
 
     /// The index of the link from a sender to a server.
@@ -92,13 +100,13 @@ impl Program {
     #[must_use]
     #[inline]
     pub fn client_of(&self, thread: ThreadId) -> ClientId {
-        self.threads[usize::from(self.sender(thread))].client
+        self.threads[self.sender(thread)].client
     }
 
     /// The number of threads and message slots.
     #[must_use]
-    pub fn threads_and_letters(&self) -> usize {
+    pub fn threads_and_messages(&self) -> usize {
         let last = self.network.links.last();
-        last.map_or(self.threads.len(), |link| link.letters().end.into())
+        last.map_or(self.threads.len(), |link| link.messages().end.into())
     }
 }

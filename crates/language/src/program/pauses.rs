@@ -36,7 +36,7 @@ impl Program {
     #[must_use]
     #[inline]
     pub fn pauses_of_thread(&self, thread: ThreadId) -> [PauseTarget; 3] {
-        let [node, client] = self.pauses_of_client(self.threads[usize::from(thread)].client);
+        let [node, client] = self.pauses_of_client(self.threads[thread].client);
         [node, client, PauseTarget::Thread(thread)]
     }
 
@@ -53,7 +53,7 @@ impl Program {
 
     /// The threads that a pause stops.
     pub fn threads_paused_by(&self, target: PauseTarget) -> impl Iterator<Item = ThreadId> + '_ {
-        let threads = (0..).take(self.threads.len());
+        let threads = self.threads.keys();
         threads.filter(move |it| self.pauses_of_thread(*it).contains(&target))
     }
 

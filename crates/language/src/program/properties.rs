@@ -163,7 +163,7 @@ impl Program {
         let mut program = self.clone();
         program.properties.selected = Some(selection);
         // What the property reads is live everywhere.
-        for (thread, declared) in (0..).zip(&self.threads) {
+        for (thread, declared) in self.threads.iter_enumerated() {
             let observed = program.observed_variables(thread);
             let probes: Vec<Probe> = program.selected_probes().cloned().collect();
             for point in &mut program.codes[declared.code].rests {

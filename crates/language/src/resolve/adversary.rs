@@ -8,7 +8,7 @@ use super::number::to_id;
 use crate::program::partition::MOST_APART;
 use crate::program::{
     Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
-    ServiceId, Thread, TiSlice,
+    ServiceId, Thread, ThreadId, TiSlice,
 };
 use crate::resolve::declaration::ModelDecl;
 
@@ -16,7 +16,7 @@ pub(super) fn adversary(
     decl: &ModelDecl,
     env: &Env<'_>,
     services: &TiSlice<ServiceId, Service>,
-    threads: &[Thread],
+    threads: &TiSlice<ThreadId, Thread>,
     report: &mut Diagnostics,
 ) -> Adversary {
     report.source = None;
@@ -237,7 +237,11 @@ fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
     }
 }
 
-fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarget>> {
+fn paused(
+    name: &str,
+    env: &Env<'_>,
+    threads: &TiSlice<ThreadId, Thread>,
+) -> Option<Vec<PauseTarget>> {
     let clients = clients_named(name, env);
     if !clients.is_empty() {
         return Some(clients.iter().map(|it| client_pause(*it, env)).collect());
@@ -268,7 +272,7 @@ fn without(
     of: PauseTarget,
     apart: &[PauseTarget],
     env: &Env<'_>,
-    threads: &[Thread],
+    threads: &TiSlice<ThreadId, Thread>,
 ) -> Vec<PauseTarget> {
     let lives_here = |thread: &Thread| match of {
         PauseTarget::Node(node) => {
@@ -277,7 +281,9 @@ fn without(
         PauseTarget::Client(client) => thread.client == client,
         PauseTarget::Thread(_) => false,
     };
-    let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
+    let here = threads
+        .iter_enumerated()
+        .filter(|(_, thread)| lives_here(thread));
     let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();
     match here.iter().any(|thread| apart.contains(thread)) {
         true => here.into_iter().filter(|it| !apart.contains(it)).collect(),

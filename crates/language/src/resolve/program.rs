@@ -18,8 +18,9 @@ use crate::failed_calls::fails_at_any_time;
 use crate::program::parameter_uses::ParameterUses;
 use crate::program::{
     Client, ClientId, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
-    Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
-    Service, ServiceId, Thread, ThreadKind, TiSlice, TiVec, Type, Variable, YieldPoint,
+    IdRange, Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc,
+    Program, Service, ServiceId, Thread, ThreadId, ThreadKind, TiSlice, TiVec, Type, Variable,
+    YieldPoint,
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
@@ -118,9 +119,12 @@ fn variable(variable: &VariableEnv) -> Variable {
     }
 }
 
-fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (TiVec<ClientId, Client>, Vec<Thread>) {
+fn clients(
+    env: &Env<'_>,
+    kinds: &[ClientKind],
+) -> (TiVec<ClientId, Client>, TiVec<ThreadId, Thread>) {
     let mut clients = TiVec::new();
-    let mut threads: Vec<Thread> = Vec::new();
+    let mut threads = TiVec::new();
     for (position, client) in env.clients.iter().enumerate() {
         let first = to_id(threads.len());
         for (number, thread) in kinds[client.kind].threads.iter().enumerate() {
@@ -135,7 +139,7 @@ fn clients(env: &Env<'_>, kinds: &[ClientKind]) -> (TiVec<ClientId, Client>, Vec
             name: client.name.clone(),
             kind: to_id(client.kind),
             node: to_id(client.node),
-            threads: first..to_id(threads.len()),
+            threads: IdRange::new(first, to_id(threads.len())),
         });
     }
     (clients, threads)

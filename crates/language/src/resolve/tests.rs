@@ -224,7 +224,7 @@ fn reading_room(looks_at: &str) -> ModelDecl {
 }
 
 fn yield_point<'p>(program: &'p Program, thread: usize, label: &str) -> &'p YieldPoint {
-    let code = &program.codes[program.threads[thread].code];
+    let code = &program.codes[program.threads[ThreadId::from(thread)].code];
     let found = code.rests.iter().find(|point| {
         point.label.as_deref() == Some(label)
             && code.lines[usize::from(point.pc)] == Instruction::Step
@@ -332,7 +332,7 @@ fn an_in_flight_write_resolves() {
         );
         // The serial is read again only with `recheck`.
         assert_eq!(waiting.forget.locals.is_empty(), checked);
-        let thread = &program.codes[program.threads[0].code];
+        let thread = &program.codes[program.threads[ThreadId(0)].code];
         let pending = thread
             .rests
             .iter()
@@ -395,7 +395,7 @@ fn a_client_with_renewal_and_worker_threads_resolves() {
     assert_eq!(read.forget.state, [4], "an attempt is measured anew");
     // The second thread can be restarted, and reads the same timer.
     assert!(!yield_point(&program, 1, "open").forget.state.contains(&3));
-    let locals = &program.codes[program.threads[0].code].locals;
+    let locals = &program.codes[program.threads[ThreadId(0)].code].locals;
     let locals: Vec<&str> = locals.iter().map(|one| one.name.as_str()).collect();
     assert_eq!(locals, ["new", "who"]);
 }
@@ -408,7 +408,9 @@ fn lines(client: &str) -> Vec<Instruction> {
         &[("worker", &["A", "B"], &code)],
     );
     let program = program(&decl);
-    program.codes[program.threads[0].code].lines.clone()
+    program.codes[program.threads[ThreadId(0)].code]
+        .lines
+        .clone()
 }
 
 #[test]
@@ -435,7 +437,7 @@ fn procedures_are_inlined_with_their_labels() {
         )],
     );
     let program = program(&decl);
-    let code = &program.codes[program.threads[0].code];
+    let code = &program.codes[program.threads[ThreadId(0)].code];
     let labels: Vec<&str> = code
         .rests
         .iter()

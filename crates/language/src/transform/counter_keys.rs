@@ -7,7 +7,7 @@
 
 use crate::analysis::types::contains;
 use crate::program::{
-    ClassId, Domain, Expr, Instruction, LockId, PathStep, Place, Program, ReplyMode, Type,
+    ClassId, Domain, Expr, IdRange, Instruction, LockId, PathStep, Place, Program, ReplyMode, Type,
 };
 
 /// The most keys of one class.
@@ -87,7 +87,7 @@ impl Program {
                     if lock == other && token.counter_class() == Some(class))
             })
         };
-        LockId::each(LockId(0)..lock)
+        IdRange::new(LockId(0), lock)
             .filter(has_tokens)
             .map(|_| 1)
             .sum()

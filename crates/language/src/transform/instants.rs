@@ -152,7 +152,7 @@ impl Program {
             let call = waiting.map(|it| {
                 all(&self.codes[it.code].locals) + it.answers.iter().map(count).sum::<usize>()
             });
-            let calls = self.threads_and_letters() * call.max().unwrap_or(0);
+            let calls = self.threads_and_messages() * call.max().unwrap_or(0);
             all(&service.shared) + usize::from(service.servers) * (all(&service.state) + calls)
         });
         clients.chain(nodes).chain(threads).chain(services).sum()

@@ -42,7 +42,7 @@ impl Program {
             }));
         }
         let mut links = Vec::new();
-        let mut next = ThreadId::try_from(self.threads.len()).unwrap_or(ThreadId::MAX);
+        let mut next = ThreadId(u8::try_from(self.threads.len()).unwrap_or(u8::MAX));
         for from in senders {
             for (service, known) in self.services.iter_enumerated() {
                 let room = capacity::of(self, from, service);
@@ -57,7 +57,7 @@ impl Program {
                         first: next,
                         room,
                     });
-                    next = next.checked_add(room).ok_or(service)?;
+                    next = ThreadId(u8::from(next).checked_add(room).ok_or(service)?);
                 }
             }
         }
@@ -91,6 +91,6 @@ impl Program {
     }
 
     fn all_threads(&self) -> impl Iterator<Item = ThreadId> + use<> {
-        (0..).take(self.threads.len())
+        self.threads.keys()
     }
 }

@@ -58,7 +58,7 @@ impl Program {
     /// Whether [`Program::without_lockstep`] can have further executions, so that a proof needs it.
     #[must_use]
     pub fn could_be_faster(&self) -> bool {
-        let mut threads = (0..).take(self.threads.len());
+        let mut threads = self.threads.keys();
         let mut kinds = self.kinds.iter();
         let has_any_pace =
             kinds.all(|kind| kind.any_pace && kind.handlers.is_empty()) && !self.measures_time();

@@ -60,9 +60,9 @@ impl Model {
         });
         let mut of_nodes = program.nodes.iter().flat_map(|node| &node.state);
         let is_shared = of_nodes.any(|variable| INTERNAL_NAMES.contains(&&*variable.name));
-        let threads = (0..).take(program.threads.len());
+        let threads = program.threads.keys();
         let is_late_commit = |thread: &ThreadId| {
-            work.unlocks_early && program.threads[usize::from(*thread)].name == unlock::THREAD
+            work.unlocks_early && program.threads[*thread].name == unlock::THREAD
         };
         let mut workers = threads
             .filter(|thread| !is_late_commit(thread) && program.lines_of(*thread).any(calls_store));

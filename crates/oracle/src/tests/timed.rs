@@ -4,7 +4,7 @@ mod durations;
 
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{Program, ThreadId};
 use fencepost_search::{Cause, Findings, Limits, Plain};
 use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::scale;
@@ -120,7 +120,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
 fn a_timer_that_is_wrongly_called_dead_keeps_running_in_concrete_mode() {
     let text = include_str!("../../../../tests/soundness/hold-while-after-call-timed.toml");
     let mut program = Program::clone(&model(text).unwrap().program);
-    let code = program.threads[0].code;
+    let code = program.threads[ThreadId(0)].code;
     for point in &mut program.codes[code].rests {
         point.forget.state = vec![0];
     }

@@ -150,7 +150,7 @@ impl Grants {
 
     /// Whether a handler is behind what an observation attributes to a thread or message.
     fn is_handler(&self, cx: &Context<'_>, id: ThreadId) -> String {
-        match cx.program.threads.get(usize::from(id)) {
+        match cx.program.threads.get(id) {
             Some(thread) => or_zero(self.in_handler.get(&thread.client)),
             None => or_zero(self.sent_by_handler.get(&id)),
         }
@@ -158,7 +158,7 @@ impl Grants {
 
     /// The grant behind a thread or message.
     fn under(&self, cx: &Context<'_>, id: ThreadId) -> String {
-        let Some(thread) = cx.program.threads.get(usize::from(id)) else {
+        let Some(thread) = cx.program.threads.get(id) else {
             return self.of(Actor::Message(id));
         };
         let [handler, own] =
@@ -190,7 +190,7 @@ impl Grants {
 
     /// Whether a thread is under an older grant than its client's newest.
     pub(super) fn has_missed(&self, cx: &Context<'_>, id: ThreadId) -> String {
-        let thread = cx.program.threads.get(usize::from(id)).filter(|it| {
+        let thread = cx.program.threads.get(id).filter(|it| {
             self.can_miss(it.client) && self.tracked(it.client).is_some_and(|it| it.can_be_late)
         });
         let own = self.under(cx, id);
@@ -342,9 +342,7 @@ impl Grants {
                     .collect()
             }
             Observation::Sent {
-                letter: message,
-                thread,
-                ..
+                message, thread, ..
             } => {
                 let number = self
                     .numbers

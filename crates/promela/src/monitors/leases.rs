@@ -4,9 +4,8 @@
 //! or a fast clock at the server does not end it, and neither does a delayed release of an earlier lease.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
-use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, IdRange, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
 use fencepost_semantics::property::{CheckId, Property, can_be_late};
 
@@ -42,7 +41,7 @@ struct Release {
     /// `None` if another service forwards the message.
     server: Option<ServerId>,
     /// The slots of the same link, in send order.
-    link: Range<ThreadId>,
+    link: IdRange<ThreadId>,
     /// The operations that can release the lock.
     operations: Vec<u8>,
     /// Whether its thread is the only one that asks for the lock.
@@ -78,7 +77,7 @@ impl Leases {
                     refers_to: variables.number(&format!("{name} releases {}", lock.name), EARLIER),
                     client: cx.program.client_of(message),
                     server: (link.service == lock.service).then_some(server),
-                    link: link.letters(),
+                    link: link.messages(),
                     operations: cx.uses.clearing_by(link.service, id),
                     can_cancel: cx.program.is_only_asker(link.from.thread, id),
                 };
@@ -204,7 +203,7 @@ impl Leases {
                 thread,
             } if lock == self.lock => when(&not(&is_late(Some(thread))), end(server, client)),
             Observation::Sent {
-                letter: message,
+                message,
                 thread,
                 operation,
                 ..

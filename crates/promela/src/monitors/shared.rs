@@ -39,7 +39,7 @@ impl Context<'_> {
         let to = self
             .program
             .machine_name(Machine::Server(link.service, link.server));
-        link.letters()
+        link.messages()
             .zip((1..).map(move |position| format!("{from} to {to} ({position})")))
     }
 }
@@ -56,7 +56,7 @@ pub(super) fn follow_message<'a>(
 ) -> Block {
     match *seen {
         Observation::Doubled {
-            letter: from,
+            message: from,
             copy: to,
         } => copy(variable(from), variable(to)),
         Observation::Renumbered { from, to } => {

@@ -200,12 +200,12 @@ fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<Strin
         // A holder can also pass a mark at moments when it has no quorum. A further mark would not help, and one in a
         // watchdog would hide the leak.
         .filter(|(thread, pc)| {
-            let code = program.threads[usize::from(*thread)].code;
+            let code = program.threads[*thread].code;
             !program.annotations.is_marked(code, *pc)
                 && program.watchdogs().all(|(watchdog, ..)| watchdog != code)
         })
         .map(|(thread, pc)| {
-            let code = program.threads[usize::from(thread)].code;
+            let code = program.threads[thread].code;
             let is_waiting = program.thread_code(thread).lines[usize::from(pc)].can_wait();
             let verb = if is_waiting {
                 "stays at"

@@ -22,12 +22,7 @@ pub(crate) fn advice(model: &Model, witness: &Witness) -> Option<String> {
 
 fn worker(model: &Model, witness: &Witness) -> Option<(CodeId, Claim)> {
     let mut claims = witness.claims().into_iter();
-    claims.find_map(|it| {
-        Some((
-            model.program.threads[usize::from(it.at_work?.thread()?)].code,
-            it,
-        ))
-    })
+    claims.find_map(|it| Some((model.program.threads[it.at_work?.thread()?].code, it)))
 }
 
 fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {

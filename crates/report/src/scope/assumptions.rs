@@ -237,7 +237,7 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
     if program.network.delay(service).is_some() {
         return String::new();
     }
-    let threads = || (0..).take(program.threads.len());
+    let threads = || program.threads.keys();
     let calls_of = |thread| {
         program.lines_of(thread).filter_map(|line| match line {
             Instruction::Call(call) if call.service == service => Some(call),

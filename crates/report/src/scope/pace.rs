@@ -13,7 +13,7 @@ pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per ti
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
     let program = &Steps::Faster.of(&check.plan.model.program);
-    let threads = || (0..).take(program.threads.len());
+    let threads = || program.threads.keys();
     let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
     let mut phrases = Vec::from_iter(bounds.iter().flatten().map(|bound| {
         let bounded = threads().filter(|it| step_bound(program, *it).as_ref() == Some(bound));

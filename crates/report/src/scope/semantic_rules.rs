@@ -209,7 +209,7 @@ pub(crate) fn atomic_steps(model: &Model) -> Vec<String> {
     let program = &*model.program;
     let of_threads = threads(program)
         .filter(|it| can_be_delayed(program, *it))
-        .map(|it| program.threads[usize::from(it)].code);
+        .map(|it| program.threads[it].code);
     let of_handlers = clients(program)
         .filter(|it| program.allows_pause(&program.pauses_of_client(*it)))
         .flat_map(|it| handlers(program, it));
@@ -241,7 +241,7 @@ fn can_be_delayed(program: &Program, thread: ThreadId) -> bool {
 }
 
 fn threads(program: &Program) -> impl Iterator<Item = ThreadId> {
-    (0..).take(program.threads.len())
+    program.threads.keys()
 }
 
 fn clients(program: &Program) -> impl Iterator<Item = ClientId> {

@@ -35,8 +35,8 @@ pub(super) fn fail_at_once(program: &mut Program) {
     if !program.adversary.clocks.jumps.is_empty() {
         return;
     }
-    for thread in (0..).take(program.threads.len()) {
-        let code = program.threads[usize::from(thread)].code;
+    for thread in program.threads.keys() {
+        let code = program.threads[thread].code;
         for line in 0..program.codes[code].lines.len() {
             if fails_unobserved(program, thread, line)
                 && let Instruction::Call(call) = &mut program.codes[code].lines[line]
@@ -111,7 +111,7 @@ fn is_private(place: &Place) -> bool {
 
 /// Whether reaching the line changes the state of a monitor.
 fn has_signal(program: &Program, thread: ThreadId, line: usize) -> bool {
-    let code = program.threads[usize::from(thread)].code;
+    let code = program.threads[thread].code;
     Pc::try_from(line).map_or(true, |pc| {
         let mut signals = Agent::Thread(thread).signals_at(program, code, pc);
         signals.any(|signal| !matches!(signal, Signal::PassesMark(..)))

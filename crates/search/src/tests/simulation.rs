@@ -198,7 +198,7 @@ impl Simulation<'_> {
         let mut observed =
             Vec::from_iter(violated.map(|id| Observed::Shared(variables.clone(), id)));
         // A lost call that fails at once changes the monitors earlier than one that waits.
-        let mut threads = (0..).take(program.threads.len());
+        let mut threads = program.threads.keys();
         let is_behind = Arc::ptr_eq(program, self.model)
             && threads.any(|thread| awaits_lost_call(program, state, thread));
         if product.world.keeps_everything && !is_behind {

@@ -4,7 +4,7 @@
 //! and never blocks one or the tick.
 
 use fencepost_language::program::{
-    Base, Client, ClientId, ClientKind, Domain, Expr, Literal, Node, Place, Program, Type,
+    Base, Client, ClientId, ClientKind, Domain, Expr, IdRange, Literal, Node, Place, Program, Type,
 };
 
 use super::queue;
@@ -13,14 +13,14 @@ use super::scope::{Scope, client_indexes};
 pub(super) fn with_stand_ins(pair: &Program, scope: &Scope, count: usize) -> Program {
     let mut program = pair.clone();
     let id = |index: usize| u8::try_from(index).expect("the number of stand-ins is limited");
-    let end = id(program.threads.len());
+    let end = program.threads.next_key();
     for number in 1..=count {
         let name = format!("hidden client {number}");
         program.clients.push(Client {
             name: name.clone(),
             kind: id(program.kinds.len()),
             node: id(program.nodes.len()),
-            threads: end..end,
+            threads: IdRange::new(end, end),
         });
         program.nodes.push(Node {
             name,

@@ -40,8 +40,7 @@
 use fencepost_language::analysis::types::contains;
 use fencepost_language::program::operands::{Access, Operand};
 use fencepost_language::program::{
-    Base, ClientId, Domain, Expr, Instruction, Literal, LockId, Machine, PathStep, Place, Program,
-    Type,
+    Base, ClientId, Domain, Expr, Instruction, Literal, Machine, PathStep, Place, Program, Type,
 };
 
 use super::Unsupported;
@@ -238,7 +237,7 @@ fn check_grants(program: &Program, sites: &[Site<'_>]) -> Result<(), Unsupported
             ..
         }) = site.line
         {
-            let mut locks = LockId::each(program.locks_of(place)).map(|it| &program.locks[it]);
+            let mut locks = program.locks_of(place).map(|it| &program.locks[it]);
             let has_one_field = locks.all(|it| {
                 it.quorum <= 1 && (it.shared || program.services[it.service].servers == 1)
             });

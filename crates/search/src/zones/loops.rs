@@ -44,7 +44,7 @@ impl Automaton {
             .iter()
             .position(|it| (it.0, it.1) == (thread, loops));
         let entry = known.unwrap_or_else(|| {
-            let code = self.program().threads[usize::from(thread)].code;
+            let code = self.program().threads[thread].code;
             let pc = self.pc(at, thread);
             let statement = self.loop_history.number((code, pc, loops));
             self.loop_cache(at)

@@ -205,7 +205,7 @@ impl Run<'_> {
                 pass_all(locals, &mut pending.locals, elapsed);
             }
         }
-        let links = program.network.links.iter().zip(&mut self.state.letters);
+        let links = program.network.links.iter().zip(&mut self.state.messages);
         let links = links.filter(|(link, _)| (link.service, link.server) == (service, server));
         for message in links.flat_map(|(_, messages)| messages) {
             let operations = &program.services[service].operations;
@@ -251,14 +251,14 @@ impl Run<'_> {
             }
             for thread in client.threads.clone() {
                 let locals = &program.thread_code(thread).locals;
-                let state = &mut whole.threads[usize::from(thread)];
+                let state = &mut whole.threads[thread];
                 for (variable, value) in locals.iter().zip(&mut state.locals) {
                     pass(&variable.ty, value, elapsed, &mut none);
                 }
                 state.left = elapsed.off(state.left);
             }
         }
-        let links = program.network.links.iter().zip(&mut self.state.letters);
+        let links = program.network.links.iter().zip(&mut self.state.messages);
         let links = links.filter(|(link, _)| program.node_of(link.from.thread) == node);
         for (link, messages) in links {
             let operations = &program.services[link.service].operations;

@@ -44,13 +44,13 @@ impl State {
         let mut frame = Frame {
             code: condition.code,
             locals: initials(program, &program.codes[condition.code].locals),
-            executor: Executor::Thread(0), // Unused: a condition reads only locals.
+            executor: Executor::Thread(ThreadId(0)), // Unused: a condition reads only locals.
         };
         for (local, probe) in &condition.probes {
             frame.locals[usize::from(*local)] = match probe {
                 Probe::Variable(owner, index) => self.of(*owner)[usize::from(*index)].clone(),
                 Probe::Local(thread, index) => {
-                    self.threads[usize::from(*thread)].locals[usize::from(*index)].clone()
+                    self.threads[*thread].locals[usize::from(*index)].clone()
                 }
                 Probe::Up(machine) => Value::YesNo(self.is_up(*machine)),
                 Probe::Ghost(it) => Value::YesNo(ghost(it)),

@@ -171,7 +171,7 @@ impl<'a> Run<'a> {
         for thread in it.threads.clone() {
             self.close_connections(thread);
             let code = program.thread_code(thread);
-            let state = &mut self.state.threads[usize::from(thread)];
+            let state = &mut self.state.threads[thread];
             *state = ThreadState {
                 running: false,
                 pc: 0,
@@ -227,12 +227,12 @@ impl<'a> Run<'a> {
     fn boot_client(&mut self, client: ClientId, acted: bool) -> Fallible<()> {
         let it = &self.program().clients[client];
         for thread in it.threads.clone() {
-            let known = &self.program().threads[usize::from(thread)];
-            self.state.threads[usize::from(thread)] = ThreadState {
+            let known = &self.program().threads[thread];
+            self.state.threads[thread] = ThreadState {
                 acted,
                 ..ThreadState::initial(self.program(), known)
             };
-            if acted && self.state.threads[usize::from(thread)].running {
+            if acted && self.state.threads[thread].running {
                 self.choose_first_wait(thread)?;
             }
         }

@@ -54,11 +54,11 @@ impl Run<'_> {
     }
 
     fn reset_dead_locals(&mut self, id: ThreadId, owner: ClockOwner) {
-        let thread = &mut self.state.threads[usize::from(id)];
+        let thread = &mut self.state.threads[id];
         if thread.running {
             let (pc, mut locals) = (thread.pc, std::mem::take(&mut thread.locals));
             self.reset_dead_at(self.program().thread_code(id), pc, &mut locals, owner);
-            self.state.threads[usize::from(id)].locals = locals;
+            self.state.threads[id].locals = locals;
         }
     }
 
@@ -87,7 +87,7 @@ impl Run<'_> {
 }
 
 fn dead_variables<'a>(run: &Run<'a>, id: ThreadId) -> Cow<'a, DeadVariables> {
-    let (program, thread) = (run.program(), &run.state.threads[usize::from(id)]);
+    let (program, thread) = (run.program(), &run.state.threads[id]);
     if !thread.running {
         let known = run.dead_when_stopped.get(usize::from(id));
         return known.map_or_else(

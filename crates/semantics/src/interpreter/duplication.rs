@@ -23,28 +23,28 @@ impl Run<'_> {
         let program = self.program();
         let link = program.network.links[at];
         let max = program.network.delay(link.service).map(|delay| delay.most);
-        let mut copy = self.state.letters[at][number].clone();
+        let mut copy = self.state.messages[at][number].clone();
         (copy.is_awaited, copy.is_last, copy.is_copy) = (false, false, true);
         copy.turn = 0;
         if let DeliveryStage::Asks { left, .. } = &mut copy.way {
             *left = max.unwrap_or(*left);
         }
-        for later in (number + 1..self.state.letters[at].len()).rev() {
+        for later in (number + 1..self.state.messages[at].len()).rev() {
             let (from, to) = (id(link, later), id(link, later + 1));
             self.emit(Observation::Renumbered { from, to });
         }
-        self.state.letters[at].insert(number + 1, copy);
+        self.state.messages[at].insert(number + 1, copy);
         Ok(())
     }
 
     /// Restores the copy's arguments after the original has executed.
     pub(super) fn finish_duplicate(&mut self, at: usize, number: usize, carried: Vec<Value>) {
         let link = self.program().network.links[at];
-        if let DeliveryStage::Asks { locals, .. } = &mut self.state.letters[at][number + 1].way {
+        if let DeliveryStage::Asks { locals, .. } = &mut self.state.messages[at][number + 1].way {
             *locals = carried;
         }
         self.emit(Observation::Doubled {
-            letter: id(link, number),
+            message: id(link, number),
             copy: id(link, number + 1),
         });
     }

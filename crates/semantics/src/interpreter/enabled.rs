@@ -17,7 +17,7 @@ impl State {
 
     /// Whether a thread can take its first step of this tick.
     pub(super) fn is_ready(&self, program: &Program, id: ThreadId) -> bool {
-        !self.threads[usize::from(id)].acted && self.can_act(program, id)
+        !self.threads[id].acted && self.can_act(program, id)
     }
 
     pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
@@ -25,7 +25,7 @@ impl State {
     }
 
     fn is_awake(&self, program: &Program, id: ThreadId) -> bool {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         thread.running
             && (!thread.acted || program.can_step_again(id, self.line(program, id)))
             && self.pause_of(program, id).is_none()
@@ -40,13 +40,13 @@ impl State {
     }
 
     pub(super) fn line<'p>(&self, program: &'p Program, id: ThreadId) -> Option<&'p Instruction> {
-        let code = program.threads[usize::from(id)].code;
-        let pc = self.threads[usize::from(id)].pc;
+        let code = program.threads[id].code;
+        let pc = self.threads[id].pc;
         program.codes[code].lines.get(usize::from(pc))
     }
 
     pub(super) fn can_act(&self, program: &Program, id: ThreadId) -> bool {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         if !self.is_awake(program, id) {
             return false;
         }
@@ -55,7 +55,7 @@ impl State {
                 thread.left == 0 && self.holds(program, id, condition)
             }
             Some(Instruction::Await { notice, within, .. }) => {
-                let client = program.threads[usize::from(id)].client;
+                let client = program.threads[id].client;
                 let inbox = &self.clients[client].notices[usize::from(*notice)];
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 has_arrived || (within.is_some() && thread.left == 0)
@@ -78,7 +78,7 @@ impl State {
             return false;
         };
         self.is_awake(program, id)
-            && match &self.threads[usize::from(id)].call {
+            && match &self.threads[id].call {
                 Some(state) => state.can_end(call),
                 None => self.is_call_lost(program, id, call),
             }
@@ -87,14 +87,14 @@ impl State {
     /// Whether a thread is exempt from fairness: stopped, paused, at an unbounded wait, or blocked
     /// on something other than time.
     pub fn has_nothing_to_do(&self, program: &Program, id: ThreadId) -> bool {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         if !thread.running || self.is_free(program, id) || self.pause_of(program, id).is_some() {
             return true;
         }
         match self.line(program, id) {
             Some(Instruction::WaitUntil(condition)) => !self.holds(program, id, condition),
             Some(Instruction::Await { notice, within, .. }) => {
-                let client = program.threads[usize::from(id)].client;
+                let client = program.threads[id].client;
                 let inbox = &self.clients[client].notices[usize::from(*notice)];
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 !has_arrived && within.is_none()
@@ -109,7 +109,7 @@ impl State {
 
     /// What a thread is doing, as far as progress is concerned.
     pub(super) fn activity(&self, program: &Program, id: ThreadId) -> Activity {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         Activity {
             at: thread.running.then_some(thread.pc),
             is_paused: self.pause_of(program, id).is_some(),
@@ -123,15 +123,15 @@ impl State {
 
     pub(super) fn frame(&self, program: &Program, id: ThreadId) -> Frame {
         Frame {
-            code: program.threads[usize::from(id)].code,
-            locals: self.threads[usize::from(id)].locals.clone(),
+            code: program.threads[id].code,
+            locals: self.threads[id].locals.clone(),
             executor: Executor::Thread(id),
         }
     }
 
     /// `Some(is_urgent)` if the blocked operation at this position of a call can resume.
     pub(super) fn can_proceed(&self, program: &Program, id: ThreadId, at: usize) -> Option<bool> {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         let Some(Instruction::Call(call)) = self.line(program, id) else {
             return None;
         };
@@ -198,10 +198,7 @@ pub fn has_ready_handler(program: &Program, state: &State) -> bool {
 
 /// Whether a thread waits for the timeout of a call that the instant network has lost.
 pub fn awaits_lost_call(program: &Program, state: &State, thread: ThreadId) -> bool {
-    match (
-        state.line(program, thread),
-        &state.threads[usize::from(thread)].call,
-    ) {
+    match (state.line(program, thread), &state.threads[thread].call) {
         (Some(Instruction::Call(call)), Some(pending)) => {
             pending.can_end(call) && !pending.is_decided(program, call)
         }

@@ -193,10 +193,10 @@ impl<'a> Run<'a> {
         let Executor::Thread(thread) = executor else {
             return true;
         };
-        let client = self.program().threads[usize::from(thread)].client;
+        let client = self.program().threads[thread].client;
         let first = self.program().clients[client].threads.start;
         self.record(|_| Entry::Status(first + number));
-        !self.state.threads[usize::from(first + number)].running
+        !self.state.threads[first + number].running
     }
 
     fn fresh_id(&mut self, executor: Executor) -> Value {

@@ -33,7 +33,7 @@ pub enum Event {
     /// A message advances: the request arrives, its operation resumes, or the reply arrives.
     Deliver {
         /// The message's pseudo-thread id.
-        letter: ThreadId,
+        message: ThreadId,
         /// Its nondeterministic choices.
         choices: Choices,
     },

@@ -246,7 +246,7 @@ impl<'a> EventList<'a> {
         };
         let is_endless = program.adversary.pauses[rule].length.is_none();
         let delays_thread = |id: ThreadId| {
-            let thread = &state.threads[usize::from(id)];
+            let thread = &state.threads[id];
             state.is_ready(program, id) && !state.is_free(program, id)
                 || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
         };
@@ -275,7 +275,7 @@ impl<'a> EventList<'a> {
     }
 
     fn proceed(&mut self, thread: ThreadId) {
-        let Some(call) = &self.state.threads[usize::from(thread)].call else {
+        let Some(call) = &self.state.threads[thread].call else {
             return;
         };
         let mut servers: Vec<(usize, ServerId)> = call
@@ -299,14 +299,14 @@ impl<'a> EventList<'a> {
     fn deliveries(&mut self, client: ClientId) {
         let program = self.program();
         let own = program.clients[client].threads.clone();
-        let links = program.network.links.iter().zip(&self.state.letters);
+        let links = program.network.links.iter().zip(&self.state.messages);
         let links = links.filter(|it| !it.1.is_empty() && own.contains(&it.0.from.thread));
         for id in links.flat_map(in_flight) {
             if self.state.can_deliver(self.program(), id).is_some()
                 || self.state.can_ignore(self.program(), id)
             {
                 self.with_choices(&Event::Deliver {
-                    letter: id,
+                    message: id,
                     choices: Choices::new(),
                 });
             }
@@ -422,14 +422,14 @@ impl<'a> EventList<'a> {
     /// Whether nothing urgent is left in this tick.
     fn can_tick(&self) -> bool {
         let program = self.program();
-        let threads = (0..).take(program.threads.len());
+        let threads = program.threads.keys();
         let nobody_is_due = || {
             threads
                 .clone()
                 .all(|thread| !self.state.is_due(program, thread))
         };
         let nothing_proceeds = threads.clone().all(|thread: ThreadId| {
-            let call = self.state.threads[usize::from(thread)].call.as_ref();
+            let call = self.state.threads[thread].call.as_ref();
             let servers = call.map_or(0, |call| call.replies.len());
             (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
         });
@@ -438,7 +438,7 @@ impl<'a> EventList<'a> {
             let late = pending.as_ref().and_then(|pending| pending.late);
             late != Some(0)
         });
-        let links = program.network.links.iter().zip(&self.state.letters);
+        let links = program.network.links.iter().zip(&self.state.messages);
         let mut messages = links.flat_map(in_flight);
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
@@ -454,5 +454,5 @@ impl<'a> EventList<'a> {
 
 /// The ids of the messages on a link.
 fn in_flight((link, messages): (&Link, &Vec<Message>)) -> impl Iterator<Item = ThreadId> + use<> {
-    (link.first..=ThreadId::MAX).take(messages.len())
+    link.first.onwards().take(messages.len())
 }

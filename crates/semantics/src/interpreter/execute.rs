@@ -39,7 +39,7 @@ impl Workspace {
     /// The workspace for a program.
     #[must_use]
     pub fn new(program: &Program) -> Workspace {
-        let threads = (0..).take(program.threads.len());
+        let threads = program.threads.keys();
         Workspace {
             dead_when_stopped: threads.map(|it| program.forget_when_stopped(it)).collect(),
             notice_queues: (0..program.clients.len() * program.notices.len())
@@ -170,7 +170,7 @@ impl Run<'_> {
                 }
             }
             Event::Proceed { thread, server, .. } => self.proceed(thread, server)?,
-            Event::Deliver { letter: id, .. } => self.deliver(id)?,
+            Event::Deliver { message: id, .. } => self.deliver(id)?,
             Event::Handle {
                 client, handler, ..
             } => self.handle(client, handler)?,

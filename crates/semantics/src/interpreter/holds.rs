@@ -252,7 +252,7 @@ impl<'a> Run<'a> {
     fn first_named(
         &self,
         client: ClientId,
-        thread: u8,
+        thread: ThreadId,
         at: (CodeId, Pc),
     ) -> (ThreadId, (CodeId, Pc)) {
         let timer_of =
@@ -295,7 +295,7 @@ impl<'a> Run<'a> {
         };
         let locals = match running.filter(|it| it.code == code) {
             Some(frame) => frame.locals.clone(),
-            None => self.state.threads[usize::from(held.thread)].locals.clone(),
+            None => self.state.threads[held.thread].locals.clone(),
         };
         let mut frame = Frame {
             code,

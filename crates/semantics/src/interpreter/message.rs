@@ -78,7 +78,7 @@ impl State {
         thread: ThreadId,
         call: &'a Call,
     ) -> impl Iterator<Item = &'a Message> {
-        let links = program.network.links.iter().zip(&self.letters);
+        let links = program.network.links.iter().zip(&self.messages);
         let own = links.filter(move |(link, _)| is_of(link, thread, call));
         own.flat_map(|(_, messages)| messages)
             .filter(|message| message.is_awaited)
@@ -112,7 +112,7 @@ impl State {
 
     /// Whether a thread is at a call that has enough positive replies.
     pub fn has_positive_answer(&self, program: &Program, thread: ThreadId) -> bool {
-        let state = &self.threads[usize::from(thread)];
+        let state = &self.threads[thread];
         let Some(Instruction::Call(call)) =
             program.thread_code(thread).lines.get(usize::from(state.pc))
         else {
@@ -131,7 +131,7 @@ impl State {
 
     /// Whether a delivery must precede all steps of this tick.
     pub(super) fn has_to_arrive(&self, program: &Program) -> bool {
-        let mut links = program.network.links.iter().zip(&self.letters);
+        let mut links = program.network.links.iter().zip(&self.messages);
         program.timing.is_none()
             && links.any(|(link, messages)| {
                 let delay = program.network.delay(link.service);
@@ -149,13 +149,13 @@ impl State {
             return false;
         };
         let link = &program.network.links[at];
-        let (id, number) = (link.from.thread, usize::from(message - link.first));
+        let (id, number) = (link.from.thread, link.position_of(message));
         let Some(&DeliveryStage::Answers { left, .. }) =
-            self.letters[at].get(number).map(|it| &it.way)
+            self.messages[at].get(number).map(|it| &it.way)
         else {
             return false;
         };
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         let Instruction::Call(call) = &program.thread_code(id).lines[usize::from(thread.pc)] else {
             return false;
         };
@@ -176,20 +176,20 @@ impl State {
     /// Whether an event delivers a reply whose time of arrival matters only as the earliest time of its thread's next
     /// step: the call has one server and no timeout, and no fault cuts connections.
     pub fn only_wakes_thread(&self, program: &Program, event: &Event) -> bool {
-        let Event::Deliver { letter: id, .. } = *event else {
+        let Event::Deliver { message: id, .. } = *event else {
             return false;
         };
         let Some(at) = program.network.link_of(id) else {
             return false;
         };
         let link = &program.network.links[at];
-        let pc = self.threads[usize::from(link.from.thread)].pc;
+        let pc = self.threads[link.from.thread].pc;
         let line = program
             .thread_code(link.from.thread)
             .lines
             .get(usize::from(pc));
         matches!(
-            self.letters[at][usize::from(id - link.first)].way,
+            self.messages[at][link.position_of(id)].way,
             DeliveryStage::Answers { .. }
         ) && matches!(line, Some(Instruction::Call(call)) if call.within.is_none() && is_of(link, link.from.thread, call))
             && program.services[link.service].servers == 1
@@ -199,7 +199,7 @@ impl State {
 
     /// Whether an event discards a reply because its call is over.
     pub fn ignores_reply(&self, program: &Program, event: &Event) -> bool {
-        matches!(event, Event::Deliver { letter: message, choices } if self.can_ignore(program, *message)
+        matches!(event, Event::Deliver { message, choices } if self.can_ignore(program, *message)
             && (self.can_deliver(program, *message).is_none() || choices.first() == Some(&1)))
     }
 
@@ -207,8 +207,8 @@ impl State {
     pub(super) fn can_deliver(&self, program: &Program, message: ThreadId) -> Option<bool> {
         let at = program.network.link_of(message)?;
         let link = &program.network.links[at];
-        let number = usize::from(message - link.first);
-        let it = self.letters[at].get(number)?;
+        let number = link.position_of(message);
+        let it = self.messages[at].get(number)?;
         if let DeliveryStage::Works(pending) = &it.way {
             return self.can_resume(
                 program,
@@ -228,7 +228,7 @@ impl State {
             || delay.reorders
             || match link.from.server {
                 Some(_) => it.turn <= 1,
-                None => is_next(&self.letters[at], number),
+                None => is_next(&self.messages[at], number),
             };
         (may && is_next).then_some(delay.is_due(left))
     }
@@ -264,7 +264,7 @@ impl Run<'_> {
         if self.is_delayed(call) {
             return self.send_requests(Executor::Thread(thread), call, args, servers, false);
         }
-        let code = self.program().threads[usize::from(thread)].code;
+        let code = self.program().threads[thread].code;
         self.at_servers((Executor::Thread(thread), code), call, args, servers, true)
             .map(|_| ())
     }
@@ -296,10 +296,10 @@ impl Run<'_> {
             };
             let link = program.network.links[at];
             self.check_capacity(at);
-            let number = self.state.letters[at].len();
+            let number = self.state.messages[at].len();
             let locals = self.carried(call, args)?;
             let turn = self.state.next_turn(program, link);
-            self.state.letters[at].push(Message {
+            self.state.messages[at].push(Message {
                 operation: call.operation,
                 is_awaited,
                 is_last: false,
@@ -312,7 +312,7 @@ impl Run<'_> {
             });
             self.signal(Signal::Request(call.service, call.operation, args.to_vec()));
             self.emit(Observation::Sent {
-                letter: link.first + u8::try_from(number).unwrap_or(0),
+                message: link.first + u8::try_from(number).unwrap_or(0),
                 thread,
                 service: call.service,
                 operation: call.operation,
@@ -328,7 +328,7 @@ impl Run<'_> {
     /// Cuts the execution off if a link has no room for another message.
     pub(super) fn check_capacity(&mut self, at: usize) {
         let network = &self.program().network;
-        if self.state.letters[at].len() >= usize::from(network.links[at].room) {
+        if self.state.messages[at].len() >= usize::from(network.links[at].room) {
             self.cut(Cutoff::of_full(network, at));
         }
     }
@@ -345,7 +345,7 @@ impl Run<'_> {
             return Ok(());
         };
         let link = program.network.links[at];
-        let number = usize::from(id - link.first);
+        let number = link.position_of(id);
         let (client, server) = (
             program.origin(link.from),
             Machine::Server(link.service, link.server),
@@ -353,7 +353,7 @@ impl Run<'_> {
         if self.state.can_ignore(program, id)
             && (self.state.can_deliver(program, id).is_none() || self.choose(2)? == 1)
         {
-            self.state.letters[at][number].way = DeliveryStage::Lost;
+            self.state.messages[at][number].way = DeliveryStage::Lost;
             return Ok(());
         }
         self.state.takes_turn(program, at, number);
@@ -362,7 +362,7 @@ impl Run<'_> {
             is_copy,
             way: stage,
             ..
-        } = self.state.letters[at][number].clone();
+        } = self.state.messages[at][number].clone();
         match stage {
             DeliveryStage::Asks { .. } if !self.arrives(Some(client), server) => {
                 self.emit_answered(id, link.service, operation, link.server, &Outcome::Silence);
@@ -392,12 +392,12 @@ impl Run<'_> {
                 self.record_outcome(at, number, outcome)
             }
             DeliveryStage::Answers { .. } if !self.state.reaches(program, server, client) => {
-                self.state.letters[at][number].way = DeliveryStage::Lost;
+                self.state.messages[at][number].way = DeliveryStage::Lost;
                 Ok(())
             }
             DeliveryStage::Answers { values, .. } => {
                 let is_lost = self.is_lost(id, link, operation, LossKind::Answer)?;
-                self.state.letters[at][number].way = match is_lost {
+                self.state.messages[at][number].way = match is_lost {
                     true => DeliveryStage::Lost,
                     false => DeliveryStage::Answered(values),
                 };
@@ -445,7 +445,7 @@ impl Run<'_> {
         let program = self.program();
         let delay = program.network.delay(program.network.links[at].service);
         let left = delay.map_or(1, |delay| delay.most);
-        let message = &mut self.state.letters[at][number];
+        let message = &mut self.state.messages[at][number];
         message.way = match outcome {
             Outcome::Waits(pending) => {
                 (message.is_last, message.is_copy) = (false, false); // It is no longer in flight.
@@ -468,10 +468,10 @@ impl Run<'_> {
     /// Removes a message and renumbers later ones.
     pub(super) fn remove(&mut self, at: usize, number: usize) {
         let first = self.program().network.links[at].first;
-        self.state.letters[at].remove(number);
+        self.state.messages[at].remove(number);
         let id = |number: usize| first + u8::try_from(number).unwrap_or(0);
         self.emit(Observation::Gone(id(number)));
-        for next in number..self.state.letters[at].len() {
+        for next in number..self.state.messages[at].len() {
             self.emit(Observation::Renumbered {
                 from: id(next + 1),
                 to: id(next),
@@ -501,7 +501,7 @@ impl Run<'_> {
 
     /// Stops awaiting the message on a link, and returns its outcome.
     fn take_reply(&mut self, at: usize, thread: ThreadId, gives_up: bool) -> Option<Outcome> {
-        let messages = &mut self.state.letters[at];
+        let messages = &mut self.state.messages[at];
         let number = messages.iter().position(|message| message.is_awaited)?;
         let message = &mut messages[number];
         let outcome = match &message.way {
@@ -517,7 +517,7 @@ impl Run<'_> {
         if let Outcome::Yes(_) = outcome {
             let first = self.program().network.links[at].first;
             self.emit(Observation::Heard {
-                letter: first + u8::try_from(number).unwrap_or(0),
+                message: first + u8::try_from(number).unwrap_or(0),
                 thread,
             });
         }
@@ -527,7 +527,7 @@ impl Run<'_> {
 
     /// Abandons the calls of a stopped thread.
     pub(super) fn abandon_calls(&mut self, thread: ThreadId) {
-        for at in 0..self.state.letters.len() {
+        for at in 0..self.state.messages.len() {
             if self.program().network.links[at].from == Sender::of(thread) {
                 self.abandon_call(at);
             }
@@ -535,7 +535,7 @@ impl Run<'_> {
     }
 
     fn abandon_call(&mut self, at: usize) {
-        let messages = &mut self.state.letters[at];
+        let messages = &mut self.state.messages[at];
         let Some(number) = messages.iter().position(|message| message.is_awaited) else {
             return;
         };

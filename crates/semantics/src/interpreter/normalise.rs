@@ -73,7 +73,7 @@ impl State {
                 }
             }
         }
-        for (link, messages) in program.network.links.iter().zip(&mut self.letters) {
+        for (link, messages) in program.network.links.iter().zip(&mut self.messages) {
             let operations = &program.services[link.service].operations;
             for message in messages {
                 let operation = &operations[usize::from(message.operation)];
@@ -338,7 +338,7 @@ impl State {
             .chain(threads)
             .chain(replies)
             .chain(
-                self.letters
+                self.messages
                     .iter()
                     .flatten()
                     .filter_map(|it| it.way.payload()),

@@ -212,7 +212,7 @@ pub enum Observation {
     /// A message was sent. It acts as a pseudo-thread with its sender's grant and reads.
     Sent {
         /// The message.
-        letter: ThreadId,
+        message: ThreadId,
         /// The sender.
         thread: ThreadId,
         /// The service.
@@ -229,14 +229,14 @@ pub enum Observation {
     /// A thread took a positive reply, and with it the reads of that message.
     Heard {
         /// The message.
-        letter: ThreadId,
+        message: ThreadId,
         /// The caller.
         thread: ThreadId,
     },
     /// A delivered request was duplicated. The copy inherits its grant and reads.
     Doubled {
         /// The message that has arrived.
-        letter: ThreadId,
+        message: ThreadId,
         /// The one that is still in flight.
         copy: ThreadId,
     },

@@ -9,7 +9,8 @@ impl Run<'_> {
     /// Closes a thread's connections, so that requests after a restart can overtake earlier ones.
     pub(super) fn close_connections(&mut self, thread: ThreadId) {
         self.abandon_calls(thread);
-        for (link, messages) in (self.program().network.links.iter()).zip(&mut self.state.letters) {
+        for (link, messages) in (self.program().network.links.iter()).zip(&mut self.state.messages)
+        {
             let mut own = messages.iter_mut().filter(|message| !message.is_copy);
             if link.from == Sender::of(thread)
                 && let Some(message) = own.next_back()
@@ -26,9 +27,9 @@ impl Run<'_> {
                 continue;
             }
             let works = |message: &Message| matches!(message.way, DeliveryStage::Works(_));
-            while let Some(number) = self.state.letters[at].iter().position(works) {
-                match self.state.letters[at][number].is_awaited {
-                    true => self.state.letters[at][number].way = DeliveryStage::Lost,
+            while let Some(number) = self.state.messages[at].iter().position(works) {
+                match self.state.messages[at][number].is_awaited {
+                    true => self.state.messages[at][number].way = DeliveryStage::Lost,
                     false => self.remove(at, number),
                 }
             }

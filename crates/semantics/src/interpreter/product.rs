@@ -440,11 +440,11 @@ impl Product {
     fn slow(&self) -> impl Iterator<Item = (ThreadId, u32, u64)> + '_ {
         let program = &self.world.program;
         let is_slow = |thread: &ThreadId| {
-            let client = program.threads[usize::from(*thread)].client;
+            let client = program.threads[*thread].client;
             let kind = program.clients[client].kind;
             program.kinds[usize::from(kind)].any_pace
         };
-        let threads = (0..).take(program.threads.len()).filter(is_slow);
+        let threads = program.threads.keys().filter(is_slow);
         let marked = threads.filter_map(|thread| Some((thread, marks::acted(thread)?)));
         // Most programs have no such thread, and so never need this.
         let first =

@@ -17,7 +17,7 @@ macro_rules! clone_fields {
     };
 }
 
-clone_fields!(State: services, clients, nodes, threads, letters, paused, pauses_left, losses_left, down, crashes_left,
+clone_fields!(State: services, clients, nodes, threads, messages, paused, pauses_left, losses_left, down, crashes_left,
     partition, partitions_left, clocks, has_begun, timers);
 clone_fields!(ServiceState: servers, shared, countdowns, faults_left);
 clone_fields!(ClientState: state, notices, holds);

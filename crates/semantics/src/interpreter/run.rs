@@ -235,7 +235,7 @@ impl<'a> Run<'a> {
         let Executor::Thread(thread) = frame.executor else {
             return None;
         };
-        let known = &self.program.threads[usize::from(thread)];
+        let known = &self.program.threads[thread];
         Some(match known.code == frame.code {
             true => Agent::Thread(thread),
             false => Agent::Handler(known.client),

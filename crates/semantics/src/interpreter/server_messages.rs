@@ -26,7 +26,7 @@ impl State {
         program: &'a Program,
         link: Link,
     ) -> impl Iterator<Item = &'a mut Message> {
-        let links = program.network.links.iter().zip(&mut self.letters);
+        let links = program.network.links.iter().zip(&mut self.messages);
         let same = links.filter(move |(other, _)| other.is_beside(&link));
         same.flat_map(|(_, messages)| messages)
     }
@@ -44,7 +44,7 @@ impl State {
 
     /// Removes a delivered request from the FIFO order.
     pub(super) fn takes_turn(&mut self, program: &Program, at: usize, number: usize) {
-        if std::mem::take(&mut self.letters[at][number].turn) > 0 {
+        if std::mem::take(&mut self.messages[at][number].turn) > 0 {
             for message in self.on_connection(program, program.network.links[at]) {
                 message.turn = message.turn.saturating_sub(1);
             }

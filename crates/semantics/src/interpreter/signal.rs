@@ -176,7 +176,7 @@ impl Agent {
     /// The routines that it executes.
     pub fn codes(self, program: &Program) -> Vec<CodeId> {
         match self {
-            Agent::Thread(thread) => vec![program.threads[usize::from(thread)].code],
+            Agent::Thread(thread) => vec![program.threads[thread].code],
             Agent::Handler(client) => {
                 let threads = program.clients[client].threads.len();
                 program.codes_of(client).skip(threads).collect()

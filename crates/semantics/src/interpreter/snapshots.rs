@@ -154,7 +154,7 @@ pub(super) fn visit_stored(state: &mut State, visit: &Visit<'_>) {
             }
         }
     }
-    for message in state.letters.iter_mut().flatten() {
+    for message in state.messages.iter_mut().flatten() {
         visit_in(message.way.payload_mut().into_iter().flatten(), visit);
     }
 }

@@ -6,7 +6,7 @@
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     Bound, ClientId, Code, CodeId, DataId, Instruction, Literal, Machine, PauseTarget, Pc, Program,
-    ServerId, ServiceId, TiVec, Ticks, Type, Variable,
+    ServerId, ServiceId, ThreadId, TiVec, Ticks, Type, Variable,
 };
 
 use super::clock_state::ClocksState;
@@ -22,9 +22,9 @@ pub struct State {
     /// The variables of each node.
     pub nodes: Vec<Vec<Value>>,
     /// The threads of all clients, in the order of the program.
-    pub threads: Vec<ThreadState>,
+    pub threads: TiVec<ThreadId, ThreadState>,
     /// The messages on each link, oldest first.
-    pub letters: Vec<Vec<Message>>,
+    pub messages: Vec<Vec<Message>>,
     /// What is paused, sorted.
     pub paused: Vec<PausedState>,
     /// The remaining budget of each pause rule; `None` if unbounded.
@@ -85,7 +85,7 @@ pub struct PendingNotification {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TimedBelief {
     /// The thread whose line names the timer.
-    pub thread: u8,
+    pub thread: ThreadId,
     /// The client's first `hold` on this timer, as a canonical reference to it.
     pub at: (CodeId, Pc),
     /// Whether the timer runs.
@@ -298,7 +298,7 @@ impl State {
                 .iter()
                 .map(|it| ThreadState::initial(program, it))
                 .collect(),
-            letters: vec![Vec::new(); program.network.links.len()],
+            messages: vec![Vec::new(); program.network.links.len()],
             paused: Vec::new(),
             pauses_left: program
                 .adversary

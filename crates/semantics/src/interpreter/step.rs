@@ -22,8 +22,8 @@ enum Next {
 
 impl Run<'_> {
     pub(super) fn act(&mut self, id: ThreadId) -> Fallible<()> {
-        let code = self.program().threads[usize::from(id)].code;
-        let thread = &mut self.state.threads[usize::from(id)];
+        let code = self.program().threads[id].code;
+        let thread = &mut self.state.threads[id];
         thread.acted = true;
         let mut pc = thread.pc;
         let locals = std::mem::take(&mut thread.locals);
@@ -44,7 +44,7 @@ impl Run<'_> {
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
             self.outdate_locals(&mut frame);
-            if !self.state.threads[usize::from(id)].running {
+            if !self.state.threads[id].running {
                 // One of its own lines has stopped it.
                 self.reset_locals(id, frame.locals);
                 break;
@@ -74,7 +74,7 @@ impl Run<'_> {
                 }
             }
         }
-        self.reset_dead_variables(self.program().threads[usize::from(id)].client);
+        self.reset_dead_variables(self.program().threads[id].client);
         Ok(())
     }
 
@@ -93,7 +93,7 @@ impl Run<'_> {
         Ok(match line {
             Instruction::Step if *progress == Progress::Effective => Next::Yield(pc, 0),
             Instruction::Step if *progress == Progress::Tested => {
-                self.state.threads[usize::from(id)].acted = false;
+                self.state.threads[id].acted = false;
                 self.signal(Signal::Continues(id));
                 Next::Yield(pc, 0)
             }
@@ -152,10 +152,8 @@ impl Run<'_> {
                 *progress = Progress::Effective;
                 Next::Line(pc + 1)
             }
-            Instruction::Call(call)
-                if is_leaving && self.state.threads[usize::from(id)].call.is_some() =>
-            {
-                let state = self.state.threads[usize::from(id)].call.take();
+            Instruction::Call(call) if is_leaving && self.state.threads[id].call.is_some() => {
+                let state = self.state.threads[id].call.take();
                 let outcomes = state.map(|state| state.outcomes()).unwrap_or_default();
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
@@ -187,7 +185,7 @@ impl Run<'_> {
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
                 if self.waits_for(frame, call, &outcomes)? {
-                    self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
+                    self.state.threads[id].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
                     let counts_down = !forgets_timeout(self.program(), call);
                     let within = call.within.as_ref().filter(|_| counts_down);
@@ -265,20 +263,20 @@ impl Run<'_> {
         let forgets = self
             .program()
             .forgets_step(id, code.lines.get(usize::from(pc)));
-        let thread = &mut self.state.threads[usize::from(id)];
+        let thread = &mut self.state.threads[id];
         thread.acted &= !forgets;
         thread.pc = pc;
         thread.left = left;
         thread.locals = frame.locals;
         let wants_nothing = matches!(code.lines.get(usize::from(pc)), Some(Instruction::WaitAny));
         if wants_nothing && self.wants(id) {
-            let client = self.program().threads[usize::from(id)].client;
+            let client = self.program().threads[id].client;
             self.emit(Observation::Rests(client));
         }
     }
 
     fn has_arrived(&self, id: ThreadId, notice: u8) -> bool {
-        let client = self.program().threads[usize::from(id)].client;
+        let client = self.program().threads[id].client;
         let notices = &self.state.clients[client].notices;
         notices[usize::from(notice)]
             .as_ref()
@@ -290,7 +288,7 @@ impl Run<'_> {
         if !self.has_arrived(id, notice) {
             return None;
         }
-        let client = self.program().threads[usize::from(id)].client;
+        let client = self.program().threads[id].client;
         let queue = self.notice_queue(client, notice);
         let notices = &mut self.state.clients[client].notices;
         let taken = notices[usize::from(notice)].take();
@@ -386,8 +384,8 @@ impl Run<'_> {
     }
 
     pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Fallible<()> {
-        let thread = &self.state.threads[usize::from(id)];
-        let line_code = self.program().threads[usize::from(id)].code;
+        let thread = &self.state.threads[id];
+        let line_code = self.program().threads[id].code;
         let line = &self.program().codes[line_code].lines[usize::from(thread.pc)];
         let (Instruction::Call(call), Some(state)) = (line, &thread.call) else {
             return Ok(());
@@ -421,7 +419,7 @@ impl Run<'_> {
         let mut outcomes = vec![(server, outcome)];
         self.lose_answers(Some(id), call, &mut outcomes)?;
         let reply = CallState::of(outcomes).replies.remove(0);
-        if let Some(state) = &mut self.state.threads[usize::from(id)].call {
+        if let Some(state) = &mut self.state.threads[id].call {
             state.replies[at] = reply;
         }
         Ok(())

@@ -21,7 +21,7 @@ impl State {
     /// The status of a thread.
     #[must_use]
     pub fn stands(&self, program: &Program, id: ThreadId) -> ThreadStatus {
-        let thread = &self.threads[usize::from(id)];
+        let thread = &self.threads[id];
         let code = program.thread_code(id);
         if !thread.running {
             return ThreadStatus::Done;

@@ -12,7 +12,7 @@ impl Run<'_> {
     pub(super) fn pause(&mut self, of: PauseTarget, rule: usize) {
         for thread in self.program().threads_paused_by(of) {
             if self.state.is_due(self.program(), thread) {
-                self.state.threads[usize::from(thread)].acted = true;
+                self.state.threads[thread].acted = true;
             }
         }
         let it = &self.program().adversary.pauses[rule];
@@ -52,7 +52,7 @@ impl Run<'_> {
         for thread in &mut self.state.threads {
             thread.acted = false;
         }
-        let messages = self.state.letters.iter_mut().flatten();
+        let messages = self.state.messages.iter_mut().flatten();
         messages.for_each(|message| message.way.tick());
         self.tick_of_pauses();
         self.tick_of_partition();

@@ -91,7 +91,7 @@ impl Run<'_> {
                 self.signal(Signal::Job(job.clone()));
                 let job = job.shown();
                 self.emit(Observation::Effect {
-                    thread: thread_of(frame.executor).unwrap_or(0),
+                    thread: thread_of(frame.executor).unwrap_or(ThreadId(0)),
                     effect: *effect,
                     job,
                 });
@@ -405,7 +405,7 @@ impl Run<'_> {
         };
         let program = self.program();
         let code = program.thread_code(id);
-        let thread = &mut self.state.threads[usize::from(id)];
+        let thread = &mut self.state.threads[id];
         if thread.running {
             return Err(self.error("a thread is started that runs"));
         }
@@ -424,7 +424,7 @@ impl Run<'_> {
         if let Some(wait) = wait.filter(|_| self.program().timing.is_none()) {
             let extra = self.choose(usize::from(wait.most - wait.least) + 1)?;
             let left = self.pace(id, wait.least + u16::try_from(extra).unwrap_or(0));
-            let thread = &mut self.state.threads[usize::from(id)];
+            let thread = &mut self.state.threads[id];
             (thread.pc, thread.left) = (wait.pc, left);
         }
         Ok(())
@@ -432,11 +432,11 @@ impl Run<'_> {
 
     /// Stops a thread if it runs, resets its locals and abandons its calls.
     pub(super) fn stop(&mut self, id: ThreadId) {
-        if !self.state.threads[usize::from(id)].running {
+        if !self.state.threads[id].running {
             return;
         }
-        self.state.threads[usize::from(id)].acted &= !self.program().forgets_step(id, None);
-        let thread = &mut self.state.threads[usize::from(id)];
+        self.state.threads[id].acted &= !self.program().forgets_step(id, None);
+        let thread = &mut self.state.threads[id];
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
         let last = std::mem::take(&mut thread.locals);
@@ -458,7 +458,7 @@ impl Run<'_> {
                 locals[usize::from(index)] = value;
             }
         }
-        self.state.threads[usize::from(id)].locals = locals;
+        self.state.threads[id].locals = locals;
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {

@@ -92,7 +92,7 @@ impl Run<'_> {
 
 /// The timed beliefs of a thread, each with its lock.
 fn beliefs(program: &Program, thread: ThreadId) -> impl Iterator<Item = (LockId, Believer)> {
-    let own = program.threads[usize::from(thread)].code;
+    let own = program.threads[thread].code;
     let all = program.annotations.work.beliefs.iter();
     all.filter_map(move |(&(code, lock), &index)| {
         (code == own).then_some((lock, Believer::Thread(index)))

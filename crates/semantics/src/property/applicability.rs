@@ -151,7 +151,7 @@ impl Applicability<'_> {
             guard.is_some_and(|lock| self.uses.is_granted(lock))
         };
         let is_guarded = self.has_line(|line| match line {
-            Instruction::Write(place, _) => DataId::each(self.uses.data_of(place)).any(has_guard),
+            Instruction::Write(place, _) => self.uses.data_of(place).any(has_guard),
             _ => false,
         });
         self.no_grant().or_else(|| {

@@ -58,7 +58,7 @@ pub(super) struct ThreadCode {
 
 impl ThreadCode {
     pub(super) fn of(program: &Program, thread: ThreadId, work: &Work) -> ThreadCode {
-        let known = &program.threads[usize::from(thread)];
+        let known = &program.threads[thread];
         let annotations = &program.annotations;
         let holds = |code: CodeId, lock| {
             let mut lines = program.codes[code].lines.iter();

@@ -1,7 +1,9 @@
 //! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
 
 use fencepost_language::program::*;
-use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, LockId, ServiceId};
+use fencepost_language::program::{
+    ClassId, ClientId, CodeId, DataId, IdRange, LockId, ServiceId, ThreadId,
+};
 
 pub(crate) const LOCK: ServiceId = ServiceId(0);
 pub(crate) const STORE: ServiceId = ServiceId(1);
@@ -227,7 +229,7 @@ impl Small {
                 name: name.to_owned(),
                 kind: 0,
                 node: at,
-                threads: at..at + 1,
+                threads: IdRange::new(ThreadId(at), ThreadId(at + 1)),
             })
             .into(),
             kinds: vec![kind],
@@ -240,7 +242,8 @@ impl Small {
                 client: ClientId(at),
                 number: 0,
                 code: CodeId(0),
-            }),
+            })
+            .into(),
             codes: codes.into(),
             locks: each(&self.longest, |at, longest| Lock {
                 name: format!("lock.owner{at}"),

@@ -4,7 +4,7 @@
 //! Most components are updated without branches on a [`Store`], so the same code changes a state and computes its
 //! [`Footprint`]. The ledger and its grant orders branch on the state, so they declare their footprints separately.
 
-use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
+use fencepost_language::program::{ClientId, DataId, IdRange, LockId, Program, Sharing, ThreadId};
 
 use super::attempts::Attempts;
 use super::basis::{Bases, Store, Term};
@@ -25,7 +25,7 @@ pub(crate) struct GhostState {
     /// The client of each thread and message.
     clients: Vec<ClientId>,
     /// The threads of each client.
-    threads: Vec<std::ops::Range<ThreadId>>,
+    threads: Vec<IdRange<ThreadId>>,
     /// Which lock guards each protected value.
     guards: Vec<Option<LockId>>,
     pub(crate) sharing: Sharing,
@@ -59,7 +59,9 @@ impl GhostState {
         }
         let allocate = &mut |name, max, owner| layout.plain(name, max, owner);
         GhostState {
-            clients: (0..count(program.threads_and_letters()))
+            clients: ThreadId(0)
+                .onwards()
+                .take(program.threads_and_messages())
                 .map(|thread| program.client_of(thread))
                 .collect(),
             threads: program
@@ -78,7 +80,7 @@ impl GhostState {
         }
     }
 
-    pub(crate) fn threads(&self, client: ClientId) -> std::ops::Range<ThreadId> {
+    pub(crate) fn threads(&self, client: ClientId) -> IdRange<ThreadId> {
         self.threads[usize::from(client)].clone()
     }
 

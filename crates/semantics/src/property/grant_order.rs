@@ -121,7 +121,7 @@ impl GrantOrder {
         }
         let mut of_handler = BTreeMap::new();
         for link in &program.network.links {
-            for message in link.letters() {
+            for message in link.messages() {
                 let (name, owner) = (
                     message_name(program, link, message),
                     message_owner(program, link),
@@ -149,8 +149,9 @@ impl GrantOrder {
             lock,
             ranks: Ranks::new(layout, &of, principals, data),
             clients: clients.into(),
-            origins: (0..)
-                .take(program.threads_and_letters())
+            origins: ThreadId(0)
+                .onwards()
+                .take(program.threads_and_messages())
                 .map(|it| (program.client_of(it), program.sender(it)))
                 .collect(),
             of_handler,
@@ -395,12 +396,12 @@ impl GrantOrder {
                     .overtake(memory, self.principal(memory, thread), data);
             }
             Observation::Sent {
-                letter: to,
+                message: to,
                 thread: from,
                 ..
             }
             | Observation::Doubled {
-                letter: from,
+                message: from,
                 copy: to,
             } => {
                 let sender = self.principal(memory, from);

@@ -3,10 +3,8 @@
 //! A release targets the lease that its client has, or has requested. It is *late* if it arrives
 //! after the client has acquired a newer one. Only links on which that can happen have slots.
 
-use std::ops::Range;
-
 use fencepost_language::program::{
-    ClientId, Instruction, Link, LockId, Program, ServerId, ThreadId,
+    ClientId, IdRange, Instruction, Link, LockId, Program, ServerId, ThreadId,
 };
 
 use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
@@ -37,7 +35,7 @@ struct Call {
     /// The server that it can clear; `None` (any) if another service forwards it.
     server: Option<ServerId>,
     /// The messages of its link, in sending order.
-    link: Range<ThreadId>,
+    link: IdRange<ThreadId>,
     /// The operations that can clear the field.
     clearing: Vec<u8>,
     /// See [`Program::is_only_asker`].
@@ -60,7 +58,7 @@ impl LateCalls {
                 false => None,
             };
             let client = program.client_of(link.from.thread);
-            for message in link.letters() {
+            for message in link.messages() {
                 let name = message_name(program, link, message);
                 let name = format!(
                     "{name}: which promise it gives back{}",
@@ -70,7 +68,7 @@ impl LateCalls {
                     message,
                     client,
                     server,
-                    link: link.letters(),
+                    link: link.messages(),
                     clearing: uses.clearing_by(link.service, lock),
                     can_cancel: program.is_only_asker(link.from.thread, lock),
                     at: layout.plain(name, EARLIER, message_owner(program, link)),

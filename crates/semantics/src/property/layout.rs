@@ -90,7 +90,7 @@ impl Footprint {
 pub(crate) fn message_name(program: &Program, link: &Link, message: ThreadId) -> String {
     let server = program.machine_name(Machine::Server(link.service, link.server));
     let from = program.sender_name(link.from);
-    format!("{from} to {server} ({})", message - link.first + 1)
+    format!("{from} to {server} ({})", link.position_of(message) + 1)
 }
 
 pub(crate) fn message_owner(program: &Program, link: &Link) -> Owner {

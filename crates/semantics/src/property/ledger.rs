@@ -237,7 +237,7 @@ impl Ledger {
                 client,
             } => self.join(memory, lock, server, client),
             Observation::Sent {
-                letter: message,
+                message,
                 thread,
                 operation,
                 ..
@@ -254,10 +254,7 @@ impl Ledger {
                     .iter()
                     .for_each(|entry| entry.late.remove_message(memory, message));
             }
-            Observation::Doubled {
-                letter: message,
-                copy,
-            } => {
+            Observation::Doubled { message, copy } => {
                 self.locks
                     .iter()
                     .for_each(|entry| entry.late.duplicated(memory, message, copy));
@@ -311,7 +308,7 @@ impl Ledger {
                     .for_each(|lease| lease.add_changes(footprint));
             }
             Observation::Sent {
-                letter: message,
+                message,
                 thread,
                 operation,
                 ..
@@ -331,7 +328,7 @@ impl Ledger {
                     .for_each(|at| footprint.write(at));
             }
             Observation::Doubled {
-                letter: from,
+                message: from,
                 copy: to,
             }
             | Observation::Renumbered { from, to } => {

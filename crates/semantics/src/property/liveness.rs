@@ -84,7 +84,7 @@ impl Liveness {
         ghost: &GhostState,
         asked: CheckSet,
     ) -> Liveness {
-        let threads = || (0..).take(program.threads.len());
+        let threads = || program.threads.keys();
         let work = match asked.contains(Property::WorkDone) {
             true => work(program),
             false => Work::new(),

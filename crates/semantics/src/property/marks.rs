@@ -24,6 +24,7 @@ pub fn granted(lock: LockId) -> Option<u32> {
 /// This thread takes a step; used for fairness under `pace = "any"`. `None` from [`THREADS`] on.
 #[must_use]
 pub fn acted(thread: ThreadId) -> Option<u32> {
+    let thread = u8::from(thread);
     (thread < THREADS).then(|| 1 << (3 + LOCKS + thread))
 }
 
@@ -34,7 +35,7 @@ mod tests {
     #[test]
     fn marks_have_distinct_bits() {
         let locks = (0..=LOCKS).map(LockId).filter_map(granted);
-        let threads = (0..=THREADS).filter_map(acted);
+        let threads = (0..=THREADS).map(ThreadId).filter_map(acted);
         let all: Vec<u32> = [TICK, WROTE, WANTED]
             .into_iter()
             .chain(locks)

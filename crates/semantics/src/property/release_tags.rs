@@ -1,9 +1,8 @@
 //! Ghost state: a value that each release of a client carries from where it is issued to where it takes effect.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
-use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+use fencepost_language::program::{ClientId, IdRange, LockId, Program, ThreadId};
 
 use super::Uses;
 use super::basis::{Allocate, Store, Term};
@@ -13,7 +12,7 @@ use crate::slots::Owner;
 
 #[derive(Clone, Debug)]
 pub(super) struct ReleaseTags {
-    threads: Range<ThreadId>,
+    threads: IdRange<ThreadId>,
     /// The tag of the request that the client is issuing.
     pub(super) current: SlotIndex,
     /// That of each of its messages that can release the lock.
@@ -34,7 +33,7 @@ impl ReleaseTags {
             if known.threads.contains(&link.from.thread)
                 && !uses.clearing_by(link.service, lock).is_empty()
             {
-                for id in link.letters() {
+                for id in link.messages() {
                     let name = format!("{}: {what}{of}", message_name(program, link, id));
                     messages.insert(id, allocate(name, max, message_owner(program, link)));
                 }
@@ -68,11 +67,11 @@ impl ReleaseTags {
         match *seen {
             Observation::Sent {
                 thread: from,
-                letter: to,
+                message: to,
                 ..
             }
             | Observation::Doubled {
-                letter: from,
+                message: from,
                 copy: to,
             } => copy(Some(from), to),
             Observation::Renumbered { from, to } => {

@@ -84,7 +84,7 @@ impl Rivals {
         {
             return rivals;
         }
-        for thread in (0..).take(program.threads.len()) {
+        for thread in program.threads.keys() {
             for (lock, known) in program
                 .locks
                 .iter_enumerated()
@@ -128,7 +128,7 @@ impl Rivals {
                     client,
                     node: program.node_of(thread),
                     lock,
-                    messages: messages.flat_map(Link::letters).into_set(),
+                    messages: messages.flat_map(Link::messages).into_set(),
                     claims: claims.collect(),
                     acts: allocate(format!("{name} acts as holder{of}"), 1, owner),
                     shares: allocate(format!("{name} shares the hold{of}"), 1, owner),

@@ -104,8 +104,8 @@ impl Subjects {
     }
 
     pub(super) fn add_rival(&self, thread: ThreadId) {
-        if self.rivals.load(Relaxed) >> thread & 1 == 0 {
-            self.rivals.fetch_or(1 << thread, Relaxed);
+        if self.rivals.load(Relaxed) >> u8::from(thread) & 1 == 0 {
+            self.rivals.fetch_or(1 << u8::from(thread), Relaxed);
         }
     }
 

@@ -3,12 +3,11 @@
 //! It decides which slots the monitors allocate, so every answer must over-approximate.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{
-    ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId, Place,
-    Program, ServiceId, Ticks, Type,
+    ClientId, Code, CodeId, DataId, DataPlace, Expr, IdRange, Instruction, Link, Literal, LockId,
+    Place, Program, ServiceId, Ticks, Type,
 };
 
 use super::control_flow;
@@ -162,14 +161,14 @@ impl<'a> Uses<'a> {
     }
 
     /// The protected values that a place in code can be.
-    pub(crate) fn data_of(&self, place: &DataPlace) -> Range<DataId> {
+    pub(crate) fn data_of(&self, place: &DataPlace) -> IdRange<DataId> {
         let service = self.program.data.get(place.first).map(|data| data.service);
         let servers = match service {
             Some(service) if place.of_each_server => self.program.services[service].servers,
             _ => 1,
         };
         let end = u8::from(place.first).saturating_add(place.count.saturating_mul(servers));
-        place.first..DataId(end)
+        IdRange::new(place.first, DataId(end))
     }
 
     /// The lines that a client can execute itself or have executed by its calls.

@@ -80,7 +80,7 @@ impl Worker {
         let requests = |thread| {
             let links = program.network.links.iter();
             let own = links.filter(|it| it.from.thread == thread);
-            own.flat_map(Link::letters).chain([thread]).into_set()
+            own.flat_map(Link::messages).chain([thread]).into_set()
         };
         let has_releasing_handler = worker
             .thread

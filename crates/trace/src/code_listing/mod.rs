@@ -200,7 +200,7 @@ fn who(trace: &Trace, position: usize) -> String {
     }
     phrase::plain(&match *event {
         Event::Act { thread, .. } | Event::Proceed { thread, .. } => of_thread(thread),
-        Event::Deliver { letter, .. } => of_thread(program.sender(letter)),
+        Event::Deliver { message, .. } => of_thread(program.sender(message)),
         Event::Handle { client, .. } => phrase::name(program, client),
         Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
             program.machine_name(machine)

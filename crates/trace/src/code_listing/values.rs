@@ -66,11 +66,7 @@ impl Execution<'_> {
             }
             (Scope::State(VariableOwner::Client(_)), Base::Client(it))
             | (Scope::State(VariableOwner::Node(_)), Base::Node(it)) => it,
-            (Scope::Thread(thread), Base::Local(it))
-                if program.threads[usize::from(thread)].code == code =>
-            {
-                it
-            }
+            (Scope::Thread(thread), Base::Local(it)) if program.threads[thread].code == code => it,
             (Scope::Routine(own), Base::Local(it)) if own == code => it,
             _ => return false,
         };

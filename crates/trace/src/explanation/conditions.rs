@@ -202,7 +202,7 @@ fn reads(context: &Context<'_>, position: usize, code: CodeId, expression: &Expr
             Scope::State(VariableOwner::Client(_)) => Base::Client,
             Scope::State(VariableOwner::Node(_)) => Base::Node,
             Scope::Routine(it) if it == code => Base::Local,
-            Scope::Thread(it) if program.threads[usize::from(it)].code == code => Base::Local,
+            Scope::Thread(it) if program.threads[it].code == code => Base::Local,
             Scope::Routine(_) | Scope::Thread(_) => continue,
         };
         if expression

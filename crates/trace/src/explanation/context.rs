@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use fencepost_language::program::{
-    ClientId, CodeId, DataId, Instruction, Machine, Operation, Pc, Program, ThreadId,
+    ClientId, CodeId, DataId, IdRange, Instruction, Machine, Operation, Pc, Program, ThreadId,
 };
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::journal::{Entry, Location};
@@ -104,7 +104,7 @@ impl<'a> Context<'a> {
         (has_others && !self.has_storage()).then_some(name)
     }
 
-    pub(super) fn threads(&self, client: ClientId) -> Range<ThreadId> {
+    pub(super) fn threads(&self, client: ClientId) -> IdRange<ThreadId> {
         self.program.clients[client].threads.clone()
     }
 
@@ -277,10 +277,10 @@ impl<'a> Context<'a> {
 
     /// Where a thread stands before a step, unless it is stopped.
     pub(super) fn place(&self, thread: ThreadId, position: usize) -> Option<(CodeId, Pc)> {
-        let state = &self.trace.before(position).node.state.threads[usize::from(thread)];
+        let state = &self.trace.before(position).node.state.threads[thread];
         state
             .running
-            .then_some((self.program.threads[usize::from(thread)].code, state.pc))
+            .then_some((self.program.threads[thread].code, state.pc))
     }
 
     /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.

@@ -181,12 +181,12 @@ fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Opti
     let position = context.last_observing(from..to, |it| *it == Observation::Stopped(thread))?;
     let (step, known) = (
         &context.trace.steps[position],
-        &context.program.threads[usize::from(thread)],
+        &context.program.threads[thread],
     );
     let first = context.threads(known.client).start;
     let line = context.last_run(
         position,
-        |it| matches!(*it, Instruction::StopThread(it) if first + ThreadId::from(it) == thread),
+        |it| matches!(*it, Instruction::StopThread(it) if first + it == thread),
     );
     let whom = match step.thread() == Some(thread) {
         true => String::new(),

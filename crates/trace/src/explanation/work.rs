@@ -14,7 +14,7 @@ pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
         Agent::Handler(it) => return Some(format!("{}'s handler does its work", context.name(it))),
     };
     let last = context.slice.length - 1;
-    let known = &context.program.threads[usize::from(thread)];
+    let known = &context.program.threads[thread];
     let (client, name) = (context.name(known.client), plain(&known.name));
     if claim.step == last {
         return Some(format!("{client}'s thread `{name}` begins its work"));

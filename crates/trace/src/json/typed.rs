@@ -34,7 +34,7 @@ pub(super) fn call(program: &Program, tracked: &Tracked) -> Json {
         [Some(call.stage), tracked.previous.map(|it| it.1)]
             .contains(&Some(Stage::Executed(response)))
     };
-    let thread = &program.threads[usize::from(program.sender(call.thread))];
+    let thread = &program.threads[program.sender(call.thread)];
     let arguments = arguments(program, callee)
         .iter()
         .zip(&call.arguments)

@@ -179,10 +179,7 @@ impl Narrator<'_> {
                 } else {
                     "stops"
                 };
-                let text = format!(
-                    "{verb} {}",
-                    plain(&program.threads[usize::from(thread)].name)
-                );
+                let text = format!("{verb} {}", plain(&program.threads[thread].name));
                 return Some(Action::new(text));
             }
             _ => return None,
@@ -237,7 +234,7 @@ impl Narrator<'_> {
             .network
             .links
             .iter()
-            .zip(&self.before.node.state.letters);
+            .zip(&self.before.node.state.messages);
         let own =
             links.filter(|(link, _)| (link.from.thread, link.service) == (thread, call.service));
         let awaited: Vec<_> = own
@@ -252,7 +249,7 @@ impl Narrator<'_> {
                 _ => None,
             })
             .collect();
-        if let Some(state) = &self.before.node.state.threads[usize::from(thread)].call
+        if let Some(state) = &self.before.node.state.threads[thread].call
             && (state
                 .replies
                 .iter()

@@ -117,7 +117,7 @@ impl<'a> Dependences<'a> {
     /// A step depends on the decisions on its thread's path. Earlier rounds of a loop matter only through data.
     fn control(&mut self, position: usize, thread: ThreadId) {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
-        let id = program.threads[usize::from(thread)].code;
+        let id = program.threads[thread].code;
         let code = &program.codes[id].lines;
         let mut history = std::mem::take(&mut self.threads[usize::from(thread)]);
         let lines = step.lines.iter().filter(|it| it.0 == id);

@@ -53,7 +53,7 @@ impl Guards {
                 }
             }
             guards.keep(&mut unread, &of_rules);
-            for thread in (0..).take(program.threads.len()) {
+            for thread in program.threads.keys() {
                 guards.keep(&mut unread, &awaited(program, &step.after, thread));
             }
         }

@@ -25,7 +25,7 @@ pub(super) fn of(trace: &Trace, length: usize) -> Vec<Race> {
     let (mut races, mut reads) = (Vec::<Race>::new(), Vec::<(Reader, usize, Location)>::new());
     for (position, step) in trace.steps[..length].iter().enumerate() {
         let thread = match step.event {
-            Event::Deliver { letter, .. } => Some(program.sender(letter)),
+            Event::Deliver { message, .. } => Some(program.sender(message)),
             _ => step.thread(),
         };
         let operation = step.seen.iter().find_map(|seen| match *seen {

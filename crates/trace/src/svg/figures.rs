@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
-use fencepost_language::program::{ClientId, ServiceId};
+use fencepost_language::program::{ClientId, IdRange, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use super::elements::{Actor, Fate, Symbol};
@@ -219,9 +219,8 @@ fn acting(rows: &Rows<'_>, index: usize) -> Vec<Actor> {
     }
     let mut actors = Vec::new();
     for &(client, ..) in &row.actions {
-        let mut own = threads
-            .range(program.clients[client].threads.clone())
-            .peekable();
+        let IdRange { start, end } = program.clients[client].threads;
+        let mut own = threads.range(start..end).peekable();
         actors.extend(own.peek().is_none().then_some(Actor::Client(client)));
         actors.extend(own.map(|it| Actor::thread(program, *it)));
     }

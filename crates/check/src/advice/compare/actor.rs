@@ -18,7 +18,9 @@ impl Actor {
         let client = match *event {
             Event::Act { thread, .. }
             | Event::Proceed { thread, .. }
-            | Event::Deliver { letter: thread, .. } => Some(program.client_of(thread)),
+            | Event::Deliver {
+                message: thread, ..
+            } => Some(program.client_of(thread)),
             Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
             _ => None,
         };
@@ -32,7 +34,7 @@ impl Actor {
 
 /// A client's first thread has no name of its own, so that a fix can add others.
 pub(super) fn thread_name(program: &Program, thread: ThreadId) -> String {
-    let it = &program.threads[usize::from(thread)];
+    let it = &program.threads[thread];
     let name = if it.number == 0 { "" } else { &it.name };
     format!("{}/{name}", program.clients[it.client].name)
 }
@@ -47,7 +49,7 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
         Event::Proceed { thread, server, .. } => {
             format!("call {} {server}", thread_name(program, thread))
         }
-        Event::Deliver { letter, .. } => message(program, state, letter).unwrap_or_default(),
+        Event::Deliver { message: id, .. } => message(program, state, id).unwrap_or_default(),
         Event::Handle {
             client, handler, ..
         } => {
@@ -88,10 +90,10 @@ fn name(program: &Program, state: &State, event: &Event) -> String {
     }
 }
 
-fn message(program: &Program, state: &State, letter: ThreadId) -> Option<String> {
-    let at = program.network.link_of(letter)?;
+fn message(program: &Program, state: &State, message: ThreadId) -> Option<String> {
+    let at = program.network.link_of(message)?;
     let link = program.network.links[at];
-    let stage = match state.letters[at].get(usize::from(letter - link.first))?.way {
+    let stage = match state.messages[at].get(link.position_of(message))?.way {
         DeliveryStage::Asks { .. } => "request",
         DeliveryStage::Works(_) => "operation",
         _ => "reply",

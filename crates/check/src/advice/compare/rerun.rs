@@ -156,7 +156,7 @@ impl Rerun {
     pub(super) fn is_busy(&self, thread: ThreadId) -> bool {
         use Instruction::{Await, Wait, WaitAny, WaitUntil};
         let (program, state) = (self.program(), self.state());
-        let it = &state.threads[usize::from(thread)];
+        let it = &state.threads[thread];
         let line = program.thread_code(thread).lines.get(usize::from(it.pc));
         it.running
             && state.pause_of(program, thread).is_none()
@@ -209,10 +209,10 @@ impl Rerun {
             Event::Act { thread, .. } => state.is_due(program, thread),
             Event::Resume(target) => is_deadline(Site::Pause(target)),
             Event::Heal => is_deadline(Site::Partition),
-            Event::Deliver { letter, .. } if !is_timed => {
-                let at = program.network.link_of(letter)?;
+            Event::Deliver { message, .. } if !is_timed => {
+                let at = program.network.link_of(message)?;
                 let link = program.network.links[at];
-                match state.letters[at][usize::from(letter - link.first)].way {
+                match state.messages[at][link.position_of(message)].way {
                     DeliveryStage::Asks { left, .. } | DeliveryStage::Answers { left, .. } => {
                         program.network.delay(link.service)?.is_due(left)
                     }

@@ -196,13 +196,10 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
     }
     let of_thread = |thread, is_call: bool| {
         let name = thread_name(original.program(), thread);
-        let mut threads = (0..).take(program.threads.len());
+        let mut threads = program.threads.keys();
         match threads.find(|it| thread_name(program, *it) == name) {
             Some(thread)
-                if is_call
-                    && replay.before(end).node.state.threads[usize::from(thread)]
-                        .call
-                        .is_some() =>
+                if is_call && replay.before(end).node.state.threads[thread].call.is_some() =>
             {
                 let holder = other_holder(replay, end, program.client_of(thread));
                 Some(format!("the call is still blocked{holder}"))

@@ -233,7 +233,7 @@ impl Program {
                 .grants
                 .retain(|it| points().any(|dead| dead.grants.contains(it)));
         }
-        if self.is_started(kind, self.threads[usize::from(thread)].number) {
+        if self.is_started(kind, self.threads[thread].number) {
             let first = code.rests.iter().find(|it| it.pc == code.rests_first());
             // Where a wrong guess is detected, the grant is left to the code that starts the thread.
             let is_dead = |lock: &LockId| {

@@ -10,7 +10,8 @@ use crate::analysis::types::contains;
 use crate::program::initial_state::VariableOwner;
 use crate::program::properties::{Ghost, Probe};
 use crate::program::{
-    Base, ClientId, Domain, Expr, Literal, LockId, Machine, ServerId, ServiceId, ThreadId, Type,
+    Base, ClientId, Domain, Expr, IdRange, Literal, LockId, Machine, ServerId, ServiceId, ThreadId,
+    Type,
 };
 use crate::resolve::env::{ThreadNames, Variable, VariableEnv, innermost};
 use crate::resolve::lower::{Context, GlobalScope, Lower, ResolvedPlace, Symbol, Typed};
@@ -301,7 +302,7 @@ impl<'a> Lower<'a, '_> {
                     declared.node.into(),
                 );
                 for thread in declared.threads.clone() {
-                    let code = program.threads[usize::from(thread)].code.into();
+                    let code = program.threads[thread].code.into();
                     for (name, local) in self.thread_names(thread).locals.clone() {
                         let variable = Variable::Local(code, name.clone());
                         if self.env.type_of(&variable).is_some() {
@@ -315,7 +316,7 @@ impl<'a> Lower<'a, '_> {
     }
 
     fn thread_names(&mut self, thread: ThreadId) -> &ThreadNames {
-        let code = self.global().program.threads[usize::from(thread)].code;
+        let code = self.global().program.threads[thread].code;
         &self.env.thread_names[&usize::from(code)]
     }
 
@@ -454,7 +455,7 @@ impl<'a> Lower<'a, '_> {
         // A variable may range over kinds of which only some have the label.
         let threads = match self.client_literal(client, None).map(|it| it.expr) {
             Some(Expr::Value(Literal::Client(client))) => program.clients[client].threads.clone(),
-            _ => 0..to_id(program.threads.len()),
+            _ => IdRange::new(ThreadId(0), program.threads.next_key()),
         };
         let labels = threads
             .flat_map(|it| self.thread_names(it).labels.clone())

@@ -304,7 +304,7 @@ impl Automaton {
     ) -> Option<ThreadId> {
         match *event {
             Event::Act { thread, .. } | Event::Proceed { thread, .. } => Some(thread),
-            Event::Deliver { letter, .. } => Some(self.program().sender(letter)),
+            Event::Deliver { message, .. } => Some(self.program().sender(message)),
             _ => self.timers(from)[guard?].site.thread(),
         }
     }

@@ -43,17 +43,17 @@ impl Lists {
     fn take(state: &mut State) -> Lists {
         Lists {
             timers: take(&mut state.timers),
-            threads: take(&mut state.threads),
+            threads: take(&mut state.threads.raw),
             services: take(&mut state.services.raw),
             clients: take(&mut state.clients.raw),
-            links: take(&mut state.letters),
+            links: take(&mut state.messages),
         }
     }
 
     fn restore(self, state: &mut State) {
-        (state.timers, state.threads, state.services.raw) =
+        (state.timers, state.threads.raw, state.services.raw) =
             (self.timers, self.threads, self.services);
-        (state.clients.raw, state.letters) = (self.clients, self.links);
+        (state.clients.raw, state.messages) = (self.clients, self.links);
     }
 }
 
@@ -152,10 +152,10 @@ impl States {
         node.state.timers = self.timers(id).1.to_vec();
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
-        node.state.threads = self.threads.get(&mut key);
+        node.state.threads = self.threads.get(&mut key).into();
         node.state.services = self.services.get(&mut key).into();
         node.state.clients = self.clients.get(&mut key).into();
-        node.state.letters = self.links.get(&mut key);
+        node.state.messages = self.links.get(&mut key);
         node
     }
 
@@ -184,10 +184,10 @@ impl States {
         }
         node.memory.clone_from(&self.memories[key[2] as usize]);
         let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
-        self.threads.update(&mut state.threads, &mut numbers);
+        self.threads.update(&mut state.threads.raw, &mut numbers);
         self.services.update(&mut state.services.raw, &mut numbers);
         self.clients.update(&mut state.clients.raw, &mut numbers);
-        self.links.update(&mut state.letters, &mut numbers);
+        self.links.update(&mut state.messages, &mut numbers);
         node
     }
 

@@ -64,7 +64,7 @@ impl Candidate {
             ),
             steps: path.len() as u64,
         };
-        let mut reliable = (0..).take(automaton.program().threads.len()).into_set();
+        let mut reliable = automaton.program().threads.keys().into_set();
         for wait in BusyWait::all(automaton, path, loops) {
             let (faults, steps) = wait.cost(&times);
             cost.faults += faults;

@@ -176,7 +176,7 @@ fn rounds(_: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
 fn faults(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     let entries = &candidate.script.entries;
     let faults = (0..entries.len()).filter(|it| is_fault(automaton, &entries[*it]));
-    let threads = (0..).take(automaton.program().threads.len());
+    let threads = automaton.program().threads.keys();
     let threads = threads.map(Edit::MakeReliable);
     threads.chain(faults.map(Edit::RemoveFault)).collect()
 }

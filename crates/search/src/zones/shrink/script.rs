@@ -48,8 +48,8 @@ impl ActionKey {
     ) -> ActionKey {
         match (event, guard) {
             (&Event::Act { thread, .. }, _) => ActionKey::Step(thread, automaton.pc(at, thread)),
-            (Event::Deliver { letter, .. }, _) => {
-                ActionKey::Delivery(automaton.program().network.link_of(*letter))
+            (Event::Deliver { message, .. }, _) => {
+                ActionKey::Delivery(automaton.program().network.link_of(*message))
             }
             (_, Some(timer)) => ActionKey::Expiry(automaton.timers(at)[timer].site),
             _ => ActionKey::Other(event.without_choices()),
@@ -96,6 +96,6 @@ pub(super) fn has_deadline(automaton: &Automaton, at: LocationId, thread: Thread
 /// Whether there are two threads, and they belong to one client.
 pub(super) fn share_client(automaton: &Automaton, threads: [Option<ThreadId>; 2]) -> bool {
     let all = &automaton.program().threads;
-    let [one, other] = threads.map(|it| Some(all.get(usize::from(it?))?.client));
+    let [one, other] = threads.map(|it| Some(all.get(it?)?.client));
     one.is_some() && one == other
 }

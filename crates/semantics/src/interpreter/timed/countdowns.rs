@@ -122,7 +122,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
     }
 
     fn threads(&mut self, state: &mut State) {
-        for (id, thread) in (0..).zip(&mut state.threads) {
+        for (id, thread) in state.threads.iter_mut_enumerated() {
             let owner = ClockOwner::Node(self.program.node_of(id));
             self.values(owner, &mut thread.locals);
             let line = self
@@ -160,7 +160,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
     }
 
     fn messages(&mut self, state: &mut State) {
-        for (link, messages) in self.program.network.links.iter().zip(&mut state.letters) {
+        for (link, messages) in self.program.network.links.iter().zip(&mut state.messages) {
             if messages.is_empty() {
                 continue;
             }

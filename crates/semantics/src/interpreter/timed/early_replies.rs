@@ -26,13 +26,13 @@ impl State {
         {
             let (thread, start) = (links[0].from.thread, end);
             end += links.len();
-            let mut messages = self.letters[start..end].iter().flatten();
+            let mut messages = self.messages[start..end].iter().flatten();
             if messages.any(|it| matches!(it.way, DeliveryStage::Answers { .. }))
                 && let Some(Instruction::Call(call)) = self.line(program, thread)
                 && has_plain_replies(program, call)
             {
                 for link in start..end {
-                    for number in 0..self.letters[link].len() {
+                    for number in 0..self.messages[link].len() {
                         has_delivered |= self.deliver_early(program, call, link, number);
                     }
                 }
@@ -48,7 +48,7 @@ impl State {
         link: usize,
         number: usize,
     ) -> bool {
-        let DeliveryStage::Answers { left, values } = &self.letters[link][number].way else {
+        let DeliveryStage::Answers { left, values } = &self.messages[link][number].way else {
             return false;
         };
         let thread = program.network.links[link].from.thread;
@@ -57,9 +57,9 @@ impl State {
         };
         let was_decided = self.is_call_decided(program, thread, call);
         let answered = DeliveryStage::Answered(values.clone());
-        let in_flight = std::mem::replace(&mut self.letters[link][number].way, answered);
+        let in_flight = std::mem::replace(&mut self.messages[link][number].way, answered);
         if self.is_call_decided(program, thread, call) != was_decided {
-            self.letters[link][number].way = in_flight;
+            self.messages[link][number].way = in_flight;
             return false;
         }
         self.remove_timer(program, timer);

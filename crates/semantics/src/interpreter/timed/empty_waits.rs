@@ -9,14 +9,14 @@ impl State {
     /// Moves threads from a wait that is always over to the label that follows it. Their next step is the same from
     /// there, but liveness and user properties can tell the positions apart. A wait that begins a request stays.
     pub fn skip_empty_waits(&mut self, program: &Program) {
-        for (id, thread) in (0..).zip(&mut self.threads) {
+        for (id, thread) in self.threads.iter_mut_enumerated() {
             let lines = &program.thread_code(id).lines;
             let is_empty = match lines.get(usize::from(thread.pc)) {
                 Some(Instruction::NextTick) => true,
                 Some(Instruction::WaitUntil(condition)) => constant(condition) == Some(true),
                 _ => false,
             };
-            let code = program.threads[usize::from(id)].code;
+            let code = program.threads[id].code;
             let begins_request = program.annotations.requests.begins_at(code, thread.pc);
             if is_empty && !begins_request && thread.running && thread.left == 0 {
                 let next = follow_jumps(lines, thread.pc + 1);

@@ -39,10 +39,10 @@ impl State {
     pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
         match *event {
             Event::Time(TimeEvent::Expiry(timer)) => Some(timer),
-            Event::Deliver { letter: id, .. } => {
+            Event::Deliver { message: id, .. } => {
                 let link = program.network.link_of(id)?;
-                let number = usize::from(id - program.network.links[link].first);
-                timer_of(self.letters[link][number].remaining_delay()?)
+                let number = program.network.links[link].position_of(id);
+                timer_of(self.messages[link][number].remaining_delay()?)
             }
             _ => None,
         }

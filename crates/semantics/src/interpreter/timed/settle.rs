@@ -129,8 +129,8 @@ impl Run<'_> {
     fn ready(&mut self) -> SmallVec<(Site, bool), 8> {
         let program = self.program();
         let mut ready = SmallVec::new();
-        for id in (0..).take(program.threads.len()) {
-            let has_stepped = std::mem::take(&mut self.state.threads[usize::from(id)].acted);
+        for id in program.threads.keys() {
+            let has_stepped = std::mem::take(&mut self.state.threads[id].acted);
             if self.state.is_due(program, id) {
                 ready.push((Site::Step(id), has_stepped));
             }
@@ -207,8 +207,8 @@ impl State {
 
     /// Stops the timeouts of calls that have their result.
     fn cancel_timeouts(&mut self, program: &Program) {
-        for id in (0..).take(program.threads.len()) {
-            let thread = &self.threads[usize::from(id)];
+        for id in program.threads.keys() {
+            let thread = &self.threads[id];
             if thread.left > 0
                 && let Instruction::Call(call) =
                     &program.thread_code(id).lines[usize::from(thread.pc)]
@@ -220,7 +220,7 @@ impl State {
                     }
                 }
             {
-                self.threads[usize::from(id)].left = 0;
+                self.threads[id].left = 0;
             }
         }
     }

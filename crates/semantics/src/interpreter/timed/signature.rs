@@ -4,7 +4,9 @@
 //! signatures; that only leaves several representatives.
 
 use fencepost_language::program::PauseTarget;
-use fencepost_language::program::{ClientId, Domain, Machine, Program, ServiceId, Type, Variable};
+use fencepost_language::program::{
+    ClientId, Domain, Machine, Program, ServiceId, ThreadId, Type, Variable,
+};
 use smallvec::SmallVec;
 
 use crate::interpreter::{DeliveryStage, Message, ProductState, State, Value};
@@ -100,8 +102,8 @@ impl SignatureBuilder<'_> {
         self.enter(place.then(service), &Domain::Server(service), server)
     }
 
-    fn thread(&self, place: Place, thread: u8) -> Place {
-        let thread = &self.program.threads[usize::from(thread)];
+    fn thread(&self, place: Place, thread: ThreadId) -> Place {
+        let thread = &self.program.threads[thread];
         self.client(place.then(thread.number), thread.client)
     }
 
@@ -229,7 +231,7 @@ impl SignatureBuilder<'_> {
                     .fold(place, |place, it| place.then(it.is_some())),
             );
         }
-        for (id, thread) in (0..).zip(&state.threads).filter(|it| it.1.running) {
+        for (id, thread) in state.threads.iter_enumerated().filter(|it| it.1.running) {
             let place = self.thread(Place::root(4), id).then(thread.pc);
             self.add(place.then(thread.left > 0).then(thread.call.is_some()));
             self.variables(place, &program.thread_code(id).locals, &thread.locals);
@@ -259,7 +261,7 @@ impl SignatureBuilder<'_> {
     }
 
     fn messages(&mut self, state: &State) {
-        for (link, messages) in self.program.network.links.iter().zip(&state.letters) {
+        for (link, messages) in self.program.network.links.iter().zip(&state.messages) {
             if messages.is_empty() {
                 continue;
             }

@@ -56,7 +56,7 @@ impl Pair {
     }
 
     pub(super) fn thread(&self, program: &Program, id: ThreadId) -> ThreadId {
-        let thread = &program.threads[usize::from(id)];
+        let thread = &program.threads[id];
         let client = &program.clients[self.client(thread.client)];
         client.threads.start + thread.number
     }
@@ -182,7 +182,7 @@ impl Transposition {
         Some(Transposition {
             nodes,
             threads: swaps(&numbers(program.threads.len()), |it| {
-                pair.thread(program, *it)
+                pair.thread(program, ThreadId(*it)).into()
             })?,
             links: pair.links(program)?,
             clocks: swaps(&Vec::from_iter((0..clocks.all.len()).map(Some)), |it| {
@@ -248,8 +248,8 @@ impl Transposition {
             _ => state.clients.raw.swap(one, other),
         }
         exchange(&mut state.nodes, &self.nodes);
-        exchange(&mut state.threads, &self.threads);
-        exchange(&mut state.letters, &self.links);
+        exchange(&mut state.threads.raw, &self.threads);
+        exchange(&mut state.messages, &self.links);
         exchange(&mut state.clocks.all, &self.clocks);
         for (service, actions) in state.services.iter_mut().zip(&self.actions) {
             exchange(&mut service.countdowns, actions);

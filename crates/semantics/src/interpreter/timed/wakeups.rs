@@ -13,9 +13,9 @@ impl State {
     /// The thread that an event wakes up, unless it loses the reply or the thread is paused or ready.
     pub fn woken_by(&self, program: &Program, event: &Event) -> Option<ThreadId> {
         let thread = match *event {
-            Event::Deliver { letter, .. } => self
-                .is_reply(program, letter)
-                .then(|| program.sender(letter))?,
+            Event::Deliver { message, .. } => self
+                .is_reply(program, message)
+                .then(|| program.sender(message))?,
             _ => match self.timers[self.awaited_timer(program, event)?].site {
                 Site::Wait(thread) => thread,
                 _ => return None,
@@ -29,8 +29,8 @@ impl State {
         let Some(timing) = &program.timing else {
             return;
         };
-        let waits = (0..).zip(&self.threads).map(|it| (it.0, it.1.left));
-        let links = program.network.links.iter().zip(&self.letters);
+        let waits = self.threads.iter_enumerated().map(|it| (it.0, it.1.left));
+        let links = program.network.links.iter().zip(&self.messages);
         let replies = links.flat_map(|(link, messages)| {
             messages.iter().filter_map(|it| match it.way {
                 DeliveryStage::Answers { left, .. } => Some((link.from.thread, left)),
@@ -50,9 +50,9 @@ impl State {
 
     fn is_reply(&self, program: &Program, message: ThreadId) -> bool {
         program.network.link_of(message).is_some_and(|link| {
-            let number = usize::from(message - program.network.links[link].first);
+            let number = program.network.links[link].position_of(message);
             matches!(
-                self.letters[link][number].way,
+                self.messages[link][number].way,
                 DeliveryStage::Answers { .. }
             )
         })

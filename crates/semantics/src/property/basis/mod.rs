@@ -44,8 +44,9 @@ impl Bases {
         let values = program.data.keys();
         let tables = values.filter_map(|data| Table::new(program, uses, asked, data, allocate));
         let tables = tables.collect();
-        let threads = (0..)
-            .take(program.threads.len())
+        let threads = program
+            .threads
+            .keys()
             .filter(|_| asked.contains(Property::LostUpdate));
         let repeats = threads.filter_map(|it| Repeats::new(program, uses, it, allocate));
         Bases {
@@ -251,21 +252,16 @@ impl Table {
                 self.note_answer(store, thread, server.into());
             }
             Observation::Sent {
-                thread,
-                letter: message,
-                ..
+                thread, message, ..
             } => self.copy_request(store, request(thread), request(message)),
             Observation::Doubled {
-                letter: original,
+                message: original,
                 copy,
             } => {
                 self.copy_request(store, request(original), request(copy));
                 put_number(store, self.rows[request(copy).row].access, 0);
             }
-            Observation::Heard {
-                letter: message,
-                thread,
-            } => {
+            Observation::Heard { message, thread } => {
                 self.take_reply(store, self.party(thread), request(message).row);
                 if self.acknowledged.is_some() && request(message).column.is_some() {
                     // The message is gone by the time that its call is acknowledged.
@@ -291,7 +287,8 @@ impl Table {
             }
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
-                for (thread, party) in (0..=ThreadId::MAX)
+                for (thread, party) in ThreadId(0)
+                    .onwards()
                     .zip(&self.parties)
                     .filter(|it| it.1.node == Some(node))
                 {

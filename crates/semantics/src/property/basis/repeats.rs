@@ -42,7 +42,7 @@ impl Repeats {
         thread: ThreadId,
         allocate: &mut Allocate<'_>,
     ) -> Option<Repeats> {
-        let known = &program.threads[usize::from(thread)];
+        let known = &program.threads[thread];
         let numbers = program
             .annotations
             .writes
@@ -61,7 +61,7 @@ impl Repeats {
             link.from.thread == thread && values().any(|it| uses.can_touch(link, it.0, true))
         });
         let messages = links.flat_map(|link| {
-            link.letters()
+            link.messages()
                 .map(|it| (it, message_name(program, link, it)))
         });
         let parties = messages.chain([(thread, name)]).into_map();
@@ -151,14 +151,14 @@ impl Repeats {
             }
             Observation::Sent {
                 thread,
-                letter,
+                message,
                 service,
                 operation,
                 ..
             } if self.operations.contains(&(service, operation)) => {
-                self.copy(store, thread, letter);
+                self.copy(store, thread, message);
             }
-            Observation::Doubled { letter, copy } => self.copy(store, letter, copy),
+            Observation::Doubled { message, copy } => self.copy(store, message, copy),
             Observation::Renumbered { from, to } => {
                 self.copy(store, from, to);
                 self.clear(store, from);

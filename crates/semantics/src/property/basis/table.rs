@@ -317,9 +317,10 @@ impl Table {
             rows: vec![Row::default()],
             lasting: Vec::new(),
             stored: Vec::new(),
-            parties: vec![Party::default(); program.threads_and_letters()],
-            senders: (0..)
-                .take(program.threads_and_letters())
+            parties: vec![Party::default(); program.threads_and_messages()],
+            senders: ThreadId(0)
+                .onwards()
+                .take(program.threads_and_messages())
                 .map(|it| program.sender(it))
                 .collect(),
             continued: BTreeMap::new(),
@@ -379,7 +380,7 @@ impl Builder<'_, '_> {
             let names = threads.map(|it| program.thread_name(it)).chain(suspended);
             let messages = links(client)
                 .filter(|it| carries(it, true))
-                .flat_map(|link| link.letters().map(|it| message_name(program, link, it)));
+                .flat_map(|link| link.messages().map(|it| message_name(program, link, it)));
             let names = names
                 .map(|it| call_name(&it))
                 .chain(messages)
@@ -431,7 +432,7 @@ impl Builder<'_, '_> {
                 self.table.suspended.insert(client, suspended);
             }
             for link in links(client).filter(|it| carries(it, false)) {
-                for message in link.letters() {
+                for message in link.messages() {
                     let name = message_name(program, link, message);
                     self.table.parties[usize::from(message)].request =
                         self.request(&name, message_owner(program, link), client);
@@ -459,7 +460,7 @@ impl Reader {
     fn all(program: &Program, replicas: &[DataId], allocate: &mut Allocate<'_>) -> Vec<Reader> {
         let is_replicated = replicas.len() > 1;
         let serves_basis = Instruction::Serve(Snapshot::LastRead(replicas[0]));
-        let threads = (0..).take(program.threads.len()).filter(|thread| {
+        let threads = program.threads.keys().filter(|thread| {
             if is_replicated {
                 program.annotations.requests.mark(*thread).is_some()
                     && program.has_ambiguous_snapshots()

@@ -76,12 +76,12 @@ impl GrantOrder {
                 }
             }
             Observation::Sent {
-                letter: to,
+                message: to,
                 thread: from,
                 ..
             }
             | Observation::Doubled {
-                letter: from,
+                message: from,
                 copy: to,
             } => {
                 for slot in self

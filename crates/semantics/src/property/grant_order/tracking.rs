@@ -113,10 +113,10 @@ impl GrantTracking {
         let is_exclusive = program.sharing.permits(lock) == 1;
         Some(GrantTracking {
             messages: writing
-                .flat_map(fencepost_language::program::Link::letters)
+                .flat_map(fencepost_language::program::Link::messages)
                 .collect(),
             handler_messages: of_handlers
-                .flat_map(fencepost_language::program::Link::letters)
+                .flat_map(fencepost_language::program::Link::messages)
                 .collect(),
             data: guarded
                 .into_iter()
@@ -153,7 +153,7 @@ impl TrackedClient {
                 agent,
                 has_under: codes.iter().any(|it| program.delegation(*it, lock).is_some()),
                 runs_at_first: matches!(agent, Agent::Thread(it)
-                    if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
+                    if !program.kind_of_thread(it).threads[usize::from(program.threads[it].number)].stopped),
             })
         };
         let keeps_grants = program.mode.keeps_grants;

@@ -1,7 +1,8 @@
 //! Tests that the monitors' declared read/write sets and slot bounds cover their actual behaviour.
 
 use fencepost_language::program::{
-    Base, ClassId, ClientId, DataId, Expr, Instruction, Link, LockId, ServiceId, Type,
+    Base, ClassId, ClientId, DataId, Expr, IdRange, Instruction, Link, LockId, ServiceId, ThreadId,
+    Type,
 };
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
@@ -76,7 +77,7 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
         below(program.services[ServiceId(0)].servers.into()),
     );
     let (thread, data) = (
-        below(program.threads_and_letters()),
+        ThreadId(below(program.threads_and_messages())),
         DataId(below(program.data.len())),
     );
     let (client, other) = (
@@ -156,7 +157,7 @@ fn observations(program: &Program, rng: &mut Rng) -> Vec<Observation> {
         all.extend([
             sent(from.thread, thread, now.into()),
             Heard {
-                letter: thread,
+                message: thread,
                 thread: from.thread,
             },
             Gone(thread),
@@ -337,7 +338,7 @@ fn only_a_clients_own_lease_events_access_its_remaining_time() {
 fn unmonitored_observations_have_an_empty_footprint() {
     let monitors = Monitors::new(&program(false), Property::ALL.into_iter().collect());
     for seen in [
-        Started(0),
+        Started(ThreadId(0)),
         Paused(fencepost_language::program::PauseTarget::Node(0)),
         Acted {
             service: ServiceId(0),
@@ -396,7 +397,7 @@ fn a_client_that_is_never_granted_the_lock_needs_no_slots() {
     program.kinds.push(operator);
     program.clients[ClientId(1)].kind = 1;
     program.threads.pop();
-    program.clients[ClientId(1)].threads = 1..1;
+    program.clients[ClientId(1)].threads = IdRange::new(ThreadId(1), ThreadId(1));
     let monitors = Monitors::new(&program, Property::ALL.into_iter().collect());
     assert!(
         monitors.slots().iter().all(|slot| !slot.name.contains('B')),

@@ -8,10 +8,10 @@ use crate::interpreter::Observation::*;
 use crate::property::fixtures::{ACQUIRE, RELEASE, Small, WRITE};
 
 // With one lock server, the ids of A's messages to the lock service and to the store.
-const L1: ThreadId = 2;
-const L2: ThreadId = 3;
-const S1: ThreadId = 4;
-const S2: ThreadId = 5;
+const L1: ThreadId = ThreadId(2);
+const L2: ThreadId = ThreadId(3);
+const S1: ThreadId = ThreadId(4);
+const S2: ThreadId = ThreadId(5);
 
 fn with_timeouts(small: &Small) -> Program {
     let mut program = small.program();
@@ -253,7 +253,7 @@ fn releases_are_tracked_only_where_they_can_be_overtaken() {
         "the release blocks"
     );
     assert_eq!(
-        tracked(|it| it.threads[1].client = A),
+        tracked(|it| it.threads[ThreadId(1)].client = A),
         2,
         "two threads of one client"
     );

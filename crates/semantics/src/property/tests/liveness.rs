@@ -1,6 +1,6 @@
 //! Tests of the liveness facts, marks and acceptance conditions.
 
-use fencepost_language::program::{ClientId, LockId, Pc};
+use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
 use super::*;
 use crate::interpreter::observation::ClearedBy;
@@ -172,7 +172,7 @@ fn accepts(
     program
         .annotations
         .indefinitely
-        .insert((program.threads[0].code, MARKED));
+        .insert((program.threads[ThreadId(0)].code, MARKED));
     let mut harness = Harness::new(&program);
     harness.watch(&[prefix, cycle].concat());
     let activity = |thread| {

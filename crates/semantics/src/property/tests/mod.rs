@@ -51,7 +51,7 @@ fn held(client: ClientId, token: u16) -> Observation {
 
 /// Each client of a small program has one thread, with the same number. A thread or a message stands for itself.
 fn thread_of(sender: impl Into<u8>) -> ThreadId {
-    sender.into()
+    ThreadId(sender.into())
 }
 
 fn wrote(sender: impl Into<u8>) -> Observation {
@@ -176,7 +176,7 @@ fn with_delay(mut program: Program) -> Program {
     program.make_links().unwrap();
     let ids = (count::count(program.threads.len())..).step_by(2);
     for (link, first) in program.network.links.iter_mut().zip(ids) {
-        (link.first, link.room) = (first, 2);
+        (link.first, link.room) = (ThreadId(first), 2);
     }
     program
 }
@@ -185,7 +185,7 @@ fn with_delay(mut program: Program) -> Program {
 fn sent(sender: impl Into<u8>, message: ThreadId, operation: u8) -> Observation {
     let thread = thread_of(sender);
     Observation::Sent {
-        letter: message,
+        message,
         thread,
         service: ServiceId(0),
         operation,
@@ -196,8 +196,5 @@ fn sent(sender: impl Into<u8>, message: ThreadId, operation: u8) -> Observation 
 }
 
 fn duplicated(message: ThreadId, copy: ThreadId) -> Observation {
-    Observation::Doubled {
-        letter: message,
-        copy,
-    }
+    Observation::Doubled { message, copy }
 }

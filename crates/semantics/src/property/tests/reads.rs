@@ -8,7 +8,7 @@ use crate::interpreter::signal::{Agent, Invocation, Signal};
 use fencepost_language::program::{ClientId, DataId, ServiceId, ThreadId};
 
 /// The threads of the client A are 0 and 1, and B has thread 2.
-const OTHER: ThreadId = 2;
+const OTHER: ThreadId = ThreadId(2);
 
 fn harness() -> Harness {
     let service =
@@ -51,7 +51,7 @@ impl Harness {
     }
 
     fn serves_stale_in(&mut self, from: Provenance, window: Window) -> bool {
-        self.watch(&[Served(0, DataId(0), from, window)])[0]
+        self.watch(&[Served(ThreadId(0), DataId(0), from, window)])[0]
             .violated
             .contains(Property::StaleRead)
     }
@@ -62,8 +62,8 @@ fn a_read_counts_once_it_is_answered() {
     for is_answered in [false, true] {
         let mut harness = harness();
         assert!(!harness.loses(OTHER));
-        harness.call(0, &[Read(0, DataId(0))], is_answered);
-        assert_eq!(harness.loses(0), !is_answered);
+        harness.call(ThreadId(0), &[Read(ThreadId(0), DataId(0))], is_answered);
+        assert_eq!(harness.loses(ThreadId(0)), !is_answered);
     }
 }
 
@@ -71,10 +71,10 @@ fn a_read_counts_once_it_is_answered() {
 fn a_write_needs_an_answer_only_if_the_call_computed_it() {
     let is_next_lost = |during: &[Observation], is_answered| {
         let mut harness = harness();
-        assert!(!harness.call(0, during, is_answered));
-        harness.loses(0)
+        assert!(!harness.call(ThreadId(0), during, is_answered));
+        harness.loses(ThreadId(0))
     };
-    let increment = [Read(0, DataId(0)), wrote(ClientId(0))];
+    let increment = [Read(ThreadId(0), DataId(0)), wrote(ClientId(0))];
     assert!(!is_next_lost(&increment, true));
     assert!(is_next_lost(&increment, false));
     assert!(!is_next_lost(&[wrote(ClientId(0))], false));
@@ -85,13 +85,14 @@ fn a_thread_has_the_read_of_another_only_if_that_starts_it() {
     for is_started in [false, true] {
         let mut harness = harness();
         harness.loses(OTHER);
-        harness.reads(0);
+        harness.reads(ThreadId(0));
         if is_started {
-            harness
-                .monitors
-                .observe_signal(&mut harness.memory, &Signal::Starts(Agent::Thread(0), 1));
+            harness.monitors.observe_signal(
+                &mut harness.memory,
+                &Signal::Starts(Agent::Thread(ThreadId(0)), ThreadId(1)),
+            );
         }
-        assert_eq!(harness.loses(1), !is_started);
+        assert_eq!(harness.loses(ThreadId(1)), !is_started);
     }
 }
 
@@ -104,7 +105,7 @@ fn serving_a_replaced_value_is_a_stale_read() {
     );
     harness.loses(OTHER);
     assert!(harness.serves_stale(Provenance::LastRead));
-    harness.reads(0);
+    harness.reads(ThreadId(0));
     assert!(!harness.serves_stale(Provenance::LastRead));
     harness.loses(OTHER);
     assert!(harness.serves_stale(Provenance::LastRead));
@@ -115,14 +116,14 @@ fn serving_a_replaced_value_is_a_stale_read() {
 #[test]
 fn a_basis_that_is_replaced_during_a_request_is_stale_in_the_next() {
     let mut harness = harness();
-    harness.reads(0);
+    harness.reads(ThreadId(0));
     harness.loses(OTHER);
     harness.loses(OTHER);
     assert!(!harness.serves_stale_in(Provenance::LastRead, Window::Request));
     assert!(harness.serves_stale_in(Provenance::LastRead, Window::Now));
     harness
         .monitors
-        .observe_signal(&mut harness.memory, &Signal::BeginsRequest(0));
+        .observe_signal(&mut harness.memory, &Signal::BeginsRequest(ThreadId(0)));
     harness.loses(OTHER);
     assert!(harness.serves_stale_in(Provenance::LastRead, Window::Request));
 }

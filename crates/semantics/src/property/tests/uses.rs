@@ -1,7 +1,8 @@
 //! Tests of the analysis that decides which slots the monitors allocate, and their ranges.
 
 use fencepost_language::program::{
-    Base, DataId, Domain, Expr, Literal, LockId, PathStep, Place, ServiceId, Type,
+    Base, DataId, Domain, Expr, IdRange, Literal, LockId, PathStep, Place, ServiceId, ThreadId,
+    Type,
 };
 
 use super::*;
@@ -26,7 +27,7 @@ fn a_lock_can_be_granted_to_a_client_that_never_calls() {
             ..Small::default()
         }
         .program();
-        program.threads[1].client = A;
+        program.threads[ThreadId(1)].client = A;
         let uses = Uses::of(&program);
         assert_eq!(
             [A, B].map(|it| uses.can_be_granted(it, LockId(0))),
@@ -56,7 +57,7 @@ fn an_indexed_field_can_be_any_lock_of_its_table() {
         Small::default()
             .program()
             .locks_of(&Place { path, ..owner() }),
-        LockId(0)..LockId(5)
+        IdRange::new(LockId(0), LockId(5))
     );
 }
 

@@ -66,8 +66,8 @@ impl Outline<'_> {
                         );
                     }
                     Observation::Resumed(target) => self.add_pause(at, target, "resumes"),
-                    Observation::Doubled { letter, .. } => {
-                        let column = Column::Client(program.client_of(letter));
+                    Observation::Doubled { message, .. } => {
+                        let column = Column::Client(program.client_of(message));
                         self.add(at, column, "its request is duplicated").style =
                             TextStyle::Refused;
                     }
