@@ -1,4 +1,12 @@
-//! A model in which threads share their holds. If a counterexample is none there, a report advises `under`.
+//! Builds a variant of a model in which the threads of a client share their holds, to detect a missing `under`.
+//!
+//! A model states its intent with annotations: `want` begins an attempt to get a lock, and a thread acts as holder from
+//! `hold` to `drop`. A thread with its own `want` is a *contender*. Its holds are its own, so they conflict with those
+//! of its *rivals*, the other contenders of its client. A holder's second `want` and `hold` *nest*, and need a `drop`
+//! of their own. The annotation `under` overrides both rules: the thread then acts for its client, and shares its hold.
+//!
+//! The variant has an `under` wherever the author may have meant one. If a counterexample violates nothing in the
+//! variant, the report advises `under`. A `Site` is a routine, the instruction that an `under` precedes, and a lock.
 
 use std::sync::Arc;
 
@@ -20,8 +28,8 @@ impl Model {
     }
 }
 
-/// Where a contender may mean to act for its client: at a `hold`, where it consults a variable of its client, at a `drop`
-/// that needs no `want`, and after a `want` as holder.
+/// Where a contender may mean to act for its client: after a `want` as holder and, if it has rivals, at a `hold`, at a
+/// `drop` that it can reach without a `want`, and where it reads a variable of its client or node.
 fn shared_holds(program: &Program) -> Vec<Site> {
     let mut sites = Vec::new();
     for (&(code, lock), contender) in &program.annotations.contenders {
@@ -29,6 +37,7 @@ fn shared_holds(program: &Program) -> Vec<Site> {
         let wants = program.codes[code].inner_wants(lock);
         sites.extend(wants.into_iter().map(|pc| (code, pc + 1, lock)));
         if contender.has_rivals {
+            // For each line, whether the thread can reach it from its start without passing a `want`.
             let is_idle = reach_from(lines, vec![0], &|it| lines[it] == Instruction::Want(lock));
             let shares = |(_, (line, is_idle)): &(Pc, (&Instruction, bool))| {
                 line.holds(lock) || *is_idle && **line == Instruction::Drop(lock)

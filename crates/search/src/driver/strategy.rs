@@ -137,6 +137,13 @@ impl Strategy {
         last.states.filter(|_| is_needed)?.checked_mul(4)
     }
 
+    /// The search that a property needs next, or `None` if it is decided or given up.
+    ///
+    /// A wider program has more executions. One that is no wider than the model can refute a property, and one that
+    /// has all of the model's executions can prove it. `low` is the narrowest program that is still to be searched for
+    /// this property. A *shortcut* tries to prove it in the `widest` program first.
+    ///
+    /// The first arm that matches wins, so each arm relies on those above it.
     fn need(&self, board: &Board, id: CheckId) -> Option<Need> {
         let (programs, row) = (board.programs, board.rows[&id]);
         let (low, widest) = (programs.after(row.holds_at), programs.widest(id));
@@ -145,9 +152,16 @@ impl Strategy {
         let (is_stopped, may_fall_back) = limits(board);
         let is_given_up = |width| self.is_unprovable(board, id) && tried(width) >= UNPROVABLE;
         match row.status {
+            // The status is final. This arm is first because most guards below ignore the status.
             Status::Unviolated(_) | Status::Refuted(_) | Status::Undecided(_) => None,
+            // A limit ends all searching, even for a suspect. The exception is a single shortcut that was too large,
+            // so below this arm `is_stopped` means that case.
             _ if is_stopped && !may_fall_back => None,
+            // An optional property that a bound has made unprovable gets only a limited search for a violation, and
+            // has had it. This precedes `Suspected`, which could ask for the same search again.
             _ if is_given_up(low) => None,
+            // The violation may exist only in a wider program, or still lacks its path or lasso. This precedes the
+            // next two arms, so that a suspect is pursued even after a shortcut was too large.
             Status::Suspected => {
                 // A loop that needs faster steps should not wait for a large search in lockstep.
                 let probes =
@@ -162,12 +176,19 @@ impl Strategy {
                     _ => upwards(Aim::Counterexample),
                 }
             }
+            // The shortcut was too large, but the narrowest program may fit within the limit.
             _ if is_stopped && row.holds_at.is_none() => upwards(Aim::Probe),
+            // The property holds in a narrower program, and a wider one is likely to meet the limit again. With
+            // `total_states` it goes on, since that replaces the limit for a property that holds in lockstep.
             _ if is_stopped && self.demand.total_states.is_none() => None,
+            // A proof with faster steps could hide that time stops, which a complete search in lockstep would show.
+            // This precedes the next arm, because no proof is confirmed until that search is complete.
             Status::Unconfirmed(_) if board.awaits_lockstep() => {
                 need(Aim::Proof, Width::Lockstep, None)
             }
-            // An alternative can reach code that the model never does, so its proof is given up after a while.
+            // The proof could be vacuous in the model, so growing probes look for real executions that exercise the
+            // property. This precedes the arms below, which would prove it again. An alternative can reach code that
+            // the model never does, so its proof is given up after a while, and the property is treated as open.
             Status::Unconfirmed(proof)
                 if !board.searches[proof].0.width.is_alternative()
                     || tried(low) < board.sizes.first_suspension() =>
@@ -178,14 +199,22 @@ impl Strategy {
                     Some(8 * tried(low).max(board.sizes.probe() / 4)),
                 )
             }
+            // Without shortcuts, the programs are searched from the narrowest upwards. The same goes after a shortcut
+            // has met an error or needed a restart, since either may be spurious. The arms below assume shortcuts.
             _ if !self.takes_shortcuts || board.has_failed_shortcut => upwards(Aim::Proof),
+            // Only a violation can decide the property, and a narrower program has none. The narrowest took over a
+            // quarter of the states that such a property gets, so a wider one is not worth trying.
             _ if self.is_unprovable(board, id)
                 && largest(board) > UNPROVABLE / 4
                 && row.holds_at.is_some() =>
             {
                 None
             }
+            // The shortcut has used up the states of an unprovable property, but `low` has not, and may have a
+            // violation. This precedes the last arm, which would ask for the same shortcut again.
             _ if is_given_up(widest) => upwards(Aim::Counterexample),
+            // Nothing says yet whether the property holds. So probes of `low`, which find early violations, alternate
+            // with growing turns of the shortcut. If `low` is the widest program, there is no shortcut to take.
             Status::Open | Status::Unconfirmed(_) => {
                 let probe = self.probe(board, low).max(tried(widest) / 4);
                 if low.can_refute() && tried(low) < probe {

@@ -1,4 +1,16 @@
-//! Why a party acts as holder although it has lost the lock, or has never had it.
+//! The sentences of an explanation that say why a client acts as holder although it has lost the lock, or never had it.
+//!
+//! An explanation is the paragraph that states the cause of a counterexample. The functions here propose `Fact`s, which
+//! are sentences with a rank, or return `None` if the trace does not show their case. `facts` chooses among them.
+//!
+//! - A *party* is a client that the violation involves, with the steps in which it got and lost the lock. Its *action*,
+//!   if it has one, is its part in the violation, such as a write.
+//! - A client *has* the lock while a quorum of servers records it as holder. It *believes*, or *acts as holder*, from
+//!   its `hold` to its `drop`, and with `hold while TIMER` only while that timer runs. The two can differ.
+//! - A *notice* is a message that a service sends to a client with `notify`.
+//! - A *position* is an index into the steps of the trace. So are `lost`, `until` and `held`.
+//! - In a model with a *storage*, the library supplies the clients' work. The user has not seen that code, so the
+//!   sentences describe it in other words.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::initial_state::VariableOwner;
@@ -15,10 +27,11 @@ use crate::calls::Stage;
 use crate::phrase::{self, plain};
 use crate::{changes, time, timers, variables};
 
-/// How a party comes to act after its loss, unless it simply goes on.
+/// How a party comes to act after it loses the lock in the step `lost`. `None` if it simply goes on.
 pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
     let (trace, lock, name) = (context.trace, party.lock?, context.name(party.client));
     let until = party.action.map_or(party.until, |it| it.issued);
+    // An action that was issued by the time of the loss needs no wrong belief, only a delay.
     if until <= lost {
         let action = party.action.filter(|it| lost < it.step)?;
         let sent = (context.shows(until)).then(|| format!(", sent at {},", context.time(until)));
@@ -38,6 +51,7 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         && trace.steps[dropped].thread() != Some(thread)
         && (dropped..=until).all(|it| context.place(thread, it).is_some())
     {
+        // Time or other code has ended the belief, but has not stopped the thread that issues the action.
         let line = context.last_run(dropped, |it| matches!(it, Instruction::Drop(_)));
         let actor = phrase::thread_of_several(context.program, thread)
             .map_or(name.to_string(), |it| format!("its {it}"));
@@ -110,7 +124,7 @@ fn ended_timer(
     Some((name, tested.is_some_and(|it| it < steps.start)))
 }
 
-/// That all servers refuse the party's last request to the lock service in these steps.
+/// The fact that the party's last request to the lock service in these steps is refused by all servers that execute it.
 fn refusal(
     context: &Context<'_>,
     party: &Party,
@@ -221,6 +235,7 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
         _ => None,
     });
     let Some(id) = sent else {
+        // A missing notice explains something only if a routine of this step has a `notify` that it has skipped.
         let notifies = |it: &Instruction| matches!(it, Instruction::Notify { .. });
         if step.client(program) == Some(party.client) || context.last_run(lost, notifies).is_some()
         {

@@ -1,4 +1,15 @@
-//! What the threads of a party were waiting for while a lease ran out.
+//! The sentences of an explanation that say what a client's threads were doing or waiting for when it lost the lock.
+//!
+//! An explanation is the paragraph that states the cause of a counterexample. The functions here propose `Fact`s, which
+//! are sentences with a rank, or return `None` if the trace does not show their case. `facts` chooses among them.
+//! A typical one says that the thread which should renew the lease was waiting for a reply, or had been stopped.
+//!
+//! - A *party* is a client that the violation involves, with the steps in which it got and lost the lock.
+//! - A *position* is an index into the steps of the trace. So are `lost`, `released` and `held`.
+//! - A *place* is the routine and the instruction at which a thread stands. A stopped thread has none.
+//! - A *pause* is a fault that suspends a thread or its node while time goes on. `faults` describes those.
+//! - In a model with a *storage*, the library supplies the clients' work on that service. The user has not seen that
+//!   code, so the sentences speak of the client's job and its requests.
 
 use fencepost_language::program::{Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -32,6 +43,7 @@ pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<
         },
     };
     // A heartbeat is usually declared after the work, and says more.
+    // The thread that is still at work is left out, because the last sentence of the explanation describes it.
     let threads = context.threads(party.client).rev();
     threads
         .filter(|it| Some(Agent::Thread(*it)) != party.at_work)
@@ -144,11 +156,13 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
         .max(started)
         .unwrap_or(0);
     let next = context.steps_of(thread, position..end).next();
+    // The wait ends when the thread runs, is moved or stopped by other code, or is paused.
     let until = (since..end).find(|it| {
         Some(*it) == next
             || context.place(thread, it + 1) != Some(place)
             || variables::pause_left(program, context.trace.before(it + 1), thread).is_some()
     });
+    // In a model in ticks, an ordinary step can take one tick, so only a longer stay counts as waiting.
     let one_step = u64::from(program.timing.is_none());
     if until.is_some_and(|it| it < position)
         || context.tick(position) <= context.tick(since) + one_step
@@ -159,6 +173,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     let text = match program.storage {
         Some(store) => {
             let call = context.trace.instruction(place)?.request();
+            // `late_storage` reports the waits for the storage.
             let call = call.filter(|call| call.service != store)?;
             let operation = &program.services[call.service].operations[usize::from(call.operation)];
             let client = context.name(program.client_of(thread));
@@ -176,7 +191,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     Some(Fact::new(Rank::Reason, position - 1, text))
 }
 
-/// Who has stopped a thread between two steps.
+/// Who has last stopped a thread in the steps `from..to`.
 fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Option<Fact> {
     let position = context.last_observing(from..to, |it| *it == Observation::Stopped(thread))?;
     let (step, known) = (

@@ -1,7 +1,12 @@
-//! Wake-ups: events that only make a blocked thread ready, such as the end of its wait or the arrival of its reply.
+//! Finds the wake-ups of a program in continuous time, for a partial-order reduction in the zone engine.
 //!
-//! Nothing but the thread's next step or pause depends on a wake-up, so a search can postpone it until then. Its timer
-//! then needs the step's deadline as [slack](super::Timer::slack).
+//! A *wake-up* is an event that only makes a blocked thread ready: the end of its `wait`, or the timeout or deciding
+//! reply of its call. The thread must then take a step within the model's `time.step`, unless it is paused or stopped.
+//! Nothing but that step or pause depends on the wake-up, so a search can postpone it and make one transition of both.
+//!
+//! The merged transition can come up to `time.step` later than the wake-up alone. So the timer of the wait or reply
+//! gets that much [slack](super::Timer::slack), which is added to its upper bound. `zones/wakeups.rs` in the search
+//! crate does the merging, and says why it is sound.
 
 use fencepost_language::program::{Instruction, Program, ThreadId};
 
@@ -10,7 +15,8 @@ use super::timer::timer_of;
 use crate::interpreter::{DeliveryStage, Event, State};
 
 impl State {
-    /// The thread that an event wakes up, unless it loses the reply or the thread is paused or ready.
+    /// The thread that an event can wake up. The caller must check that it does: the reply may be lost, or the thread
+    /// may be paused or ready already.
     pub fn woken_by(&self, program: &Program, event: &Event) -> Option<ThreadId> {
         let thread = match *event {
             Event::Deliver { message, .. } => self
@@ -40,6 +46,7 @@ impl State {
         for (thread, countdown) in waits.chain(replies) {
             if let Some(timer) = timer_of(countdown)
                 && self.timers[timer].slack == 0
+                // The model can test a `timer` variable, so its end does more than wake a thread up.
                 && !matches!(self.timers[timer].site, Site::Variable(_))
                 && self.has_wakeups(program, thread)
             {
@@ -48,6 +55,7 @@ impl State {
         }
     }
 
+    /// Whether a message in flight is a reply on its way back to the caller.
     fn is_reply(&self, program: &Program, message: ThreadId) -> bool {
         program.network.link_of(message).is_some_and(|link| {
             let number = program.network.links[link].position_of(message);
@@ -59,6 +67,7 @@ impl State {
     }
 
     /// Whether a thread is at a wait, or at a call that no fault can cut off and for which it does not matter who replies.
+    /// Its next step must also have a deadline, since the slack stands for that deadline.
     pub(super) fn has_wakeups(&self, program: &Program, thread: ThreadId) -> bool {
         self.has_deadline(program, thread)
             && match self.line(program, thread) {

@@ -1,4 +1,17 @@
-//! The exceptions that a worker reports, and its death.
+//! Judges the errors and exits of workers in one run of `fencepost test`: `unexpected-error` and `worker-failure`.
+//!
+//! A *worker* is a real process that uses the lock library under test. The test injects faults, and the `Judge` reads
+//! the record of the run afterwards. An error is a violation only if nothing excuses it, such as a fault or the end of
+//! a lease.
+//!
+//! - A *round* is one acquisition, the work under the lock, and the release.
+//! - A *hold* lasts from a worker's `hold` to its `drop` or its end, so it is what the worker believes. A *grant* is
+//!   the time in which it owns the lock's key on a majority of the servers. Grants show only if that key is known.
+//! - A *support file* is the code from `fencepost new` that runs a worker's rounds and reports its exceptions. Without
+//!   one, the test has only the worker's exit status and standard error to go by.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something.
+//! - A run is *fault-free* if at most the order of its events was changed. When only the last round is judged, the run
+//!   counts as fault-free too.
 
 use std::collections::BTreeSet;
 
@@ -86,8 +99,8 @@ impl Judge<'_> {
         }
     }
 
-    /// The exit of a worker in a run without faults, as an error, unless `worker-failure` reports
-    /// it. Without a support file, a worker may exit to give up.
+    /// The exit of a worker in a run without faults, as an error, unless `worker-failure` reports it. Without a support
+    /// file, a worker may exit to give up, so only its death by a signal counts.
     pub(super) fn death(&self, worker: usize) -> Option<ReportedError> {
         let conduct = &self.record.workers[worker];
         let (at, status) = conduct
@@ -132,6 +145,7 @@ impl Judge<'_> {
             || self.length(hold) < self.settings.fresh_lease())
             && !self.is_stale(hold, end)
             && !self.is_overlapped(hold);
+        // Whether the release has failed at once and without a contact, so that no server has caused the error.
         let is_local =
             error.at.time == end.time && self.contacts(worker, end, error.at).next().is_none();
         let mut faults = self.record.applied.iter();
@@ -172,11 +186,13 @@ impl Judge<'_> {
         })
     }
 
-    /// A worker may fail if it cannot reach a majority, has lost its lease, or gives up on a lock that is taken.
+    /// The violation if a worker exits with a failure and has no excuse. It may fail if it cannot reach a majority, has
+    /// lost its lease, or gives up on a lock that is taken.
     pub(super) fn worker_failure(&self, worker: usize) -> Option<Violation> {
         let record = self.record;
         let (at, _) = record.workers[worker].exit.filter(|it| !it.1.success())?;
         let faults = self.faults_of(worker).filter(|it| it.from <= at);
+        // Any fault other than the failure of a single lock server is an excuse, and ends the function here.
         let failed_nodes: BTreeSet<_> = faults
             .map(|it| (it.fault.kind.fails_one_node() && it.node != STORE).then_some(it.node))
             .collect::<Option<_>>()?;
