@@ -1,4 +1,14 @@
-//! The attempts and the grants of each thread and handler over time. A grant is identified by where it began.
+//! The attempts and the grants of each thread and handler over time.
+//!
+//! The oracle confirms a counterexample from its complete history, independently of the monitors of the search. This
+//! file computes what `property/attempts.rs` and `property/grant_order.rs` in the semantics crate track as ghost state.
+//!
+//! - A *position* is an index into the records of the history, which are its observations and signals.
+//! - An *agent* is one thread, or all handlers of a client together.
+//! - An *attempt* is open from an agent's `want` until it gets the lock, gives up or crashes.
+//! - A *grant* begins when a client's leases reach a quorum, and is identified by that position. An agent is *under*
+//!   the grant that it relies on, which need not be its client's newest.
+//! - A *party* is a client, or one of its threads if that has *rivals*: other threads of the client that compete with it.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,15 @@
-//! The liveness properties, evaluated on a prefix and a loop that repeats for ever.
+//! The liveness properties, evaluated on a lasso: a prefix, and a loop that repeats for ever.
+//!
+//! The oracle confirms a counterexample from its complete history, independently of the monitors of the search. A
+//! `Cycle` exists only for a fair loop. Its method for a property returns a `Witness`, the evidence of a violation, or
+//! `None` if the loop has none.
+//!
+//! - A *position* is an index into the records of the history, which are its observations and signals.
+//! - A client *has a quorum* if enough servers have promised it the lock. It *acts as holder*, or *believes*, from its
+//!   `hold` to its `drop`. Either can be true without the other.
+//! - A *party* is a client, or one of its threads if that has *rivals*: other threads of the client that compete with it.
+//!
+//! `property/liveness/conditions.rs` in the semantics crate defines *gets*, *keeps asking*, *healthy* and *excused*.
 
 mod minorities;
 mod starvation;

@@ -1,4 +1,13 @@
-//! What a call can do to a lock, and which threads need a grant of their own. Every answer over-approximates.
+//! Static analysis of what a call can do to a lock, and of which threads need a grant of their own.
+//!
+//! An answer about what code *can* do over-approximates.
+//!
+//! - A *routine* is one piece of code, such as that of a thread, a handler or an operation of a service.
+//! - A lock is a `grant` field of a service. Assigning a client to the field grants the lock, and clearing it or
+//!   assigning another client takes the lock away.
+//! - A *grant* is one client's tenure of a lock. A thread can *miss* a newer grant of its client, and go on under an
+//!   older one. The monitors must then keep the thread's grant apart from its client's.
+//! - A routine *shows a token* if it names its fencing token in `hold with`.
 
 use std::collections::BTreeSet;
 

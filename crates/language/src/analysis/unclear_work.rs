@@ -1,4 +1,13 @@
 //! Finds the code whose [work](super::work) the monitors cannot follow, although it may do some.
+//!
+//! A thread is *at work* under a lock from its own `hold` or `under`, or from being started by code that holds. The
+//! monitors know that only from these annotations, which leave two cases unclear:
+//!
+//! - An `under` is in a `background` thread, or does not identify one client whose hold it relies on.
+//! - A thread works under one lock of its client, and neither names nor inherits another that may matter to it.
+//!
+//! A thread *names* a lock in its annotations, and *inherits* one that its starter holds. A *section* is the code from
+//! a `hold` to its `drop`. A *job* is a thread that only holders start, and that has no second section.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

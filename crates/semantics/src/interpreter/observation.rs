@@ -1,4 +1,15 @@
 //! Observations: the visible actions of an execution, from which monitors and traces are computed.
+//!
+//! The interpreter emits them while it executes an event. A *monitor* follows them to decide a property, and never
+//! affects the model. Further detail comes in the signals of `signal.rs`.
+//!
+//! - A *lease* is one server's promise of a lock to one client. The server records it in a *lock field*, a variable of
+//!   type `grant`.
+//! - A client *believes*, or *acts as holder*, from its `hold` to its `drop`, whatever the servers have promised. With
+//!   `hold while TIMER`, it does so only while that timer runs.
+//! - A *protected value* is data whose reads and writes the monitors follow. A *snapshot* is a copy of one.
+//! - A message in flight has an id after those of the real threads, and counts as a thread of its sender's client. So
+//!   the thread that an observation names can be a message.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{

@@ -1,4 +1,14 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
+//!
+//! A *signal* adds detail, such as which thread executes an annotation, where a call begins and ends, or the full
+//! value of an argument. Signals and observations are emitted together, in execution order.
+//!
+//! - An *agent* executes a client's code. It is one thread, or all of the client's handlers together.
+//! - The *annotations* state what an agent intends: `want` asks for a lock, `hold` and `drop` begin and end acting as
+//!   holder, `under` relies on the client's grant, and `indefinitely` *marks* where a holder may stay for ever.
+//! - A thread with a `want` has *rivals* if other threads of its client want that lock or a conflicting one.
+//! - A *snapshot* is a copy of a protected value, which is data whose reads and writes the monitors follow.
+//! - On the *instant network*, a service has no `delay`, so a call is executed without messages in flight.
 
 use fencepost_language::analysis::work::Worker;
 use fencepost_language::program::work::Change;

@@ -1,4 +1,14 @@
-//! The state predicates from which the liveness properties are built.
+//! The state predicates from which the liveness properties are built, like the atomic propositions of an LTL formula.
+//!
+//! A *fact* is about one party and one lock. It reads where the threads are, and the *ghost state*: what the monitors
+//! remember of an execution, in the numbered slots of `memory`. `liveness/conditions.rs` combines facts into conditions
+//! on cycles.
+//!
+//! - A *party* is a client, or one of its threads if that has *rivals*: other threads of the client that compete with it.
+//! - An *attempt* is open from a `want` until its party gets the lock, gives up or crashes.
+//! - A client *has a quorum* if enough servers have promised it the lock. It *acts as holder*, or *believes*, from its
+//!   `hold` to its `drop`. Either can be true without the other.
+//! - A *mark* is the annotation `indefinitely`, on a statement at which a holder may stay for ever.
 
 use std::collections::{BTreeMap, BTreeSet};
 

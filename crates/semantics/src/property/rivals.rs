@@ -1,6 +1,12 @@
 //! Ghost state: which of a client's rival threads act as holder, and which of them its promises belong to.
 //!
-//! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
+//! *Rivals* are threads of one client that each have a `want` for the same lock, or for conflicting ones. Each acts as
+//! holder from its own `hold` to its `drop`, unless it *shares* its client's hold by saying `under`. A server *promises*
+//! the lock to a client and not to a thread. So each rival has a *claim* on a promise, which says whether its own call
+//! has obtained it, or it has only used it. `foreign-release` needs that to see one rival release another's promise.
+//!
+//! Ghost state is what the monitors remember, in numbered slots that never affect the model. Like the
+//! [bases](super::basis), this code never branches on a slot, so it also yields its read and write sets and its Promela.
 
 use std::collections::{BTreeMap, BTreeSet};
 

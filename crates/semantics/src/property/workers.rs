@@ -1,6 +1,12 @@
 //! Ghost state: which threads are [at work](fencepost_language::analysis::work).
 //!
-//! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
+//! A thread is at work under a lock from its own `hold` or `under`, or from being started by code that holds. That can
+//! outlast its client's hold, as when a watchdog thread says `drop` and the job runs on. A *worker* here is a thread, or
+//! a client's handlers, whose work under one lock can differ from the client's hold, and so needs slots of its own. An
+//! *inner section* is a `want` to `drop` within such work, after which the outer work goes on.
+//!
+//! Ghost state is what the monitors remember, in numbered slots that never affect the model. Like the
+//! [bases](super::basis), this code never branches on a slot, so it also yields its read and write sets and its Promela.
 
 use std::collections::BTreeSet;
 

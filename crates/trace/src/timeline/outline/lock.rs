@@ -1,4 +1,12 @@
-//! The rows in which a lock is taken, renewed, lost or released.
+//! The rows of an outline in which a lock is taken, renewed, lost or released.
+//!
+//! An *outline* is the timeline of a counterexample in a model with a storage, where the library supplies the clients'
+//! work. The user has not seen that code, so the rows tell what happens to the lock, and show no threads or variables.
+//!
+//! - A *position* is an index into the steps of the trace.
+//! - A client *has a quorum* while enough servers record it as holder. It *acts as holder*, or *believes*, from its
+//!   `hold` to its `drop`. Either can be true without the other.
+//! - A lock is *implicit* if the model has `hold` but no `grant` field. No server records a holder for it.
 
 use fencepost_language::program::{ClientId, CodeId, Instruction, LockId, ServerId, ServiceId};
 use fencepost_semantics::interpreter::timed::Site;
