@@ -28,7 +28,9 @@ impl TypedValueParser for PropertyName {
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let of_jobs = Harm::ALL.map(Harm::name).into_iter();
-        let names = PropertyId::predefined().map(|id| id.name()).chain(of_jobs);
+        let names = PropertyId::predefined()
+            .map(PropertyId::name)
+            .chain(of_jobs);
         Some(Box::new(
             IndexSet::<_>::from_iter(names)
                 .into_iter()
