@@ -16,6 +16,7 @@ use super::errors::spec_errors;
 use super::invocation::invocation;
 use super::output::{emit, emit_report, emit_stderr, for_stdout, painted, wants_color};
 use super::overwrite::Inputs;
+use super::stale_outputs::is_report;
 use super::{CliError, write};
 use crate::LoadError;
 
@@ -231,7 +232,17 @@ impl Outputs {
 
     /// Writes an error of `test` or `audit` to the reports that have a form for it, and returns it.
     pub(super) fn input_error(&self, message: String, suite: &Suite, annotation: &str) -> CliError {
-        let written = self.write_error(&message, slice::from_ref(suite), annotation);
+        // Without its profile, `audit` cannot tell whether `--out` has taken a log for its value.
+        let is_other = |file: &PathBuf| {
+            file.metadata()
+                .is_ok_and(|known| known.is_file() && known.len() > 0)
+                && !is_report(file)
+        };
+        let mut outputs = self.clone();
+        outputs
+            .0
+            .retain(|output| !output.file.as_ref().is_some_and(is_other));
+        let written = outputs.write_error(&message, slice::from_ref(suite), annotation);
         written.err().unwrap_or(CliError::InvalidInput(message))
     }
 

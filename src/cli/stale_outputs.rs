@@ -46,14 +46,20 @@ fn modified(file: &Path) -> Option<SystemTime> {
 }
 
 /// Whether a file is a report of `audit` or `test`, in any format.
-fn is_report(file: &Path) -> bool {
+pub(super) fn is_report(file: &Path) -> bool {
     const STARTS: [&str; 3] = ["::", "<!doctype html>", "<?xml"];
-    const CLOSING_LINES: [&str; 3] = ["\nPASSED  ", "\nFAILED  ", "\nUNKNOWN "];
+    const CLOSING_LINES: [&str; 3] = ["PASSED  ", "FAILED  ", "UNKNOWN "];
     let text = file.is_file().then(|| fs::read_to_string(file).ok());
     let text = text.flatten().unwrap_or_default();
+    // Markdown indents the text report.
+    let is_closing = |line: &str| {
+        CLOSING_LINES
+            .iter()
+            .any(|start| line.trim_start().starts_with(start))
+    };
     let json = || serde_json::from_str::<serde_json::Value>(&text);
     STARTS.iter().any(|start| text.starts_with(start))
-        || CLOSING_LINES.iter().any(|line| text.contains(line))
+        || text.lines().any(is_closing)
         || json().is_ok_and(|json| json["fencepost"].is_string())
 }
 

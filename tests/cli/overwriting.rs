@@ -289,6 +289,12 @@ fn a_log_that_only_the_commands_options_can_read_is_kept() {
                 "a",
                 "that would overwrite a",
             );
+            let broken = format!("audit --profile missing.toml --format {format} --out a b");
+            assert_eq!(outcome(&run_in(&directory, &broken)).0, 2);
+            assert_eq!(
+                fs::read_to_string(directory.path().join("a")).unwrap(),
+                content
+            );
             for _ in 0..2 {
                 let (code, text) = outcome(&run_in(&directory, &format!("{audit} report a b")));
                 assert_ne!(code, 2, "{audit}: {text}");
