@@ -81,7 +81,7 @@ impl Output {
             && !["/dev", "/proc"]
                 .iter()
                 .any(|root| self.path.starts_with(root))
-            && FileKind::of_existing(&self.path, None) == self.purpose
+            && (self.purpose.is_none() || FileKind::of_existing(&self.path, None) == self.purpose)
             && (!self.may_be_input || is_report(&self.path))
             && inputs.conflict(&self.path, self.purpose).is_none()
             && write::check_editable(&self.path).is_ok()
