@@ -47,7 +47,13 @@ fn modified(file: &Path) -> Option<SystemTime> {
 
 /// Whether a file is a report of `audit` or `test`, in any format.
 pub(super) fn is_report(file: &Path) -> bool {
-    const STARTS: [&str; 3] = ["::", "<!doctype html>", "<?xml"];
+    const STARTS: [&str; 5] = [
+        "::error",
+        "::warning",
+        "::notice",
+        "<!doctype html>",
+        "<?xml",
+    ];
     const CLOSING_LINES: [&str; 3] = ["PASSED  ", "FAILED  ", "UNKNOWN "];
     let text = file.is_file().then(|| fs::read_to_string(file).ok());
     let text = text.flatten().unwrap_or_default();

@@ -83,6 +83,7 @@ fn an_error_removes_no_input() {
         ("h.jsonl", HISTORY),
         ("m.txt", "name = "),
         ("worker.py", "import fencepost"),
+        ("access.log", "::1 - - GET /lock"),
         ("pod.json", "{\"message\": \"became leader\"}"),
     ]);
     for (file, command) in [
@@ -90,6 +91,7 @@ fn an_error_removes_no_input() {
         ("m.txt", "check m.txt --format json --out m.txt"),
         ("worker.py", "test --format json --out worker.py"),
         ("worker.py", "test --history worker.py"),
+        ("access.log", "audit --format json --out access.log"),
         ("worker.py", "tset --format json --out worker.py"),
         (
             "pod.json",
