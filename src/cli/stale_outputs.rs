@@ -47,25 +47,26 @@ fn modified(file: &Path) -> Option<SystemTime> {
 
 /// Whether a file is a report of `audit` or `test`, in any format.
 pub(super) fn is_report(file: &Path) -> bool {
-    const STARTS: [&str; 5] = [
-        "::error",
-        "::warning",
-        "::notice",
-        "<!doctype html>",
-        "<?xml",
+    /// How a report starts in each format, and a text that it always contains.
+    const MARKS: [(&str, &str); 5] = [
+        ("::error file=", ",title="),
+        ("::warning file=", ",title="),
+        ("::notice file=", ",title="),
+        ("<!doctype html>", " · Fencepost</title>"),
+        ("<?xml", "<testsuites name=\"fencepost\""),
     ];
-    const CLOSING_LINES: [&str; 3] = ["PASSED  ", "FAILED  ", "UNKNOWN "];
     let text = file.is_file().then(|| fs::read_to_string(file).ok());
     let text = text.flatten().unwrap_or_default();
     // Markdown indents the text report.
-    let is_closing = |line: &str| {
-        CLOSING_LINES
-            .iter()
-            .any(|start| line.trim_start().starts_with(start))
+    let has_line = |labels: &[&str]| {
+        let mut lines = text.lines().map(str::trim_start);
+        lines.any(|line| labels.iter().any(|label| line.starts_with(label)))
     };
     let json = || serde_json::from_str::<serde_json::Value>(&text);
-    STARTS.iter().any(|start| text.starts_with(start))
-        || text.lines().any(is_closing)
+    MARKS
+        .iter()
+        .any(|(start, mark)| text.starts_with(start) && text.contains(mark))
+        || has_line(&["PASSED  ", "FAILED  ", "UNKNOWN "]) && has_line(&["Scope   ", "Next    "])
         || json().is_ok_and(|json| json["fencepost"].is_string())
 }
 

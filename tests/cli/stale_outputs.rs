@@ -48,6 +48,8 @@ fn a_file_shows_the_error_or_is_removed() {
         ("h.jsonl", "audit input --format human --out old"),
         ("h.jsonl", "audit input --format markdown --out old"),
         ("h.jsonl", "audit input --format html --out old"),
+        ("h.jsonl", "audit input --format junit --out old"),
+        ("h.jsonl", "audit input --format github --out old"),
     ] {
         let directory = directory_with(&[("m.toml", MODEL), ("h.jsonl", HISTORY)]);
         let (command, output) = (
@@ -85,6 +87,10 @@ fn an_error_removes_no_input() {
         ("worker.py", "import fencepost"),
         ("access.log", "::1 - - GET /lock"),
         ("pod.json", "{\"message\": \"became leader\"}"),
+        ("job.log", "UNKNOWN leader\nFAILED  to renew the lease\n"),
+        ("pom.xml", "<?xml version=\"1.0\"?>\n<project/>\n"),
+        ("index.html", "<!doctype html>\n<title>Shop</title>\n"),
+        ("ci.log", "::error::The lease was lost\n"),
     ]);
     for (file, command) in [
         ("m.toml", "check missing.toml --format json --out m.toml"),
@@ -99,8 +105,15 @@ fn an_error_removes_no_input() {
         ),
         ("pod.json", "audit --format json --out pod.json"),
         ("h.jsonl", "check --no-such-option --out h.jsonl"),
+        ("job.log", "audit --format human --out job.log"),
+        ("job.log", "audit --format human --out job.log missing.log"),
+        ("pom.xml", "test --format junit --out pom.xml"),
+        ("index.html", "audit --format html --out index.html missing"),
+        ("ci.log", "audit --format github --out ci.log missing.log"),
     ] {
+        let content = || fs::read(directory.path().join(file)).ok();
+        let before = content().unwrap();
         assert_eq!(outcome(&run_in(&directory, command)).0, 2, "{command}");
-        assert!(directory.path().join(file).exists(), "{command}");
+        assert_eq!(content(), Some(before), "{command}");
     }
 }
