@@ -148,7 +148,7 @@ impl Judge<'_> {
         // Whether the release has failed at once and without a contact, so that no server has caused the error.
         let is_local =
             error.at.time == end.time && self.contacts(worker, end, error.at).next().is_none();
-        let mut faults = self.record.applied.iter();
+        let mut faults = self.record.faults();
         is_done
             && has_lock
             && (self.is_fault_free()

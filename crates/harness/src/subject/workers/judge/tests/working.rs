@@ -56,6 +56,19 @@ fn an_error_counts_only_if_nothing_explains_it() {
 }
 
 #[test]
+fn a_change_of_order_does_not_excuse_a_failed_release() {
+    for (event, name) in [
+        ("B waits", "release-error"),
+        ("B yield", "release-error"),
+        ("A reset", ""),
+    ] {
+        let release = "600 A writes A; 600 A drops; 600 A raises release";
+        let steps = format!("0 A delay-reply 300; {A_HOLDS}; 9 {event}; {release}");
+        assert_names("fixed", &steps, "unexpected-error", name);
+    }
+}
+
+#[test]
 fn without_a_key_a_release_must_be_faster_than_silence() {
     for (waiter, release, silent, name) in [
         (
