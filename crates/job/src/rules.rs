@@ -37,6 +37,7 @@ pub(crate) fn first_violation(jobs: &[Job]) -> Option<Violation> {
             let found = size
                 .add(index, job.at(position))
                 .or_else(|| in_transaction(job, position))
+                .or_else(|| of_place(&jobs[..index], job, position))
                 .or_else(|| in_order(job, position))
                 .or_else(|| step_as_row(jobs, job.at(position)))
                 .or_else(|| of_token(&jobs[..index], job, position));
@@ -103,6 +104,22 @@ fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
         );
     }
     None
+}
+
+/// The model has one lock for each key, but a lock in the database does not exclude one outside it.
+fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
+    let operation = job.at(position);
+    let key = operation.locked_key()?;
+    let sharing = earlier.iter().filter(|_| !is_per_piece(key));
+    let own = job.positions().take_while(|other| *other < position);
+    let other = (sharing.flat_map(Job::operations))
+        .chain(own.map(|other| job.at(other)))
+        .filter(|other| other.locked_key() == Some(key))
+        .find(|other| other.is_advisory_lock() != operation.is_advisory_lock())?;
+    problem(
+        format!("`{operation}` and `{other}` are two locks with one key"),
+        "they do not exclude each other, so name another key for one. If they are one lock, write both alike",
+    )
 }
 
 fn in_order(job: &Job, position: Position) -> Option<Problem> {

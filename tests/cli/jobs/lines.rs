@@ -65,6 +65,25 @@ fn a_bare_unlock_releases_the_plain_lock_or_else_the_last_key() {
 }
 
 #[test]
+fn a_lock_in_the_database_does_not_exclude_one_outside_it() {
+    let with = |first: &str, second: &str| {
+        let job = |lock| format!("on request: {lock}; read row; write row; unlock");
+        let jobs = format!("{} | {}", job(first), job(second));
+        check(&jobs, "--set only-fault=none")
+    };
+    shows(&with("lock in database", "lock"), 2, &["two locks"]);
+    shows(&with("lock a", "try lock A in database"), 2, &["two locks"]);
+    shows(&with("lock a in database", "lock b"), 1, &["can be lost"]);
+    shows(&with("lock in database", "try lock in database"), 0, &[]);
+}
+
+#[test]
+fn a_key_per_message_can_be_in_the_database_for_only_one_job() {
+    let jobs = "on message: lock per message; ensure a; unlock | on message: lock per message in database; ensure a; unlock";
+    shows(&check(jobs, ""), 0, &[]);
+}
+
+#[test]
 fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
     for (line, column, help) in [
         ("lock; unlock", 1, "`on request:`"),
@@ -117,6 +136,12 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
             "one key",
         ),
         ("on request: lock; lock", 19, "`unlock` before it"),
+        ("on request: lock; lock in database", 19, "two locks"),
+        (
+            "on message: lock per message in database; unlock; lock per message",
+            51,
+            "two locks",
+        ),
         ("on request: claim; call mail", 13, "`on message:`"),
         ("on request: read row; write row.", 32, "leave it out"),
         ("on request: read row, write row", 29, "with `;`"),

@@ -26,17 +26,13 @@ pub(super) fn sort_keys(job: &mut Job) {
 /// Each result covers one more step of a chosen job, all of its steps, or all steps of all chosen jobs. A job uses its
 /// first key, or else the first that the jobs share.
 pub(super) fn under_lock(jobs: &[Job], is_chosen: fn(&Job) -> bool) -> Vec<Vec<Job>> {
-    let mut keys = jobs
-        .iter()
-        .flat_map(locks)
-        .filter_map(Operation::locked_key);
+    let is_shared = |lock: &&Operation| !lock.locked_key().is_some_and(is_per_piece);
+    let first = jobs.iter().flat_map(locks).find(is_shared);
+    let key = first.and_then(Operation::locked_key);
     let shared = Operation::Lock {
-        key: keys
-            .find(|key| !is_per_piece(key))
-            .unwrap_or_default()
-            .to_owned(),
+        key: key.unwrap_or_default().to_owned(),
         is_try: false,
-        in_database: false,
+        in_database: first.is_some_and(Operation::is_advisory_lock),
     };
     let (mut results, mut all) = (Vec::new(), jobs.to_vec());
     for (index, job) in jobs.iter().enumerate().filter(|(_, job)| is_chosen(job)) {
