@@ -77,6 +77,28 @@ fn without_a_key_the_report_offers_both_choices() {
 }
 
 #[test]
+fn the_choices_without_a_key_leave_a_safe_job_alone() {
+    for safe in [
+        "on message: claim and increment stock",
+        "on message: skip if done and increment stock and mark done",
+        "on message: call pay with key; claim and insert ledger",
+        "on message: skip if done; call pay with key; mark done",
+    ] {
+        for mailer in [
+            OUTBOX,
+            "on schedule: claim; call mail; call sms; mark done; call fax",
+        ] {
+            let job = &json(&format!("{safe} | {mailer}"), "")["job"];
+            let choices = job["without_key"].as_array().unwrap();
+            assert!(!choices.is_empty(), "{safe} | {mailer}");
+            for choice in choices {
+                assert_eq!(texts(&choice["jobs"])[0], safe, "{choice}");
+            }
+        }
+    }
+}
+
+#[test]
 fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
     let output = check(
         "on request: lock; read row; write row; call broker; read row; call audit; unlock",

@@ -75,8 +75,10 @@ pub(super) fn claim_with_write(job: &mut Job) {
     }
 }
 
+/// A record in the transaction of the last change stays there, or that change could be repeated.
 pub(super) fn record_last(job: &mut Job) {
-    let Some(last) = last_step(job, Operation::is_effect) else {
+    let last = last_step(job, Operation::is_effect);
+    let Some(last) = last.filter(|last| !job.steps[*last].has(Operation::sets_record)) else {
         return;
     };
     let has_test = job.operations().any(Operation::tests_record);
@@ -97,12 +99,13 @@ pub(super) fn record_last(job: &mut Job) {
     }
 }
 
+/// An early record can lose work, so a job gets it only for a step that could otherwise be repeated.
 pub(super) fn claim_first(job: &mut Job) {
-    if let Some(first) = job
-        .steps
-        .iter()
-        .position(|step| step.has(Operation::is_effect))
-    {
+    let is_at_risk = job.positions().any(|position| {
+        job.must_not_repeat(position) && !job.steps[position.step].has(Operation::sets_record)
+    });
+    let mut steps = job.steps.iter();
+    if is_at_risk && let Some(first) = steps.position(|step| step.has(Operation::is_effect)) {
         remove(job, Operation::uses_record);
         job.steps.insert(first, Step::of(Operation::Claim));
     }
