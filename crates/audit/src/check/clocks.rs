@@ -63,6 +63,8 @@ pub(super) struct Timeline<'a> {
     /// Each event's client and host. The rules read these out of order, and whole records would not stay in the cache.
     origins: Vec<(Name, Option<Name>)>,
     has_one_host: bool,
+    /// The lock, if the history names exactly one.
+    only_lock: Option<Name>,
 }
 
 impl<'a> Timeline<'a> {
@@ -106,6 +108,7 @@ impl<'a> Timeline<'a> {
                 precision(records)
             }
         };
+        let mut locks = records.iter().filter_map(|record| record.lock);
         Ok(Timeline {
             history,
             skew: options.skew.or(history.default_skew).unwrap_or(0),
@@ -113,6 +116,9 @@ impl<'a> Timeline<'a> {
             positions,
             origins: records.iter().map(|it| (it.client, it.host)).collect(),
             has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
+            only_lock: locks
+                .next()
+                .filter(|first| locks.all(|lock| lock == *first)),
         })
     }
 
@@ -155,6 +161,11 @@ impl<'a> Timeline<'a> {
 
     pub(super) fn client_name(&self, id: Id) -> Name {
         self.origins[id as usize].0
+    }
+
+    /// If only one lock is named, all events belong to it.
+    pub(super) fn lock_name(&self, record: &Record) -> Option<Name> {
+        record.lock.or(self.only_lock)
     }
 
     pub(super) fn start(&self, id: Id) -> Point {

@@ -227,7 +227,12 @@ impl<'a> Collector<'a> {
     /// A foreign release of the hold that begins at `old`, before the one that begins at `new`.
     fn release_between(&self, old: Option<&Id>, new: Id) -> Option<Id> {
         let (timeline, old) = (self.timeline, *old?);
-        let holder = |id: Id| (timeline.client_name(id), timeline.record(id).lock);
+        let holder = |id: Id| {
+            (
+                timeline.client_name(id),
+                timeline.lock_name(timeline.record(id)),
+            )
+        };
         let between = timeline.start(old)..=timeline.end(new);
         let mut releases = self.foreign_releases.iter();
         releases.find_map(|&(release, hold)| {

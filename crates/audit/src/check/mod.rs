@@ -102,7 +102,9 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         grants,
         terms,
         has_legal_order,
-        assumptions: timeline.assumptions(options),
+        assumptions: (timeline.assumptions(options).into_iter())
+            .chain(versions.assumption())
+            .collect(),
         warnings: [history.warnings.clone(), found.warnings()].concat(),
     })
 }
@@ -127,14 +129,12 @@ fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {
     }
 }
 
-/// All events with their locks and clients, sorted by those and by time. If only one lock is named, all events belong to it.
+/// All events with their locks and clients, sorted by those and by time.
 fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Name, Id)> {
     let records = &timeline.history.records;
-    let mut named = records.iter().filter_map(|it| it.lock);
-    let only = named.next().filter(|first| named.all(|it| it == *first));
     let mut keys: Vec<_> = (0..)
         .zip(records)
-        .map(|(id, it)| (it.lock.or(only), it.client, id))
+        .map(|(id, record)| (timeline.lock_name(record), record.client, id))
         .collect();
     keys.sort_by_key(|it| (it.0, it.1));
     for of_client in keys.chunk_by_mut(|a, b| (a.0, a.1) == (b.0, b.1)) {

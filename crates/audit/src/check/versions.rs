@@ -23,8 +23,12 @@ pub(super) struct Write {
     pub(super) seen_by: Option<Id>,
 }
 
-/// A version of some data.
-type Version = (Option<Name>, Name);
+/// A version of some data. In a sorted list, the versions of one name are adjacent.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Version {
+    name: Name,
+    data: Option<Name>,
+}
 
 pub(super) struct Versions<'a> {
     timeline: &'a Timeline<'a>,
@@ -40,7 +44,7 @@ impl<'a> Versions<'a> {
         let records = || (0..).zip(&timeline.history.records);
         let (mut writers, mut seen) = (Vec::new(), HashMap::default());
         for (id, record) in records().filter(|it| may_write(it.1)) {
-            let written = version(record, record.version);
+            let written = version(timeline, record, record.version);
             writers.extend(written.map(|it| (it, id)));
             if record.result == Outcome::Unknown {
                 seen.extend(written.map(|it| (it, None::<Id>)));
@@ -53,7 +57,7 @@ impl<'a> Versions<'a> {
                 (Op::Write, Outcome::Ok) => record.based_on,
                 _ => None,
             };
-            if let Some(first) = version(record, name).and_then(|it| seen.get_mut(&it))
+            if let Some(first) = version(timeline, record, name).and_then(|it| seen.get_mut(&it))
                 && first.is_none_or(|it| timeline.end(id) < timeline.end(it))
             {
                 *first = Some(id);
@@ -79,7 +83,7 @@ impl<'a> Versions<'a> {
     pub(super) fn write(&self, event: Id) -> Option<Write> {
         let timeline = self.timeline;
         let record = Some(timeline.record(event)).filter(|it| may_write(it))?;
-        let seen_by = version(record, record.version)
+        let seen_by = version(timeline, record, record.version)
             .filter(|it| record.result == Outcome::Unknown && self.writers(*it).len() == 1)
             .and_then(|it| *self.seen.get(&it)?);
         let latest = match seen_by {
@@ -105,7 +109,7 @@ impl<'a> Versions<'a> {
         let cursor = Cursor::default();
         let basis = |write: &Write| {
             let record = timeline.record(write.event);
-            let &[(_, writer)] = self.writers(version(record, record.based_on)?) else {
+            let &[(_, writer)] = self.writers(version(timeline, record, record.based_on)?) else {
                 return None;
             };
             let found = cursor.partition_point(&indices, |it| it.0 < writer);
@@ -145,7 +149,7 @@ impl<'a> Versions<'a> {
         let mut by_basis: Vec<(Version, Id)> = (0..)
             .zip(&timeline.history.records)
             .filter(|it| may_write(it.1))
-            .filter_map(|(id, it)| Some((version(it, it.based_on)?, id)))
+            .filter_map(|(id, it)| Some((version(timeline, it, it.based_on)?, id)))
             .collect();
         if !by_basis.is_empty() {
             found.ask(Property::LostUpdate);
@@ -162,6 +166,51 @@ impl<'a> Versions<'a> {
                 self.compare(group[0].0, &writes[0], second, found);
             }
         }
+        for group in by_basis.chunk_by(|(one, _), (other, _)| one.name == other.name) {
+            self.compare_unnamed(group, found);
+        }
+    }
+
+    /// Finds a write without `data` that may have the same data as another in the `group`, whose bases have one name.
+    ///
+    /// Separate data can share the name of its initial version, and can count its versions alike. So the basis must have
+    /// been written exactly once, and the two writes must give different versions.
+    fn compare_unnamed(&self, group: &[(Version, Id)], found: &mut Collector<'_>) -> Option<()> {
+        let timeline = self.timeline;
+        let (basis, first, own) = group.iter().find_map(|&(basis, event)| {
+            let unnamed = Some(timeline.record(event)).filter(|record| record.data.is_none())?;
+            Some((basis, event, unnamed.version?))
+        })?;
+        let &(_, second) = group.iter().find(|(other, event)| {
+            let written = timeline.record(*event).version;
+            *other != basis && written.is_some_and(|name| name != own)
+        })?;
+        let before = (self.writers).partition_point(|(written, _)| written.name < basis.name);
+        let writers = self.writers[before..].iter();
+        let writers = writers.take_while(|(written, _)| written.name == basis.name);
+        let evidence = || {
+            let [one, other] = [first, second].map(|event| timeline.client(event));
+            let version = timeline.history.text(basis.name);
+            Evidence {
+                message: format!(
+                    "{one}'s and {other}'s writes are both based on version `{version}`, but they may be to different data. \
+                     Give each write a `data`"
+                ),
+                events: vec![first],
+                skew: None,
+            }
+        };
+        (writers.count() == 1)
+            .then(|| found.add(Property::LostUpdate, Verdict::Possible, second, evidence))
+    }
+
+    /// What the verdicts assume if writes under several locks have no `data`.
+    pub(super) fn assumption(&self) -> Option<String> {
+        let records = self.timeline.history.records.iter();
+        let unnamed = records.filter(|record| may_write(record) && record.data.is_none());
+        let mut locks = unnamed.map(|record| self.timeline.lock_name(record));
+        let first = locks.next()?;
+        (locks.any(|lock| lock != first)).then(|| "each lock guards its own data".to_owned())
     }
 
     fn compare(&self, basis: Version, first: &Write, second: &Write, found: &mut Collector<'_>) {
@@ -185,7 +234,7 @@ impl<'a> Versions<'a> {
             }
         };
         let (verdict, doubt) = match (second.is_accepted, is_rewritten) {
-            _ if timeline.history.text(basis.1).is_empty() => (
+            _ if timeline.history.text(basis.name).is_empty() => (
                 Verdict::Possible,
                 ", if an empty or null `based-on` is the initial version. Give that a name, and leave the field out of a write without a basis. If the log does not use the field, pass `--map based-on=-`",
             ),
@@ -195,7 +244,7 @@ impl<'a> Versions<'a> {
         };
         found.add(Property::LostUpdate, verdict, second.event, || {
             let [a, b] = [first, second].map(|it| timeline.client(it.event));
-            let version = timeline.history.text(basis.1);
+            let version = timeline.history.text(basis.name);
             let version = if version.is_empty() {
                 "one version".to_owned()
             } else {
@@ -216,6 +265,9 @@ fn may_write(record: &Record) -> bool {
 }
 
 /// Data without a name is that of the event's lock.
-fn version(record: &Record, name: Option<Name>) -> Option<Version> {
-    Some((record.data.or(record.lock), name?))
+fn version(timeline: &Timeline<'_>, record: &Record, name: Option<Name>) -> Option<Version> {
+    Some(Version {
+        name: name?,
+        data: record.data.or(timeline.lock_name(record)),
+    })
 }

@@ -122,6 +122,47 @@ fn locks_and_data_are_judged_separately() {
 }
 
 #[test]
+fn a_line_without_a_lock_has_the_data_of_the_only_lock() {
+    for (one, other) in [("lock=x", ""), ("", "lock=x")] {
+        let writes = format!("A write 0 1 based-on=0 {one}; B write 2 3 based-on=0 {other}");
+        assert_verdict(LostUpdate, Violated, &writes);
+        let seen = format!(
+            "A write 0 1 based-on=0 version=a; B write 2 3 based-on=0 version=b result=unknown {one};
+             C read 4 5 version=b {other}"
+        );
+        assert_verdict(LostUpdate, Violated, &seen);
+    }
+}
+
+#[test]
+fn two_locks_may_guard_the_same_data() {
+    let with = |one: &str, other: &str| {
+        format!(
+            "A write 0 1 lock=x version=r1 based-on=r0 {one}; A write 2 3 lock=x version=r2 based-on=r1 {one};
+             B write 4 5 lock=y version=r3 based-on=r1 {other}"
+        )
+    };
+    assert_verdict(LostUpdate, Possible, &with("", ""));
+    assert_verdict(LostUpdate, Possible, &with("data=row", ""));
+    assert_verdict(LostUpdate, Violated, &with("data=row", "data=row"));
+    assert_verdict(LostUpdate, NotSeen, &with("data=row", "data=other"));
+    let assumes = |calls: &str| audit(calls).assumptions.join(";").contains("its own data");
+    assert!(assumes(&with("", "")) && !assumes(&with("data=row", "data=row")));
+    assert!(!assumes("A write 0 1 lock=x; B write 2 3"));
+}
+
+#[test]
+fn the_data_of_two_locks_can_name_its_versions_alike() {
+    let counted =
+        "A write 0 1 lock=x version=6 based-on=5; A write 2 3 lock=x version=7 based-on=6;
+        B write 4 5 lock=y version=7 based-on=6";
+    assert_verdict(LostUpdate, NotSeen, counted);
+    let initial =
+        "A write 0 1 lock=x version=a based-on=none; B write 2 3 lock=y version=b based-on=none";
+    assert_verdict(LostUpdate, NotSeen, initial);
+}
+
+#[test]
 fn three_leases_may_not_fit_although_each_pair_does() {
     let report = audit("A acquire 0 6 ttl=5; B acquire 0 6 ttl=5; C acquire 0 6 ttl=5");
     assert_eq!(report.property(GrantOverlap).verdict, NotSeen);
