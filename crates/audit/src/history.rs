@@ -378,6 +378,13 @@ impl History {
         self.len() - 1
     }
 
+    /// The lock, if exactly one is named. All events then belong to it.
+    pub(crate) fn only_lock(&self) -> Option<Name> {
+        let mut locks = self.records.iter().filter_map(|record| record.lock);
+        let first = locks.next()?;
+        locks.all(|lock| lock == first).then_some(first)
+    }
+
     pub(crate) fn assume(&mut self, assumption: &str) {
         if !self.assumptions.iter().any(|it| it == assumption) {
             self.assumptions.push(assumption.to_owned());

@@ -99,7 +99,7 @@ impl Job {
         &self.steps[position.step].operations[position.operation]
     }
 
-    fn before(&self, position: Position) -> impl Iterator<Item = Position> {
+    pub(crate) fn before(&self, position: Position) -> impl Iterator<Item = Position> {
         self.positions().take_while(move |other| *other < position)
     }
 

@@ -111,9 +111,8 @@ fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
     let operation = job.at(position);
     let key = operation.locked_key()?;
     let sharing = earlier.iter().filter(|_| !is_per_piece(key));
-    let own = job.positions().take_while(|other| *other < position);
     let other = (sharing.flat_map(Job::operations))
-        .chain(own.map(|other| job.at(other)))
+        .chain(job.before(position).map(|other| job.at(other)))
         .filter(|other| other.locked_key() == Some(key))
         .find(|other| other.is_advisory_lock() != operation.is_advisory_lock())?;
     problem(

@@ -108,7 +108,6 @@ impl<'a> Timeline<'a> {
                 precision(records)
             }
         };
-        let mut locks = records.iter().filter_map(|record| record.lock);
         Ok(Timeline {
             history,
             skew: options.skew.or(history.default_skew).unwrap_or(0),
@@ -116,9 +115,7 @@ impl<'a> Timeline<'a> {
             positions,
             origins: records.iter().map(|it| (it.client, it.host)).collect(),
             has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
-            only_lock: locks
-                .next()
-                .filter(|first| locks.all(|lock| lock == *first)),
+            only_lock: history.only_lock(),
         })
     }
 

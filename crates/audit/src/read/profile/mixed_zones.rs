@@ -31,10 +31,7 @@ pub(super) fn check(history: &mut History, marks: &[Mark], logs: &[Log]) -> Resu
         return Ok(());
     }
     let records = &history.records;
-    let mut locks = records.iter().filter_map(|record| record.lock);
-    let only_lock = locks
-        .next()
-        .filter(|first| locks.all(|lock| lock == *first));
+    let only_lock = history.only_lock();
     let periods = Vec::from_iter(logs.iter().map(Log::period));
     let mut groups = BTreeMap::<(Option<Name>, bool), Group>::new();
     for mark in marks
