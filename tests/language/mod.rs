@@ -1,5 +1,6 @@
 //! Model files: parsing, diagnostics, formatting, the schema and documented examples.
 
+mod deleted_lines;
 mod fmt;
 mod manual;
 mod model_files;

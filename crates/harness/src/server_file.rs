@@ -315,6 +315,19 @@ mod tests {
     }
 
     #[test]
+    fn the_template_without_any_one_line_has_no_internal_error() {
+        let errors = SERVER_TEMPLATE
+            .lines()
+            .map(|line| SERVER_TEMPLATE.replace(line, ""))
+            .filter_map(|text| ServerFile::parse("a.toml", &text).err());
+        let errors = String::from_iter(errors.map(|error| error.to_string()));
+        assert!(
+            !errors.is_empty() && !errors.contains("internal error"),
+            "{errors}"
+        );
+    }
+
+    #[test]
     fn the_template_has_a_valid_example_of_every_key() {
         let lines = SERVER_TEMPLATE
             .lines()

@@ -289,6 +289,18 @@ mod tests {
     }
 
     #[test]
+    fn the_template_without_any_one_line_has_no_internal_error() {
+        let errors = APPLICATION_TEMPLATE
+            .lines()
+            .filter_map(|line| changed(line, "").err());
+        let errors = String::from_iter(errors.map(|error| error.to_string()));
+        assert!(
+            !errors.is_empty() && !errors.contains("internal error"),
+            "{errors}"
+        );
+    }
+
+    #[test]
     fn servers_keep_the_order_of_the_file() {
         let application = changed("# MAIL_URL", "MAIL_URL").unwrap();
         let servers = application.servers.iter().map(|it| (it.prefix(), it.kind));

@@ -61,7 +61,9 @@ impl Diagnostics {
                 None,
                 "internal error: this code could not be compiled".into(),
             )
-            .note("this is a defect of Fencepost, not of the model");
+            .note("this is a defect of Fencepost, not of the model")
+            // Code that the loader could not read may be the cause.
+            .depends_on(Dependency::AllCode);
         }
     }
 

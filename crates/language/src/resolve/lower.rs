@@ -128,6 +128,9 @@ pub(super) struct Lower<'a, 'p> {
     pub call_failure: Option<(Place, Span)>,
     /// The number of inlined calls and unrolled iterations.
     pub copies: usize,
+    /// The number of blocks so far that had nothing to lower: a loop over the clients of a model without clients, or a
+    /// block from which the loader has removed the branch for another storage. Such a block is not omitted code.
+    pub empty_blocks: usize,
     /// The number of enclosing blocks, including those of inlined procedures.
     pub depth: usize,
     /// The number of labels so far, including inlined ones.
@@ -249,6 +252,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             returns: false,
             call_failure: None,
             copies: 0,
+            empty_blocks: 0,
             depth: 0,
             label_count: 0,
             quantified: 0,

@@ -26,6 +26,7 @@ use grants::Lease;
 impl Lower<'_, '_> {
     pub(super) fn block(&mut self, block: &Block) {
         self.depth += 1;
+        self.empty_blocks += usize::from(block.is_empty());
         let mut marked = Vec::new();
         for statement in block {
             if let Stmt::Indefinitely(locks) = &statement.node {
@@ -38,7 +39,7 @@ impl Lower<'_, '_> {
                 break;
             }
             self.env.code_size += 1;
-            let emitted = self.emit.len();
+            let (emitted, empty_blocks) = (self.emit.len(), self.empty_blocks);
             with_stack(|| match &statement.node {
                 Stmt::Loop(body) => {
                     self.loop_(body, marked.first().map(|it| it.0), &statement.span);
@@ -48,7 +49,7 @@ impl Lower<'_, '_> {
             for (line, locks) in marked.drain(..) {
                 self.indefinitely(line, locks, emitted);
             }
-            if self.emit.len() == emitted {
+            if self.emit.len() == emitted && self.empty_blocks == empty_blocks {
                 self.omit(&statement.span);
             }
             self.check_limits(&statement.span);

@@ -106,7 +106,10 @@ fn a_reachable_statement_without_instructions_is_an_internal_error() {
     let crate::syntax::ast::Stmt::Repeat { body, .. } = &mut body[0].node else {
         panic!("{body:?}");
     };
-    body.clear();
+    body[0].node = crate::syntax::ast::Stmt::If {
+        arms: Vec::new(),
+        otherwise: None,
+    };
     let errors = resolve(&model).unwrap_err();
     assert!(errors[0].diagnostic.title.starts_with("internal error"));
 }

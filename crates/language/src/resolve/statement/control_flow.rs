@@ -204,6 +204,7 @@ impl Lower<'_, '_> {
             return;
         }
         let end = self.emit.mark();
+        self.empty_blocks += usize::from(count == 0);
         for index in 0..count {
             let value = member_at(&domain, index);
             if !self.count_expansion(&head(span)) {
