@@ -37,7 +37,7 @@ fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
 /// The catalogue expects `unlocked-write` to be reached. A check that requires it calls that a violation.
 fn as_example((property, verdict): (Property, Verdict)) -> (Property, Verdict) {
     match verdict {
-        Verdict::Violated(path) if property.is_note() => (property, Verdict::Reached(path)),
+        Verdict::Violated(Some(path)) if property.is_note() => (property, Verdict::Reached(path)),
         other => (property, other),
     }
 }

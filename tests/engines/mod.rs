@@ -7,6 +7,7 @@ mod catalogue;
 mod cluster;
 mod confirmation;
 mod fast;
+mod interrupted_violations;
 mod limits;
 mod messages;
 mod ranks;

@@ -20,8 +20,12 @@ use web_time::Instant;
 
 use super::{Limit, Limits, memory};
 
-/// How long work that is nearly done may continue after a timeout or an interrupt.
+/// How long work that is nearly done may continue after a timeout.
 pub(super) const GRACE: Duration = Duration::from_secs(1);
+
+/// An interrupt shortens every grace period to this length. Up to three periods follow each other: for the paths, for
+/// the loops and for the confirmation. The command must still end within two seconds.
+const GRACE_AFTER_INTERRUPT: Duration = Duration::from_millis(400);
 
 /// Rebuilding counterexamples may also exceed a timeout by this fraction of it.
 const OVERRUN: u32 = 10;
@@ -75,13 +79,9 @@ impl Deadline {
 
     /// The deadline for rebuilding the paths to violations that a search has found.
     ///
-    /// That expands the search's states twice more at most. After an interrupt it gets several times as long as the search
-    /// has taken, but a timeout bounds it too.
+    /// Rebuilding expands the search's states up to twice more, so its grace period grows with the timeout.
     pub(super) fn for_counterexamples(self) -> Deadline {
-        let extra = match self.limits.time {
-            Some(timeout) => timeout / OVERRUN,
-            None => self.begin.elapsed() * 10,
-        };
+        let extra = self.limits.time.unwrap_or_default() / OVERRUN;
         self.with_grace(GRACE + extra)
     }
 
@@ -114,12 +114,14 @@ impl Deadline {
 
     fn expired(&self) -> Option<Limit> {
         let limit = self.limits.is_over(self.begin)?;
-        match &self.grace {
-            Some((length, noticed)) if noticed.get_or_init(Instant::now).elapsed() < *length => {
-                None
-            }
-            _ => Some(limit),
-        }
+        let has_grace_left = self.grace.as_ref().is_some_and(|(length, noticed)| {
+            let length = match limit {
+                Limit::Interrupted => GRACE_AFTER_INTERRUPT,
+                _ => *length,
+            };
+            noticed.get_or_init(Instant::now).elapsed() < length
+        });
+        (!has_grace_left).then_some(limit)
     }
 }
 
@@ -206,6 +208,21 @@ mod tests {
         assert_eq!(deadline.run(|| charge(11)), Ok(()));
         deadline.counts_work = true;
         assert_eq!(deadline.run(|| charge(11)), Err(Limit::States(10)));
+    }
+
+    /// Without the shorter grace period, this test would run for a tenth of the timeout.
+    #[test]
+    fn an_interrupt_ends_the_rebuilding_of_counterexamples_at_any_timeout() {
+        for time in [None, Some(Duration::from_hours(1_000))] {
+            let limits = Limits {
+                time,
+                interrupt: Some(Arc::new(true.into())),
+                ..Limits::default()
+            };
+            let deadline = Deadline::new(&limits, Instant::now()).for_counterexamples();
+            let rebuilt = deadline.run(|| (0..).for_each(|_: u64| checkpoint()));
+            assert_eq!(rebuilt, Err(Limit::Interrupted));
+        }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Keeps the replays of long counterexamples within the timeout.
+//! Ends the replays of long counterexamples at a timeout or an interrupt.
 
 use fencepost_semantics::property::CheckId;
 use web_time::Instant;
@@ -10,7 +10,8 @@ use crate::{Counterexample, Findings, Limit, Limits, Stop, Undecided};
 /// counterexample again and cannot be interrupted.
 const SHARE: u32 = 4;
 
-/// Calls `confirm` for each counterexample. One that takes too long is dropped, and its property becomes unknown.
+/// Calls `confirm` for each counterexample. A counterexample whose replay takes too long is dropped, and its property
+/// becomes [`Undecided::NotRebuilt`].
 ///
 /// # Errors
 /// The first error of `confirm`.
@@ -19,6 +20,7 @@ pub fn confirm_in_time<E>(
     limits: &Limits,
     confirm: impl Fn(CheckId, &Counterexample) -> Result<(), E>,
 ) -> Result<(), E> {
+    let mut was_interrupted = false;
     for (property, found) in std::mem::take(&mut findings.violations) {
         let spent = limits
             .spent
@@ -26,21 +28,28 @@ pub fn confirm_in_time<E>(
             .map(|it| it.elapsed())
             .unwrap_or_default();
         let own = Limits {
-            time: limits
-                .time
-                .map(|it| GRACE + it.saturating_sub(spent) / SHARE),
+            time: limits.time.map(|it| it.saturating_sub(spent) / SHARE),
+            interrupt: limits.interrupt.clone(),
             ..Limits::default()
         };
-        match Deadline::new(&own, Instant::now()).run(|| confirm(property, &found)) {
+        let deadline = Deadline::new(&own, Instant::now()).with_grace(GRACE);
+        let replayed = if was_interrupted {
+            Err(Limit::Interrupted)
+        } else {
+            deadline.run(|| confirm(property, &found))
+        };
+        match replayed {
             Ok(confirmed) => {
                 confirmed?;
                 findings.violations.insert(property, found);
             }
             Err(limit) => {
+                was_interrupted = limit == Limit::Interrupted;
                 findings.undecided.insert(property, Undecided::NotRebuilt);
                 if findings.limit().is_none() {
                     findings.finished = findings.asked;
-                    findings.stop = Stop::Limit(limits.time.map_or(limit, Limit::Time));
+                    let timeout = limits.time.filter(|_| !was_interrupted);
+                    findings.stop = Stop::Limit(timeout.map_or(limit, Limit::Time));
                 }
             }
         }
@@ -58,14 +67,31 @@ mod tests {
     use crate::Verdict;
 
     #[test]
-    fn an_endless_replay_makes_only_its_property_unknown() {
+    fn a_timeout_drops_only_the_counterexample_whose_replay_is_endless() {
+        let limits = Limits {
+            time: Some(Duration::ZERO),
+            ..Limits::default()
+        };
+        assert_drops_endless_replay(&limits, Limit::Time(Duration::ZERO));
+    }
+
+    #[test]
+    fn an_interrupt_drops_the_counterexample_whose_replay_is_endless() {
+        let limits = Limits {
+            interrupt: Some(std::sync::Arc::new(true.into())),
+            ..Limits::default()
+        };
+        assert_drops_endless_replay(&limits, Limit::Interrupted);
+    }
+
+    fn assert_drops_endless_replay(limits: &Limits, expected: Limit) {
         let all = [
             Property::GrantOverlap,
             Property::LostUpdate,
             Property::DoubleGrant,
         ]
         .map(CheckId::from);
-        let [long, short, safe] = all;
+        let [short, long, safe] = all;
         let path = Counterexample {
             choices: vec![0],
             loop_from: None,
@@ -77,11 +103,7 @@ mod tests {
             stop: Stop::Complete,
             ..Findings::default()
         };
-        let limits = Limits {
-            time: Some(Duration::ZERO),
-            ..Limits::default()
-        };
-        let result = confirm_in_time(&mut findings, &limits, |property, _| {
+        let result = confirm_in_time(&mut findings, limits, |property, _| {
             match property == long {
                 true => loop {
                     crate::cancel::checkpoint();
@@ -90,12 +112,12 @@ mod tests {
             }
         });
         assert_eq!(result, Ok(()));
-        assert_eq!(findings.limit(), Some(Limit::Time(Duration::ZERO)));
+        assert_eq!(findings.limit(), Some(expected));
         assert_eq!(
             all.map(|it| findings.verdict(it, &[])),
             [
+                Verdict::Violated(Some(path)),
                 Verdict::Unknown(Undecided::NotRebuilt),
-                Verdict::Violated(path),
                 Verdict::Proved
             ]
         );

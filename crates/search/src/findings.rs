@@ -157,7 +157,7 @@ impl Undecided {
                 "no violation occurs with whole clock jumps, but the proof for smaller ones fails, perhaps only because it lets each timer and comparison see a different part of a jump; try fewer or smaller jumps, or durations further from the threshold"
             }
             Undecided::NotRebuilt => {
-                "a violation was found, but the search was stopped before its path could be rebuilt; raise the limit"
+                "a violation was found, but the search was stopped before it could build the counterexample; let it run longer"
             }
             Undecided::MergedNotices => {
                 "notices were merged; use `search::explore`, which confirms such proofs"

@@ -13,8 +13,8 @@ pub enum Verdict {
     Proved,
     /// Holds in every execution within these bounds.
     ProvedWithin(Vec<String>),
-    /// Does not hold.
-    Violated(Counterexample),
+    /// Does not hold. The counterexample is missing if a limit has stopped the search before it could rebuild the path.
+    Violated(Option<Counterexample>),
     /// The situation that a note or a goal describes is reachable; this is a witness.
     Reached(Counterexample),
     /// Neither proved nor violated.
@@ -44,9 +44,8 @@ impl Verdict {
     #[must_use]
     pub fn counterexample(&self) -> Option<&Counterexample> {
         match self {
-            Verdict::Violated(counterexample) | Verdict::Reached(counterexample) => {
-                Some(counterexample)
-            }
+            Verdict::Violated(counterexample) => counterexample.as_ref(),
+            Verdict::Reached(witness) => Some(witness),
             Verdict::Proved | Verdict::ProvedWithin(_) | Verdict::Unknown(_) => None,
         }
     }
@@ -62,7 +61,7 @@ impl Findings {
         if let Some(found) = self.violations.get(&property) {
             return match property.built_in().is_some_and(Property::is_note) {
                 true => Verdict::Reached(found.clone()),
-                false => Verdict::Violated(found.clone()),
+                false => Verdict::Violated(Some(found.clone())),
             };
         }
         let bounds = self.all_bounds(model_bounds);
@@ -193,7 +192,7 @@ mod tests {
             all.merge(complete());
             let limit = Verdict::Unknown(Undecided::Limit(Limit::Interrupted));
             assert_eq!(all.verdict(SAFETY, &[]), limit);
-            let violated = Verdict::Violated(path.clone());
+            let violated = Verdict::Violated(Some(path.clone()));
             assert_eq!(all.verdict(Property::LostUpdate, &[]), violated);
         }
     }

@@ -279,10 +279,12 @@ impl Search {
     pub fn verdict(&self, id: PropertyId) -> Verdict {
         let findings = self.earlier_with(id).map_or(&self.found, |it| &it.found);
         match findings.verdict(self.query.check(id), &self.query.model.bounds()) {
-            Verdict::Violated(path) | Verdict::Reached(path) if self.info(id).has_examples() => {
+            Verdict::Violated(Some(path)) | Verdict::Reached(path)
+                if self.info(id).has_examples() =>
+            {
                 Verdict::Reached(path)
             }
-            Verdict::Reached(path) => Verdict::Violated(path),
+            Verdict::Reached(path) => Verdict::Violated(Some(path)),
             verdict => verdict,
         }
     }

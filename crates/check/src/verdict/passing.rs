@@ -46,8 +46,21 @@ impl PropertyResult {
         if self.info().is_goal() {
             self.verdict.is_proof()
         } else {
-            self.verdict.counterexample().is_some()
+            self.verdict.counterexample().is_some() || self.lacks_counterexample()
         }
+    }
+
+    /// Whether a violation of this property fails the check, whatever its counterexample is. Any other violation is
+    /// unknown until it has a counterexample, so that it cannot contribute to a pass.
+    pub(crate) fn fails_by_any_violation(&self) -> bool {
+        let must_hold = match self.plan.expectation(self.id) {
+            Some(expected) => matches!(
+                expected.verdict,
+                ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds
+            ),
+            None => self.plan.deciding.contains(&self.id),
+        };
+        must_hold && !self.info().has_examples() && !self.plan.may_tolerate(self.id)
     }
 
     /// Whether it is a vacuous proof, and the variant does not expect that.

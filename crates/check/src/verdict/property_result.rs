@@ -58,6 +58,9 @@ impl PropertyResult {
         if row.needs_fast_steps() {
             Arc::make_mut(&mut row.plan).model.program = Steps::Faster.of(&plan.model.program);
         }
+        if row.verdict == Verdict::Unknown(Undecided::NotRebuilt) && row.fails_by_any_violation() {
+            row.verdict = Verdict::Violated(None);
+        }
         row.status = row.decide();
         row
     }
@@ -132,6 +135,11 @@ impl PropertyResult {
     /// Whether its counterexample or example has steps that take less than a tick.
     pub fn needs_fast_steps(&self) -> bool {
         self.verdict.counterexample().is_some() && self.model().program.mode.has_fast_steps
+    }
+
+    /// Whether it is violated, but a limit has stopped the search before it could build the counterexample.
+    pub fn lacks_counterexample(&self) -> bool {
+        self.verdict == Verdict::Violated(None)
     }
 
     /// Whether it is unknown only because the check had failed already.

@@ -79,7 +79,7 @@ fn assert_result(text: &str, expected: &str) {
     confirm_all(&program, &findings).unwrap();
     lockstep(&program, CheckSet::selected_in(&program), whole(), 60).unwrap();
     let result = match findings.verdict(CheckId::selected_in(&program).unwrap(), &[]) {
-        Verdict::Violated(path) => {
+        Verdict::Violated(Some(path)) => {
             let values = Evidence::of(
                 &program,
                 &crate::events_of(&program, &path.choices, None).unwrap(),
@@ -428,7 +428,7 @@ fn the_oracle_agrees_on_random_properties() {
             Verdict::Proved | Verdict::ProvedWithin(_) => concrete_violations(&program, effort())
                 .remove(&check)
                 .map_or(Ok(true), Err),
-            Verdict::Violated(path) => Evidence::of(
+            Verdict::Violated(Some(path)) => Evidence::of(
                 &program,
                 &crate::events_of(&program, &path.choices, None).unwrap(),
             )

@@ -98,6 +98,11 @@ fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
         scope.push(covered(check) + ".");
         assumed.extend(semantic_rules::annotated(&check.plan.model));
     } else if let Some(limit) = check.cut_off() {
+        if check.rows().any(PropertyResult::lacks_counterexample) {
+            scope.push(format!(
+                "The search found a violation, but {limit} stopped it before it could build the counterexample."
+            ));
+        }
         scope.push(format!("Other properties may fail too, beyond {limit}."));
     } else if check.rows().any(PropertyResult::is_skipped) {
         scope
@@ -132,6 +137,10 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         let details = check.cut_off().map_or(" --verbose", |_| "");
         commands.push(invocation.recheck(&row.plan, row.id) + details);
     }
+    let unfinished = check
+        .rows_by_weight()
+        .find(|row| row.lacks_counterexample());
+    commands.extend(unfinished.map(|row| invocation.recheck(&row.plan, row.id)));
     if check.conclusion() != Conclusion::Fails {
         commands.extend(pass::commands(check, invocation));
     }
@@ -298,11 +307,11 @@ pub(crate) fn covered(check: &CheckResult) -> String {
     match Reach::of(check) {
         Reach::ModelError(error) => format!("Model error: {}", error.error.title()),
         Reach::CutOffAfterSafety(limit) => format!(
-            "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{within}"
+            "CUT OFF by {limit} after safety was decided: the other properties without a violation are unknown{within}"
         ),
         Reach::CutOff(limit) => format!(
-            "CUT OFF by {limit}: some states were not visited, so properties without a \
-             counterexample are unknown"
+            "CUT OFF by {limit}: some states were not visited, so the properties without a \
+             violation are unknown"
         ),
         Reach::NoProperty => "No property was checked".to_owned(),
         Reach::EndedAfterFailure => {

@@ -175,6 +175,8 @@ impl<'a> Board<'a> {
         } else if attempt.aim == Aim::Shortcut || id.is_liveness() && !attempt.builds_lassos {
             Status::Suspected
         } else if width.can_refute() || found.limit().is_some() {
+            // A violation in a wider program may be spurious.
+            let doubt = doubt.filter(|why| width.can_refute() || *why != Undecided::NotRebuilt);
             Status::Undecided(doubt.unwrap_or(Undecided::NotSearched))
         } else if width == Width::ClockRanges {
             Status::Undecided(self.programs.doubt_about_clocks())
@@ -257,6 +259,9 @@ impl<'a> Board<'a> {
                     }
                     proofs.push(search);
                 }
+                _ if self.lacks_time_for_path(id) => {
+                    all.undecided.insert(id, Undecided::NotRebuilt);
+                }
                 Status::Undecided(why) => _ = all.undecided.insert(id, why),
                 _ if all.obstacle(id).is_some() => {}
                 _ => all.undecided.extend(rest.map(|why| (id, why))),
@@ -291,6 +296,16 @@ impl<'a> Board<'a> {
         }
         all.statistics = self.statistics(&proofs);
         all
+    }
+
+    /// Whether a search has seen a real violation, but a timeout or an interrupt has come before its counterexample.
+    fn lacks_time_for_path(&self, id: CheckId) -> bool {
+        let limit = self.searches.last().and_then(|(_, found)| found.limit());
+        limit.is_some_and(|limit| !limit.is_size())
+            && self.searches.iter().any(|(attempt, found)| {
+                attempt.width.can_refute()
+                    && found.undecided.get(&id) == Some(&Undecided::NotRebuilt)
+            })
     }
 
     /// In ticks, the size of the first search if that is complete, and otherwise that of the

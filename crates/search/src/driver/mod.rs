@@ -579,6 +579,7 @@ impl<'a> Driver<'a> {
         if findings.cutoffs.contains(&Cutoff::ClockDrift) {
             // These paths were found as if `now` did not drift.
             findings.violations.clear();
+            (findings.undecided).retain(|_, why| *why != Undecided::NotRebuilt);
             self.earlier.clear();
         }
         let mut known: CheckSet = findings.violations.keys().copied().collect();
