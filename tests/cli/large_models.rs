@@ -31,6 +31,24 @@ fn a_thread_can_wait_at_a_lost_call_after_a_timeout() {
 
 #[test]
 #[ignore = "slow"]
+fn a_rule_at_its_deadline_can_precede_an_urgent_rule_at_any_lease() {
+    let text = model("soundness/deadline-beside-urgent-rule");
+    for ttl in ["ttl=74", "ttl=75", "ttl=120"] {
+        let settings = ["--set", ttl, "--set", "idle=60"];
+        shows(&check_text(&text, &settings), 1, &[PAID_TWICE]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_long_partition_can_end_together_with_a_long_lease() {
+    let text = model("soundness/healing-beside-urgent-rule").replace("length = 2", "length = 64");
+    let settings = ["--set", "ttl=64", "--set", "idle=16"];
+    shows(&check_text(&text, &settings), 1, &[PAID_TWICE]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_full_link_grows_until_the_retry_pays_twice() {
     assert_at_any_size(&model("soundness/retry-fills-a-link"), 1, PAID_TWICE);
 }

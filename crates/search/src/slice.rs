@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use fencepost_language::program::{CodeId, Program};
 use fencepost_semantics::coverage::Coverage;
-use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckSet, Monitors};
 
 use crate::driver::pauses;
@@ -20,7 +19,6 @@ pub(crate) struct Slice {
 impl Slice {
     /// `None` if it can prove none of the properties.
     pub(crate) fn of(model: &Program, asked: CheckSet) -> Option<Slice> {
-        only_rules_can_stop_time(model).then_some(())?;
         let mut untimed = model.without_timing()?;
         // The timer of a hold and the answers to an omitted thread can end an attempt, which then takes no newer grant.
         let keeps_attempts = !untimed.has_longer_holds && untimed.omitted.is_empty();

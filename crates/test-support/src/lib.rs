@@ -14,6 +14,7 @@ pub mod random_durations;
 pub mod random_jobs;
 pub mod random_losses;
 pub mod random_model;
+pub mod random_pairs;
 pub mod random_property;
 pub mod random_sharing;
 pub mod random_stamps;

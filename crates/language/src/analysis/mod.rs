@@ -20,6 +20,7 @@ mod rule_cycles;
 mod sections;
 pub mod shared_data;
 pub mod steps;
+mod stopped_time;
 mod threads;
 mod timer_uses;
 pub mod types;

@@ -81,6 +81,13 @@ impl Instruction {
 }
 
 impl Program {
+    /// Whether the condition or the code of a `when` rule reads a timer.
+    pub(crate) fn rules_read_timer(&self) -> bool {
+        let codes = self.rule_codes().into_iter();
+        let mut lines = codes.flat_map(|code| &self.codes[code].lines);
+        self.rules().any(|rule| rule.condition.reads_timer()) || lines.any(Instruction::reads_timer)
+    }
+
     /// Whether a nondeterministic choice can stand for each use of a timer. A filter cannot choose, and an operation
     /// must resume as soon as its condition holds.
     pub(crate) fn only_tests_timers(&self) -> bool {

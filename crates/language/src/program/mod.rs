@@ -7,6 +7,7 @@
 pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
+pub mod constructs;
 pub mod control_flow;
 pub mod faults;
 mod ids;

@@ -4,32 +4,62 @@
 
 use std::collections::BTreeSet;
 
+use crate::program::constructs::{Construct, Constructs, accepts_all};
 use crate::program::timing::{MAX_DURATIONS, Nanos, Timing};
-use crate::program::{Expr, Instruction, Literal, Program, Ticks, Type};
+use crate::program::{Expr, Instruction, Literal, Program, Ticks};
 
 /// The real length of a tick. Any would do.
 pub const TICK: Nanos = 1_000_000_000;
 
+/// Whether the timed program has every execution and every error of a program in ticks that uses this construct.
+#[must_use]
+pub fn accepts(construct: Construct, used: &Constructs) -> bool {
+    use Construct::*;
+    match construct {
+        // These constructs take no time, and mean the same in both programs.
+        Choice | RenamedValue | DataAccess | Effect | GrantWithoutLease | Release | Hold
+        | Contenders | ThreadControl | SharedNode | Call | FailureTest | Broadcast | Send
+        | ServerSend | NoAnswer | Notice | Await | Handler | FailureDetector | SharedState
+        | RestartHandler | WaitUntil | OperationWaitUntil | UrgentRule | TimerInRule => true,
+        // A tick ends all these countdowns together. In real time they expire one by one at the same instant, and an
+        // urgent rule does not exclude an expiry, so no rule has to run between them.
+        Lease | ShorterPromise | ReplicatedGrant | TimedHold | Timer | TimerCopy | BoundedWait
+        | UnboundedWait | Timeout | OperationWait | AwaitTimeout => true,
+        // An urgent rule excludes these events in both programs, and real time allows them at any instant at which
+        // ticks allow them.
+        Action | DelayedNotice | DeclaredFault | Crash | Restart | Partition | LostRequest
+        | LostAnswer | Duplicate | MessageDelay | UnboundedDelay | Reordering | InFlightBound => {
+            true
+        }
+        // A thread at any pace can delay its next step instead.
+        AnyPace | LockstepPace | Pause | BoundedPause => true,
+        // A tick forces these events even while an urgent rule is due. In real time they are ordinary events, which
+        // have to wait for that rule, so some orders would be missing.
+        RuleWithDeadline | BoundedPartition => !used.contains(&UrgentRule),
+        // A timed program stores indexes of durations, and only ticks have the error of a timer that is too long.
+        ComputedDuration | TimerValue => false,
+        // Ticks round these readings in their own way.
+        TimeLeft | ClockReading | SeparateClock | ClockOffset | ClockDrift | ClockJump => false,
+        // These constructs can stop time in ticks, which is an error that real time need not have.
+        RuleCycle | HandlerCall | WaitingLoop => false,
+    }
+}
+
 impl Program {
-    /// The timed program whose threads and handlers run at any pace, unless it could lack an execution or an error of this one.
+    /// The timed program whose threads and handlers run at any pace, if it [`accepts`] every construct of this program.
     #[must_use]
     pub fn in_real_time(&self) -> Option<Program> {
-        let lines = self.codes.iter().flat_map(|code| &code.lines);
-        let copies = Vec::from_iter(lines.filter_map(copied_timer));
-        let mut reads_time = false;
-        self.each_expression(&mut |_, expr| {
-            let is_copy = || copies.iter().any(|copy| std::ptr::eq(*copy, expr));
-            reads_time |=
-                matches!(expr, Expr::Now | Expr::LeftOf(_)) || expr.takes_timer() && !is_copy();
-        });
-        let has_true_clocks = self.adversary.clocks.all.is_empty();
-        // A rule that stays enabled can stop a tick, but gets a new deadline in real time.
-        let is_possible = self.timing.is_none()
+        let is_accepted = self.timing.is_none()
             && self.properties.selected.is_none()
-            && has_true_clocks
-            && !reads_time
-            && self.rules_terminate();
-        let mut program = is_possible.then(|| self.at_any_pace())?;
+            && accepts_all(accepts, &self.constructs());
+        is_accepted.then(|| self.in_real_time_unchecked())?
+    }
+
+    /// The conversion without its conditions. The result may lack executions, so it cannot support a proof. The tests
+    /// use it to show that they would notice a missing condition.
+    #[must_use]
+    pub fn in_real_time_unchecked(&self) -> Option<Program> {
+        let mut program = self.at_any_pace();
         let mut all = BTreeSet::from([0]);
         program.rewrite_durations(&mut |ticks| {
             all.insert(ticks);
@@ -48,7 +78,7 @@ impl Program {
         Some(program)
     }
 
-    /// Those of a program without pauses and clocks. `None` if one is no constant.
+    /// Rewrites the durations of a program without pauses and clocks. Returns `None` if a duration is not a constant.
     fn rewrite_durations(&mut self, rewrite: &mut dyn FnMut(Ticks) -> Ticks) -> Option<()> {
         let (mut fixed, mut operands) = (Vec::<&mut Ticks>::new(), Vec::<&mut Expr>::new());
         for line in self.codes.iter_mut().flat_map(|code| &mut code.lines) {
@@ -94,13 +124,4 @@ impl Program {
         }
         Some(())
     }
-}
-
-/// The value of an assignment of one timer to another, unless it can be too long for that, which is an error only in ticks.
-fn copied_timer(line: &Instruction) -> Option<&Expr> {
-    let Instruction::Set(target, value @ Expr::Load(source)) = line else {
-        return None;
-    };
-    matches!((&source.ty, &target.ty), (Type::Timer(longest), Type::Timer(room)) if longest <= room)
-        .then_some(value)
 }

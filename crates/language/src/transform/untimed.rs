@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::program::constructs::{Construct, Constructs, accepts_all};
 use crate::program::{
     Base, CodeId, Domain, Expr, Instruction, Literal, Place, Program, Type, Variable,
 };
@@ -21,22 +22,52 @@ pub struct Untimed {
     pub has_longer_holds: bool,
 }
 
+/// Whether the slice has every execution and every error of a program that uses this construct. Each use of a timer must
+/// also be a test, a timeout or the end of a hold, which [`Program::without_timing`] checks.
+#[must_use]
+pub fn accepts(construct: Construct, used: &Constructs) -> bool {
+    use Construct::*;
+    match construct {
+        // The slice keeps these statements, with their durations.
+        Choice | RenamedValue | DataAccess | Effect | GrantWithoutLease | Lease
+        | ShorterPromise | ReplicatedGrant | Release | Hold | Contenders | ClockReading
+        | ComputedDuration | UnboundedWait | ThreadControl | SharedNode | Call | FailureTest
+        | Broadcast | Send | ServerSend | NoAnswer | OperationWait | OperationWaitUntil
+        | Notice | DelayedNotice | Await | AwaitTimeout | Handler | FailureDetector
+        | SharedState | RestartHandler => true,
+        // The slice keeps these faults too.
+        DeclaredFault | Crash | Restart | Partition | BoundedPartition | LostRequest
+        | LostAnswer | Duplicate | MessageDelay | UnboundedDelay | Reordering | InFlightBound
+        | SeparateClock | ClockOffset | ClockDrift | ClockJump => true,
+        // A thread at any pace can delay its next step instead, or give up a call at any later time.
+        AnyPace | LockstepPace | Pause | BoundedPause | BoundedWait | Timeout => true,
+        // A test of a timer has any result, and in a guard it has the result that enables the guard.
+        Timer | TimerCopy | TimeLeft | WaitUntil | Action => true,
+        // Either all rules keep their priority, or all rules become actions.
+        UrgentRule | RuleWithDeadline | RuleCycle => true,
+        // Rules that have become actions cannot stop time, so the slice would lack that error.
+        TimerInRule => !used.contains(&RuleCycle),
+        // The hold lasts until its `drop`. But whether a contender's `want` nests depends on the timer.
+        TimedHold => !used.contains(&Contenders),
+        // A choice cannot stand for the value of a timer.
+        TimerValue => false,
+        // These constructs can stop time in the model, which is an error that threads at any pace can hide.
+        HandlerCall | WaitingLoop => false,
+    }
+}
+
 impl Program {
     /// The slice, unless it could lack an execution or an error of this program.
     #[must_use]
     pub fn without_timing(&self) -> Option<Untimed> {
-        let mut lines = self.codes.iter().flat_map(|code| &code.lines);
-        let has_longer_holds =
-            lines.any(|line| matches!(line, Instruction::Hold { while_, .. } if while_.is_some()));
-        // Whether a contender's `want` nests depends on its timer.
-        let has_timed_contenders = has_longer_holds && !self.annotations.contenders.is_empty();
+        let used = self.constructs();
         // A user property can read timers, and beliefs in either polarity.
-        if self.properties.selected.is_some() || has_timed_contenders || !self.only_tests_timers() {
-            return None;
-        }
-        let mut program = self.at_any_pace();
+        let is_accepted = self.properties.selected.is_none()
+            && accepts_all(accepts, &used)
+            && self.only_tests_timers();
+        let mut program = is_accepted.then(|| self.at_any_pace())?;
         let threads = program.omit_threads(self);
-        program.relax_rules()?;
+        program.relax_rules(used.contains(&Construct::TimerInRule))?;
         program.relax_lines(self)?;
         program.rewrite_expressions(|expr| {
             // The test stays, with its errors and its effect on the next label.
@@ -47,7 +78,7 @@ impl Program {
         Some(Untimed {
             program,
             omitted: self.with_callees(threads),
-            has_longer_holds,
+            has_longer_holds: used.contains(&Construct::TimedHold),
         })
     }
 
@@ -88,14 +119,9 @@ impl Program {
         omitted
     }
 
-    /// If any `when` rule reads a timer, turns all into actions, which are optional and have no priority. `None` if
-    /// that could hide a cycle of rules.
-    fn relax_rules(&mut self) -> Option<()> {
-        let codes = self.rule_codes().into_iter();
-        let mut lines = codes.flat_map(|code| &self.codes[code].lines);
-        let is_timed = self.rules().any(|rule| rule.condition.reads_timer())
-            || lines.any(Instruction::reads_timer);
-        (!is_timed || self.rules_terminate()).then_some(())?;
+    /// Removes the timers from the guards of services. If a rule reads a timer, all rules become actions, which are
+    /// optional and have no priority. Returns `None` if a test that it would remove can be an error.
+    fn relax_rules(&mut self, is_timed: bool) -> Option<()> {
         for service in &mut self.services {
             for action in &mut service.acts {
                 if is_timed {

@@ -30,7 +30,6 @@ use std::sync::Arc;
 
 use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
-use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::pauses;
@@ -153,11 +152,7 @@ impl Approximations {
 
     pub(super) fn real_time(&self) -> Option<&Arc<Program>> {
         let covering = &self.programs[&self.covering];
-        let make = || {
-            only_rules_can_stop_time(covering)
-                .then(|| covering.in_real_time())?
-                .map(Arc::new)
-        };
+        let make = || covering.in_real_time().map(Arc::new);
         self.real_time.get_or_init(make).as_ref()
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::approximations::{Approximations, Width};
@@ -194,7 +193,7 @@ impl<'a> Board<'a> {
         };
         self.programs.narrowest == Width::Lockstep
             && !self.searches.iter().any(is_complete)
-            && !only_rules_can_stop_time(self.programs.program(Width::Model))
+            && !(self.programs.program(Width::Model)).only_rules_can_stop_time()
     }
 
     /// Compares a proof with the real executions so far.

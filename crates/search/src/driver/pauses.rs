@@ -27,7 +27,6 @@
 
 use fencepost_language::failed_calls::{forgets_timeout, lossy_calls};
 use fencepost_language::program::Program;
-use fencepost_semantics::interpreter::only_rules_can_stop_time;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 /// Whether the built-in safety properties can be proved at any pace.
@@ -35,7 +34,7 @@ pub(crate) fn can_omit_pauses(program: &Program) -> bool {
     program.properties.selected.is_none()
         && !program.clients.is_empty()
         && program.has_unlimited_pauses()
-        && only_rules_can_stop_time(program)
+        && program.only_rules_can_stop_time()
 }
 
 /// A program with fewer states, whose proofs of these properties hold for this one.

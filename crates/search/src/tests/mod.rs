@@ -2,6 +2,7 @@
 
 mod choices;
 mod coarse_timers;
+mod construct_pairs;
 mod dead_slots;
 mod engines;
 mod forgotten_grants;

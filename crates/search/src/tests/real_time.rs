@@ -22,6 +22,8 @@ fn model(service: &str, code: &str, handler: &str, tables: &str) -> String {
     )
 }
 
+const URGENT_RULE: &str = "when marked and owner is nobody\n  marked = no";
+
 fn with_code(code: &str) -> String {
     model("", code, "", "")
 }
@@ -49,6 +51,7 @@ fn each_kind_of_duration_keeps_its_length() {
             "",
         ),
         model("when marked within 5\n  marked = no", "wait 3", "", ""),
+        model(URGENT_RULE, "wait 3", "", "[network]\npartition = 1"),
         with_tables("[network]\ndelay = [2, 5]"),
         with_tables("[network]\npartition = { times = 1, length = 5 }"),
         with_tables("[adversary]\npauses = { count = 1, length = 5 }"),
@@ -61,7 +64,7 @@ fn each_kind_of_duration_keeps_its_length() {
         ),
     ];
     for text in cases {
-        assert_eq!(compare_real_time(&text), Ok(true), "{text}");
+        assert_eq!(compare_real_time(&load(&text).unwrap()), Ok(true), "{text}");
     }
 }
 
@@ -71,7 +74,7 @@ fn a_thread_that_begins_with_a_wait_waits_once() {
         for (start, state) in [("start other", "stopped, "), ("wait 1", "")] {
             let thread = format!("thread other, {state}background\n  {wait}\n  lock.mark");
             let text = model("", &format!("{start}\nwait 8"), &thread, "");
-            assert_eq!(compare_real_time(&text), Ok(true), "{text}");
+            assert_eq!(compare_real_time(&load(&text).unwrap()), Ok(true), "{text}");
         }
     }
 }
@@ -86,7 +89,9 @@ fn real_time_reaches_every_state_of_the_hard_cases() {
         .map(|entry| entry.unwrap().path());
     let texts = paths.filter_map(|path| std::fs::read_to_string(path).ok());
     let compared = texts.filter(|text| {
-        load(text).is_ok() && compare_real_time(text).unwrap_or_else(|why| panic!("{why}\n{text}"))
+        load(text).is_ok_and(|program| {
+            compare_real_time(&program).unwrap_or_else(|why| panic!("{why}\n{text}"))
+        })
     });
     assert!(compared.count() >= 30);
 }
@@ -104,6 +109,19 @@ fn what_real_time_may_not_follow_is_refused() {
             "",
         ),
         model("when marked within 2\n  marked = yes", "wait 1", "", ""),
+        // A tick forces a rule at its deadline, and the end of a partition, even while an urgent rule is due.
+        model(
+            &format!("{URGENT_RULE}\nwhen marked within 2\n  marked = no"),
+            "wait 1",
+            "",
+            "",
+        ),
+        model(
+            URGENT_RULE,
+            "wait 1",
+            "",
+            "[network]\npartition = { times = 1, length = 5 }",
+        ),
         with_tables("[clock.lock]\nrate = ['1', '5/4']"),
         with_tables("[clock.lock]\njump = { ahead = 2, times = 1 }"),
     ];

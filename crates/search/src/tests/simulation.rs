@@ -15,20 +15,25 @@ use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::{
     Event, Product, ProductState, State, TimeEvent, Value, awaits_lost_call,
-    only_rules_can_stop_time,
 };
 use fencepost_semantics::next_state::{NextState, SlotType};
 use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::space::{InterpretedSpace, SlotSpace, StateSpace};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{random_calls, random_losses, random_model, random_timers};
+use fencepost_test_support::{
+    random_calls, random_losses, random_model, random_pairs, random_timers,
+};
 use indexmap::IndexSet;
 
 use super::load;
 use crate::Steps;
 use crate::driver::pauses::reduced;
 use crate::slice::Slice;
+use crate::zones::reachable_locations;
+
+/// Compares a model with one of its abstractions. It returns whether the comparison applies, or what the abstraction lacks.
+pub(super) type Comparison = fn(&Arc<Program>) -> Result<bool, String>;
 
 /// All states of a program.
 struct Reachable<S> {
@@ -113,12 +118,13 @@ fn require_subset<T: Eq + Hash + Debug>(
 }
 
 /// Runs a comparison, which returns whether it applies, on each generator. `least` is the share of each in percent.
-fn on_random_models(least: [usize; 4], compare: fn(&str) -> Result<bool, String>) {
+fn on_random_models(least: [usize; 5], compare: fn(&str) -> Result<bool, String>) {
     let generators = [
         (random_calls::text as fn(u64) -> String, seeds(240, 1_500)),
         (random_model::text, seeds(24, 200)),
         (random_timers::text, seeds(8, 40)),
         (random_losses::text, seeds(4, 10)),
+        (random_pairs::text, seeds(40, 2_000)),
     ];
     for ((generate, seeds), least) in generators.into_iter().zip(least) {
         let results = each_seed(seeds, |seed| {
@@ -165,15 +171,15 @@ impl Simulation<'_> {
             product.world.keeps_everything = keeps_everything;
             product
         };
-        let Some(real) = interpret(product(self.model), most_states()) else {
+        let reachable = |product: Product, most| match product.world.program.timing {
+            Some(_) => interpret_at_ticks(&product, most),
+            None => interpret(product, most),
+        };
+        let Some(real) = reachable(product(self.model), most_states()) else {
             return Ok(false);
         };
         // The driver discards an abstraction with an error or a cutoff of its own.
-        let wider = match self.wider.timing {
-            Some(_) => interpret_at_ticks(&product(self.wider), 4 * most_states()),
-            None => interpret(product(self.wider), 4 * most_states()),
-        };
-        let wider = wider.filter(|wider| {
+        let wider = reachable(product(self.wider), 4 * most_states()).filter(|wider| {
             !wider.has_error && !wider.stops_time && wider.cutoffs.is_subset(&real.cutoffs)
         });
         let Some(wider) = wider else {
@@ -188,12 +194,34 @@ impl Simulation<'_> {
                 let states = all.states.iter();
                 states.flat_map(move |node| self.observe(&product, node))
             });
-        require_subset(of_model, of_wider).map(|()| true)
+        require_subset(of_model, of_wider)?;
+        if self.wider.timing.is_some() && !keeps_everything {
+            self.compare_zones(&real)?;
+        }
+        Ok(true)
+    }
+
+    /// The search that proves in real time has reductions of its own. Its locations do not say how long a lease lasts.
+    fn compare_zones(&self, real: &Reachable<ProductState>) -> Result<(), String> {
+        let observe = |node: &ProductState| {
+            let variables = shared_variables(&node.state, &|_| 0);
+            let violated = Vec::from_iter(node.violated.iter().map(Some).chain([None]));
+            (violated.into_iter()).map(move |id| Observed::Shared(variables.clone(), id))
+        };
+        let locations = reachable_locations(self.wider, self.asked);
+        require_subset(
+            real.states.iter().flat_map(observe),
+            locations.iter().flat_map(observe),
+        )
     }
 
     fn observe(&self, product: &Product, node: &ProductState) -> Vec<Observed> {
         let (program, state) = (&product.world.program, &node.state);
-        let mut variables = shared_variables(program, state);
+        let in_ticks = |left| match program.timing {
+            Some(_) => Ticks::try_from(state.time_left(program, left) / TICK).unwrap(),
+            None => left,
+        };
+        let mut variables = shared_variables(state, &in_ticks);
         let violated = node.violated.iter().map(Some).chain([None]);
         let mut observed =
             Vec::from_iter(violated.map(|id| Observed::Shared(variables.clone(), id)));
@@ -228,16 +256,12 @@ impl Simulation<'_> {
     }
 }
 
-fn shared_variables(program: &Program, state: &State) -> Vec<Value> {
-    let in_ticks = |left| match program.timing {
-        Some(_) => Ticks::try_from(state.time_left(program, left) / TICK).unwrap(),
-        None => left,
-    };
+fn shared_variables(state: &State, in_ticks: &dyn Fn(Ticks) -> Ticks) -> Vec<Value> {
     let of_services =
         (state.services.iter()).flat_map(|service| service.servers.iter().chain([&service.shared]));
     let variables = of_services.chain(&state.nodes).flatten();
     variables
-        .map(|value| without_timers(value, &in_ticks))
+        .map(|value| without_timers(value, in_ticks))
         .collect()
 }
 
@@ -263,8 +287,8 @@ fn without_timers(value: &Value, in_ticks: &dyn Fn(Ticks) -> Ticks) -> Value {
 }
 
 /// Whether the model has a slice that may prove something, or how that fails to follow it.
-pub(super) fn compare_slice(text: &str) -> Result<bool, String> {
-    let model = &Steps::Faster.of(&load(text)?);
+pub(super) fn compare_slice(program: &Arc<Program>) -> Result<bool, String> {
+    let model = &Steps::Faster.of(program);
     let Some(slice) = Slice::of(model, safety()) else {
         return Ok(false);
     };
@@ -282,18 +306,17 @@ pub(super) fn compare_slice(text: &str) -> Result<bool, String> {
 #[test]
 #[ignore = "slow"]
 fn the_slice_reaches_every_state() {
-    on_random_models([50, 5, 20, 0], compare_slice);
+    on_random_models([50, 5, 20, 0, 30], |text| compare_slice(&load(text)?));
 }
 
 /// Whether the model can be proved in real time, or how that fails to follow it.
-pub(super) fn compare_real_time(text: &str) -> Result<bool, String> {
-    let model = &Steps::Faster.of(&load(text)?);
-    let Some(timed) = model
-        .in_real_time()
-        .filter(|_| only_rules_can_stop_time(model))
-    else {
-        return Ok(false);
-    };
+pub(super) fn compare_real_time(program: &Arc<Program>) -> Result<bool, String> {
+    let model = &Steps::Faster.of(program);
+    (model.in_real_time()).map_or(Ok(false), |timed| compare_timed(model, timed))
+}
+
+/// Compares a model with its conversion to real time, both in the interpreter and with zones.
+pub(super) fn compare_timed(model: &Arc<Program>, timed: Program) -> Result<bool, String> {
     let simulation = Simulation {
         model,
         wider: &Arc::new(timed),
@@ -306,20 +329,20 @@ pub(super) fn compare_real_time(text: &str) -> Result<bool, String> {
 #[test]
 #[ignore = "slow"]
 fn real_time_reaches_every_state_in_ticks() {
-    on_random_models([50, 0, 0, 0], |text| {
+    on_random_models([50, 0, 0, 0, 20], |text| {
         // A model that reads `now` is refused, so a timer takes its place.
         let text = text
             .replace("closes: instant", "closes: timer")
             .replace("closes = now + 3", "start closes for 3")
             .replace("now >= closes", "closes is over");
-        compare_real_time(&text)
+        compare_real_time(&load(&text)?)
     });
 }
 
 #[test]
 #[ignore = "slow"]
 fn slow_clients_reach_every_state_of_paused_ones() {
-    on_random_models([50, 5, 0, 0], |text| {
+    on_random_models([50, 5, 0, 0, 20], |text| {
         let pauses = [Override::parse("adversary.pauses=any").unwrap()];
         let program =
             ModelFile::parse("test.toml", text).and_then(|file| file.program(None, &pauses));
@@ -338,37 +361,41 @@ fn slow_clients_reach_every_state_of_paused_ones() {
     });
 }
 
+/// Whether the model is small enough to compare, or how faster steps fail to follow its lockstep.
+pub(super) fn compare_faster_steps(program: &Arc<Program>) -> Result<bool, String> {
+    let faster = Steps::Faster.of(program);
+    // Monitors have slots for each message, so both need the same links.
+    let mut lockstep = Program::clone(program);
+    lockstep.network.links.clone_from(&faster.network.links);
+    let real = interpret(Product::new(&Arc::new(lockstep), all()), most_states());
+    let wider = || interpret(Product::new(&faster, all()), 4 * most_states());
+    let Some((real, wider)) = real.and_then(|real| Some((real, wider()?))) else {
+        return Ok(false);
+    };
+    // Otherwise the driver finishes the search in lockstep.
+    let must_stop_time = real.stops_time && program.only_rules_can_stop_time();
+    if real.has_error && !wider.has_error
+        || must_stop_time && !wider.stops_time
+        || !real.cutoffs.is_subset(&wider.cutoffs)
+    {
+        return Err("an error or a cutoff is missing".to_owned());
+    }
+    let [of_model, of_wider] = [real, wider].map(|all| {
+        all.states.into_iter().map(|mut node| {
+            for thread in &mut node.state.threads {
+                thread.acted = false;
+            }
+            node
+        })
+    });
+    require_subset(of_model, of_wider).map(|()| true)
+}
+
 #[test]
 #[ignore = "slow"]
 fn faster_steps_reach_every_state_in_lockstep() {
-    on_random_models([80, 20, 20, 0], |text| {
-        let program = load(text)?;
-        let faster = Steps::Faster.of(&program);
-        // Monitors have slots for each message, so both need the same links.
-        let mut lockstep = Program::clone(&program);
-        lockstep.network.links.clone_from(&faster.network.links);
-        let real = interpret(Product::new(&Arc::new(lockstep), all()), most_states());
-        let wider = || interpret(Product::new(&faster, all()), 4 * most_states());
-        let Some((real, wider)) = real.and_then(|real| Some((real, wider()?))) else {
-            return Ok(false);
-        };
-        // Otherwise the driver finishes the search in lockstep.
-        let must_stop_time = real.stops_time && only_rules_can_stop_time(&program);
-        if real.has_error && !wider.has_error
-            || must_stop_time && !wider.stops_time
-            || !real.cutoffs.is_subset(&wider.cutoffs)
-        {
-            return Err("an error or a cutoff is missing".to_owned());
-        }
-        let [of_model, of_wider] = [real, wider].map(|all| {
-            all.states.into_iter().map(|mut node| {
-                for thread in &mut node.state.threads {
-                    thread.acted = false;
-                }
-                node
-            })
-        });
-        require_subset(of_model, of_wider).map(|()| true)
+    on_random_models([80, 20, 20, 0, 50], |text| {
+        compare_faster_steps(&load(text)?)
     });
 }
 
@@ -393,7 +420,7 @@ fn unread_names(program: &Program) -> Vec<&str> {
 #[test]
 #[ignore = "slow"]
 fn unread_variables_change_no_other_slot() {
-    on_random_models([80, 0, 0, 0], |text| {
+    on_random_models([80, 0, 0, 0, 0], |text| {
         let program = Steps::Faster.of(&load(text)?);
         let unread = unread_names(&program);
         let reachable = |omits_unread| {

@@ -99,7 +99,7 @@ fn assert_found(property: Property, service: &str, client: &str, tables: &str) {
     let real = explore(&Steps::Faster.of(&load(&text).unwrap()), asked, 100_000);
     assert!(real.map_or(true, |found| !found.violations.is_empty()));
     assert_eq!(compare(&text, asked).unwrap().proofs, 0);
-    compare_slice(&text).unwrap();
+    compare_slice(&load(&text).unwrap()).unwrap();
 }
 
 const ACQUIRE: &str = "operation acquire\n  refuse unless owner is nobody\n  owner = caller";

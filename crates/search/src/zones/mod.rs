@@ -62,6 +62,8 @@ use web_time::Instant;
 
 pub use self::longer_pauses::pause_length;
 pub(crate) use self::real_time::RealTimeProof;
+#[cfg(test)]
+pub(crate) use self::real_time::reachable_locations;
 use self::relaxed::Relaxation;
 use self::round::Round;
 use self::strategy::Strategy;

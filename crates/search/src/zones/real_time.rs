@@ -56,3 +56,24 @@ impl Engine for RealTimeProof {
         Ok(findings)
     }
 }
+
+/// The locations that a proof reaches without symmetry reduction, if it does not stop at a violation.
+#[cfg(test)]
+pub(crate) fn reachable_locations(
+    program: &Arc<fencepost_language::program::Program>,
+    asked: CheckSet,
+) -> Vec<fencepost_semantics::interpreter::ProductState> {
+    let Relaxed {
+        mut automaton,
+        mut reach,
+    } = Relaxed::new(program, asked, &Default::default());
+    let mut reached = std::collections::BTreeSet::new();
+    while let Some(location) = reach.next(&mut automaton, &|_, _| true) {
+        reached.insert(location);
+    }
+    Vec::from_iter(
+        reached
+            .into_iter()
+            .map(|location| automaton.state(location)),
+    )
+}

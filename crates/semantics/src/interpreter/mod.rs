@@ -70,7 +70,7 @@ pub use state::{
     PendingNotification, Reply, ServiceState, State, ThreadState, Value,
 };
 pub use thread_status::ThreadStatus;
-pub use zeno::{StoppedTime, is_progress, may_stop_time, only_rules_can_stop_time};
+pub use zeno::{StoppedTime, is_progress, may_stop_time};
 
 use fencepost_language::program::ClassId;
 

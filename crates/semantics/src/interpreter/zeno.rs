@@ -22,30 +22,10 @@ const REMEDY: &str =
 pub fn may_stop_time(program: &Program) -> bool {
     let mut internal = program.services.iter().flat_map(|it| &it.acts);
     internal.any(|it| !it.is_optional)
-        || handler_lines(program).any(|it| matches!(it, Instruction::Notify { .. }))
-        || !only_rules_can_stop_time(program)
-}
-
-/// Whether no handler calls a service, and no operation waits in a loop. A [repeated
-/// handler](Program::with_repeated_handlers) can notify itself, but need not.
-pub fn only_rules_can_stop_time(program: &Program) -> bool {
-    let jumps_back = |(pc, line): (usize, &Instruction)| match line {
-        Instruction::Jump(to) | Instruction::Branch(_, to) => usize::from(*to) <= pc,
-        Instruction::Either(targets) => targets.iter().any(|to| usize::from(*to) <= pc),
-        _ => false,
-    };
-    let mut operations = program.services.iter().flat_map(|it| &it.operations);
-    !handler_lines(program).any(|it| matches!(it, Instruction::Call(_) | Instruction::Send(_)))
-        && !operations.any(|it| it.waits && lines(program, it.code).enumerate().any(jumps_back))
-}
-
-fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {
-    program.codes[code].lines.iter()
-}
-
-fn handler_lines(program: &Program) -> impl Iterator<Item = &Instruction> {
-    let handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
-    handlers.flat_map(|it| lines(program, it.code))
+        || program
+            .lines_of_all_handlers()
+            .any(|it| matches!(it, Instruction::Notify { .. }))
+        || !program.only_rules_can_stop_time()
 }
 
 /// Whether an event rules out that its source state is in a trap.
