@@ -3,21 +3,27 @@ description: Check models of distributed locks, with annotations and a job summa
 
 inputs:
   models:
-    description: Model files and directories, separated by spaces or lines. Required, unless there are `jobs` or `install-only` is true
+    description: >-
+      Model files, directories and names from the catalogue, separated by spaces or lines.
+      Required, unless there are `jobs` or `install-only` is true
     default: ""
   jobs:
-    description: Jobs to check together, as for `--job`, one on each line
+    description: >-
+      Jobs to check together, as for `--job`, one on each line. The files of `models` are checked too.
+      If `models` names exactly one lock, the jobs run under that lock
     default: ""
   args:
-    description: Further options of `fencepost check`, such as `--recursive --deny-warnings`
+    description: >-
+      Further options of `fencepost check`, such as `--recursive --deny-warnings`.
+      If both models and jobs are checked, the names of the jobs' output files start with `jobs-`
     default: ""
   install-only:
-    description: With `true`, checks nothing. Later steps of the job can run `fencepost`
+    description: With `true`, only installs `fencepost` for later steps. It cannot be combined with the other inputs
     default: "false"
 
 outputs:
   exit-code:
-    description: The exit code of `fencepost check`
+    description: The exit code of `fencepost check`. If both models and jobs are checked, the more severe of the two codes
     value: ${{ steps.check.outputs.exit-code }}
 
 # Inputs reach the script only as environment variables, so no shell reads them as code.
@@ -27,6 +33,11 @@ runs:
     - name: Identify the revision
       id: revision
       shell: bash
+      env:
+        FENCEPOST_INSTALL_ONLY: ${{ inputs.install-only == 'true' }}
+        FENCEPOST_MODELS: ${{ inputs.models }}
+        FENCEPOST_JOBS: ${{ inputs.jobs }}
+        FENCEPOST_ARGS: ${{ inputs.args }}
       run: bash "$GITHUB_ACTION_PATH/.github/action.sh" prepare
 
     - name: Restore Fencepost from the cache

@@ -3,6 +3,7 @@
 set -euo pipefail
 
 root=$RUNNER_TEMP/fencepost
+fencepost=$root/bin/fencepost
 
 # GitHub drops a summary of more than 1 MiB.
 max_report_bytes=900000
@@ -15,10 +16,15 @@ fail() {
     exit 2
 }
 
+has_text() { [[ $1 = *[![:space:]]* ]]; }
+
 # Names the cache entry, and puts the command on the PATH of later steps. The key comes from the sources, because a
 # branch or tag can move, and the action's checkout has no git history.
 prepare() {
     local digest
+    if [ "${FENCEPOST_INSTALL_ONLY:-}" = true ] && has_text "${FENCEPOST_MODELS:-}${FENCEPOST_JOBS:-}${FENCEPOST_ARGS:-}"; then
+        fail "With 'install-only', nothing is checked. Remove it, or remove the inputs 'models', 'jobs' and 'args'."
+    fi
     cd "$GITHUB_ACTION_PATH"
     digest=$({
         # A binary does not start with an older C library than it was built with.
@@ -82,24 +88,156 @@ install() {
         --target-dir "${CARGO_TARGET_DIR:-$RUNNER_TEMP/fencepost-target}"
 }
 
-# Appends the words of the input $1, whose text is $2, to `arguments`. xargs reads quotes and expands nothing.
-add_words() {
+# Sets `words` to the words of the input $1, whose text is $2. xargs reads quotes and expands nothing.
+split_words() {
     local word
-    [[ $2 = *[![:space:]]* ]] || return 0
+    words=()
+    has_text "$2" || return 0
     xargs printf '%s\0' <<<"$2" >"$work/words" 2>/dev/null || fail "The input '$1' has an unmatched quote."
     while IFS= read -r -d '' word; do
-        arguments+=("$word")
+        words+=("$word")
     done <"$work/words"
+}
+
+# Sets the arrays `models`, `jobs` and `options` from the inputs. A `--job` in `args` counts as a line of `jobs`.
+# Bash 3.2 treats an empty array as unset, so an array that can be empty is expanded as ${array[@]+"${array[@]}"}.
+read_inputs() {
+    local words line option sets_jobs="^--set=[[:space:]\"']*jobs[[:space:]\"']*="
+    split_words models "${FENCEPOST_MODELS:-}"
+    models=(${words[@]+"${words[@]}"})
+    while IFS= read -r line; do
+        if has_text "$line"; then jobs+=("--job=$line"); fi
+    done <<<"${FENCEPOST_JOBS:-}"
+
+    split_words args "${FENCEPOST_ARGS:-}"
+    set -- ${words[@]+"${words[@]}"}
+    while [ $# -gt 0 ]; do
+        option=$1
+        shift
+        # The options that this script looks at are joined with their values. The command reports a missing value.
+        case $option in
+        --job | --set | --accept | --out | --trace-out | --report)
+            if [[ $# -gt 0 && $1 != -?* ]]; then
+                option+="=$1"
+                shift
+            fi
+            ;;
+        esac
+        if [[ $option =~ $sets_jobs ]]; then
+            fail "'--set jobs=' in the input 'args' would replace other jobs. Write these jobs in the input 'jobs'."
+        fi
+        case $option in
+        --job=*) jobs+=("$option") ;;
+        *) options+=("$option") ;;
+        esac
+    done
+}
+
+# Succeeds if $1 is the model file of a lock, and the jobs can run under that lock.
+is_lock_for_jobs() {
+    local status=0
+    [ -f "$1" ] || return 1
+    # Only a file of jobs can be expanded with `--job`.
+    if "$fencepost" models --expanded "${jobs[@]}" -- "$1" >/dev/null 2>&1; then return 1; fi
+    "$fencepost" check --max-states 1 "${jobs[@]}" -- "$1" >/dev/null 2>&1 || status=$?
+    [ "$status" != 2 ]
+}
+
+# Puts `jobs-` before the name of each output in `options`, so that the second check keeps the reports of the first.
+rename_outputs() {
+    local index option path name
+    for ((index = 0; index < ${#options[@]}; index++)); do
+        option=${options[index]}
+        case $option in
+        --out=* | --trace-out=* | --report=*)
+            path=${option#*=}
+            case $path in "" | - | /dev/*) continue ;; esac
+            while [[ $path = ?*[/\\] || $path = ?*/. ]]; do path=${path%?}; done
+            name=${path##*[/\\]}
+            options[index]=${option%%=*}=${path%"$name"}jobs-$name
+            ;;
+        esac
+    done
+}
+
+# Runs `fencepost check` with the arguments after $1. Sets `status`, and writes the summary's text to $work/$1.md.
+run_check() {
+    local report=$work/$1-report.md errors=$work/$1-errors.txt text=$work/$1.md
+    shift
+    status=0
+    "$fencepost" check --format human --format github --format markdown --out "$report" "$@" 2>"$errors" || status=$?
+    cat "$errors" >&2
+    # Errors are indented, because no text can end an indented code block, as it could a fenced one.
+    if [ ! -s "$report" ]; then
+        sed 's/^/    /' "$errors" >"$text"
+        echo "::error title=Fencepost::The check ended without a report. The log and the job summary have the reason."
+        # With `--help`, the command exits with 0 although it has checked nothing.
+        [ "$status" != 0 ] || status=2
+    elif grep -qF -- "$(grep -m 1 '^error' "$errors")" "$report"; then
+        # The report has any error too, but not the notes on what was skipped.
+        { sed -n 's/^note: /    &/p' "$errors" && echo && cat "$report"; } >"$text"
+    else
+        { sed 's/^/    /' "$errors" && echo && cat "$report"; } >"$text"
+    fi
+}
+
+# Prints the more severe of two exit codes. As in the command, the order is: passed, unknown, failed, error.
+more_severe() {
+    case $1,$2 in
+    0,* | 3,[!0]* | 1,[!03]*) echo "$2" ;;
+    *) echo "$1" ;;
+    esac
+}
+
+verdict() {
+    case $1 in
+    0) echo passed ;;
+    1) echo failed ;;
+    3) echo unknown ;;
+    *) echo error ;;
+    esac
+}
+
+# Checks the models and the jobs separately, because `--job` would replace the check of a model that is named beside it.
+check_models_and_jobs() {
+    local lock=ideal-lock title="Jobs, under an ideal lock" note="" model_options=() model_status option
+    if [ ${#models[@]} = 1 ] && is_lock_for_jobs "${models[0]}"; then
+        lock=${models[0]}
+        title="Jobs, under the model's lock"
+    fi
+    for option in ${options[@]+"${options[@]}"}; do
+        # Beside a lock, these options describe the jobs, as in `--set work=20s`. The model alone would reject them.
+        if [[ $lock != ideal-lock && ($option = --set=* || $option = --accept=*) ]]; then
+            note="The options --set and --accept apply only to the jobs. The lock's model is checked without them."
+        else
+            model_options+=("$option")
+        fi
+    done
+
+    echo "Models:"
+    [ -z "$note" ] || echo "$note"
+    run_check models ${model_options[@]+"${model_options[@]}"} -- "${models[@]}"
+    model_status=$status
+    printf '\n%s:\n' "$title"
+    rename_outputs
+    run_check jobs ${options[@]+"${options[@]}"} "${jobs[@]}" -- "$lock"
+
+    # Both verdicts come first, because the end of a long summary is cut.
+    {
+        echo "- Models: $(verdict "$model_status")"
+        echo "- $title: $(verdict "$status")"
+        [ -z "$note" ] || printf '\n%s\n' "$note"
+        printf '\n### Models\n\n'
+        cat "$work/models.md"
+        printf '\n### %s\n\n' "$title"
+        cat "$work/jobs.md"
+    } >"$work/summary.md"
+    status=$(more_severe "$model_status" "$status")
 }
 
 # Prints the job summary for the exit code $1 and the Markdown in the file $2.
 summary() {
-    case $1 in
-    0) echo "## Fencepost: passed" ;;
-    1) echo "## Fencepost: failed" ;;
-    3) echo "## Fencepost: unknown" ;;
-    *) echo "## Fencepost: error" ;;
-    esac
+    echo "## Fencepost: $(verdict "$1")"
     echo
     LC_ALL=C awk -v left="$max_report_bytes" '
         { left -= length($0) + 1 }
@@ -109,29 +247,19 @@ summary() {
 }
 
 check() {
-    local status=0 work arguments report job
-    # Without a model, the command would check its built-in example and pass.
-    [[ ${FENCEPOST_MODELS:-}${FENCEPOST_JOBS:-} = *[![:space:]]* ]] ||
-        fail "The input 'models' is empty; name a model file or directory, or state 'jobs'."
+    local status work models=() jobs=() options=()
     work=$(mktemp -d "$RUNNER_TEMP/fencepost-check.XXXXXX")
-    report=$work/report.md
-    arguments=(--format human --format github --format markdown --out "$report")
-    add_words args "${FENCEPOST_ARGS:-}"
-    while IFS= read -r job; do
-        [[ $job != *[![:space:]]* ]] || arguments+=("--job=$job")
-    done <<<"${FENCEPOST_JOBS:-}"
-    arguments+=(--)
-    add_words models "${FENCEPOST_MODELS:-}"
-
-    "$root/bin/fencepost" check "${arguments[@]}" 2>"$work/errors.txt" || status=$?
-    cat "$work/errors.txt" >&2
-    if [ -s "$report" ]; then
-        # The report has the errors too, but not the notes on what was skipped.
-        { sed -n 's/^note: /    &/p' "$work/errors.txt" && echo && cat "$report"; } >"$work/summary.md"
+    read_inputs
+    if [ ${#jobs[@]} = 0 ]; then
+        # Without a model, the command would check its built-in example and pass.
+        [ ${#models[@]} != 0 ] || fail "The input 'models' is empty; name a model file or directory, or state 'jobs'."
+        run_check summary ${options[@]+"${options[@]}"} -- "${models[@]}"
+    elif [[ ${#models[@]} = 0 || (${#models[@]} = 1 && ! -e ${models[0]}) ]]; then
+        # A single name from the catalogue is the lock of the jobs. The ideal lock is named too, so that the command
+        # rejects a model in `args` instead of replacing its jobs.
+        run_check summary ${options[@]+"${options[@]}"} "${jobs[@]}" -- "${models[0]-ideal-lock}"
     else
-        # No text can end an indented code block, as it could a fenced one.
-        sed 's/^/    /' "$work/errors.txt" >"$work/summary.md"
-        echo "::error title=Fencepost::The check ended without a report. The log and the job summary have the reason."
+        check_models_and_jobs
     fi
     summary "$status" "$work/summary.md" >>"$GITHUB_STEP_SUMMARY"
     echo "exit-code=$status" >>"$GITHUB_OUTPUT"
