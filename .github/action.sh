@@ -227,9 +227,9 @@ check_models_and_jobs() {
         echo "- Models: $(verdict "$model_status")"
         echo "- $title: $(verdict "$status")"
         [ -z "$note" ] || printf '\n%s\n' "$note"
-        printf '\n### Models\n\n'
+        printf '\n## Models\n\n'
         cat "$work/models.md"
-        printf '\n### %s\n\n' "$title"
+        printf '\n## %s\n\n' "$title"
         cat "$work/jobs.md"
     } >"$work/summary.md"
     status=$(more_severe "$model_status" "$status")
