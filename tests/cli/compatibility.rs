@@ -1,6 +1,6 @@
 //! Files of earlier releases open and get today's rules, and their flags and JSON keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0, 0.7.0 and 0.12.0.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0, 0.7.0, 0.12.0 and 0.13.0.
 //! `0.11.0/` has schedules that were saved from the models of that release. Never edit them.
 
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 11] = [
+const RELEASED_MODELS: [(&str, usize); 12] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
@@ -30,6 +30,7 @@ const RELEASED_MODELS: [(&str, usize); 11] = [
     ("format-8/models", 8),
     ("format-9/models", 8),
     ("0.12.0/models", 1),
+    ("0.13.0/models", 3),
 ];
 
 fn released(path: &str) -> String {
@@ -230,12 +231,17 @@ fn small_released_models_pass_without_warnings() {
 
 #[test]
 fn released_schedules_of_jobs_show_their_harm() {
-    // The mailer accepts its harm.
-    for (name, harm, word) in [
-        ("job-line", "lost-update", "violated"),
-        ("mailer", "duplicate-effect", "tolerated"),
+    // A violation is tolerated if the schedule's model accepts it.
+    for (release, name, harm, word) in [
+        ("0.12.0", "job-line", "lost-update", "violated"),
+        ("0.12.0", "mailer", "duplicate-effect", "tolerated"),
+        ("0.13.0", "booking", "stale-decision", "tolerated"),
+        ("0.13.0", "deleted-parent", "stale-decision", "violated"),
+        ("0.13.0", "orders", "duplicate-effect", "tolerated"),
+        ("0.13.0", "pending-rows", "duplicate-effect", "violated"),
+        ("0.13.0", "skipped-message", "lost-work", "violated"),
     ] {
-        let path = released(&format!("0.12.0/schedules/{name}.toml"));
+        let path = released(&format!("{release}/schedules/{name}.toml"));
         let text = stdout(&fencepost(&["run", &path]));
         let is_violation = |line: &str| line.split_whitespace().take(2).eq([harm, word]);
         assert!(text.lines().any(is_violation), "{text}");
@@ -621,7 +627,7 @@ fn released_flags_still_exist() {
                 model,
                 search,
                 "property format out trace-format trace-out report itf-dialect verbose watch hosts process",
-                "accept recursive compare deny-warnings save-expect try-faults",
+                "accept recursive compare deny-warnings save-expect try-faults job",
             ],
         ),
         (
