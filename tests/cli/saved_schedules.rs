@@ -225,3 +225,12 @@ fn a_path_that_the_model_does_not_have_is_an_error() {
         assert!(stderr(&output).contains(expected), "{}", stderr(&output));
     }
 }
+
+/// A job's `duplicate-effect` is a property of its own, although a built-in property has the same name.
+#[test]
+fn a_saved_job_still_fails_if_its_violated_property_is_selected() {
+    let schedule = "tests/cli/released/0.13.0/schedules/pending-rows.toml";
+    let run = ["run", schedule, "--property", "duplicate-effect"];
+    let output = crate::process::fencepost_in(crate::REPOSITORY, &run);
+    assert_eq!(output.status.code(), Some(1), "{}", stdout(&output));
+}

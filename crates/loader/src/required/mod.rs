@@ -72,7 +72,8 @@ impl Model {
     /// The model with these requirements in place of its own.
     #[must_use]
     pub fn requiring(mut self, properties: &[PropertyId]) -> Model {
-        self.required = Some(properties.to_vec());
+        let required = properties.iter().map(|id| id.in_program(&self.program));
+        self.required = Some(required.collect());
         self.accepted.clear();
         self
     }
