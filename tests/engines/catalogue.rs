@@ -10,7 +10,6 @@ use fencepost_loader::{Model, ModelFile, Override, STORAGE, Variant};
 use fencepost_search::{Engine, Fast, Findings, Limits, Plain, Verdict};
 use fencepost_semantics::property::Property;
 
-use super::work::{self, Group};
 use crate::common::effort::{sample, scale};
 use crate::common::{applicable, asked_of, max_states, search};
 use crate::process::{fencepost, stderr};
@@ -127,30 +126,8 @@ fn every_system_accepts_a_third_client() {
     }
 }
 
-/// Runs `check` without limits on every variant in a directory, except those of the group `costly`.
-fn check_directory(directory: &str) {
-    let mut failures = String::new();
-    for name in files_in(directory) {
-        let path = format!("{directory}/{name}.toml");
-        let command = format!("check {path}");
-        let report = work::run(Group::Catalogue, &command, &mut failures);
-        if report["exit_code"] != 0 {
-            failures += &format!("`fencepost check {path}` failed\n");
-            continue;
-        }
-        let runs = report["runs"].as_array().unwrap().iter();
-        let complete = runs.filter(|run| run["complete"] == true).count();
-        assert_eq!(
-            complete + work::costly_variants(&command).len(),
-            catalogue::get(&name).unwrap().variants.len(),
-            "{path}"
-        );
-    }
-    assert!(failures.is_empty(), "{failures}");
-}
-
 /// The names of the model files of a directory of the repository.
-fn files_in(directory: &str) -> BTreeSet<String> {
+pub(super) fn files_in(directory: &str) -> BTreeSet<String> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
     let files = std::fs::read_dir(directory).unwrap();
     files
@@ -160,7 +137,7 @@ fn files_in(directory: &str) -> BTreeSet<String> {
 }
 
 /// The directories of the catalogue.
-const DIRECTORIES: [&str; 4] = [
+pub(super) const DIRECTORIES: [&str; 4] = [
     "models",
     "models/study",
     "models/cases",
@@ -175,24 +152,6 @@ fn the_catalogue_lists_exactly_the_files_in_its_directories() {
     assert_eq!(files, entries);
 }
 
-#[test]
-#[ignore = "slow"]
-fn every_system_meets_its_expectations() {
-    check_directory("models");
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_study_model_meets_its_expectations() {
-    check_directory("models/study");
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_algorithm_meets_its_expectations() {
-    check_directory("models/algorithms");
-}
-
 /// Both are optional in a user's model, but required in the catalogue.
 #[test]
 #[ignore = "slow"]
@@ -205,12 +164,6 @@ fn every_model_has_a_summary_and_a_source() {
             file.name
         );
     }
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_case_meets_its_expectations() {
-    check_directory("models/cases");
 }
 
 /// Violations that are not the subject of their case, and remain in its repair.

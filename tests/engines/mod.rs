@@ -9,6 +9,7 @@ mod confirmation;
 mod fast;
 mod interrupted_violations;
 mod limits;
+mod meets_its_expectations;
 mod messages;
 mod ranks;
 mod sizes;
