@@ -123,14 +123,15 @@ fn the_runner_and_the_servers_know_no_subject_and_no_command_line() {
     });
 }
 
-/// These targets have `test = false`, which saves compiling them twice.
+/// These targets have `test = false`, which saves compiling them twice. `crates/test-engines` runs the tests of some.
 #[test]
 fn no_unit_test_is_in_a_target_that_runs_none() {
     let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
+    let elsewhere = fs::read_to_string("crates/test-engines/Cargo.toml").unwrap();
     let runs_none = |it: &PathBuf| {
-        fs::read_to_string(it.join("Cargo.toml"))
-            .unwrap()
-            .contains("[lib]\ntest = false")
+        let manifest = fs::read_to_string(it.join("Cargo.toml")).unwrap();
+        let source = format!("\"../{}/src/lib.rs\"", it.file_name().unwrap().display());
+        manifest.contains("[lib]\ntest = false") && !elsewhere.contains(&source)
     };
     let mut paths = Vec::from_iter(crates.filter(runs_none).map(|it| it.join("src")));
     paths.push("src/main.rs".into());
@@ -172,6 +173,7 @@ fn the_checker_needs_no_command_line_server_allocator_or_harness() {
 fn no_files_import_each_other() {
     let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
     let sources = crates.chain([PathBuf::new()]).map(|it| it.join("src"));
+    let sources = sources.filter(|source| !source.starts_with("crates/test-engines"));
     let found = Vec::from_iter(sources.flat_map(|source| imports::in_cycles(&source)));
     assert!(
         found.is_empty(),
