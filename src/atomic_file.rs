@@ -1,15 +1,19 @@
 //! Atomic file output: writes a temporary file beside the destination, then renames it.
 //!
-//! A replaced file keeps its Unix permissions, and a symlink to it stays one. A pipe or a device is written directly.
+//! A replaced file keeps its Unix permissions, and a symlink to it stays one. A [stream](is_stream) is written directly.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Seek, Write};
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
+use same_file::Handle;
 use tempfile::NamedTempFile;
 
 const PREFIX: &str = ".fencepost-";
+
+/// Linux follows at most this many symbolic links in a path.
+const MAX_LINKS: usize = 40;
 
 /// New content that is on disk, but not yet in place. Dropping it leaves the destination unchanged.
 #[must_use]
@@ -49,15 +53,42 @@ pub(crate) fn is_temporary(name: &OsStr) -> bool {
     name.to_string_lossy().starts_with(PREFIX)
 }
 
+/// Whether the path is a pipe, a device or an open descriptor, which cannot be replaced or emptied.
+///
+/// A descriptor such as `/dev/stdout` can lead to a regular file, which belongs to the shell that has opened it.
+pub(crate) fn is_stream(path: &Path) -> bool {
+    let target = |link: &PathBuf| Some(directory_of(link).join(fs::read_link(link).ok()?));
+    let links = std::iter::successors(Some(path.to_path_buf()), target);
+    let is_descriptor = |name: PathBuf| {
+        let roots = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"];
+        roots.iter().any(|root| name.starts_with(root))
+    };
+    fs::metadata(path).is_ok_and(|file| !file.is_file() && !file.is_dir())
+        || links.take(MAX_LINKS).any(is_descriptor)
+}
+
+/// The absolute path without links, as it will be when the missing directories have been created.
+pub(crate) fn resolved(path: &Path) -> PathBuf {
+    let mut result = fs::canonicalize(".").unwrap_or_default();
+    for component in path.components() {
+        match component {
+            Component::ParentDir => drop(result.pop()),
+            name => result.push(name),
+        }
+        result = fs::canonicalize(&result).unwrap_or(result);
+    }
+    result
+}
+
 /// Checks that a file can be staged. It does not open a pipe, because closing that would end its reader's input.
 pub(crate) fn probe(path: &Path) -> io::Result<()> {
     create_beside(path).map(drop)
 }
 
-/// `None` for a pipe or a device, which gets the content at once.
+/// `None` for a stream, which gets the content immediately.
 pub(crate) fn stage(path: &Path, content: &[u8]) -> io::Result<Option<Staged>> {
     let Some(mut staged) = create_beside(path)? else {
-        return fs::write(path, content).map(|()| None);
+        return write_to_stream(path, content).map(|()| None);
     };
     staged.file.write_all(content)?;
     staged.file.as_file().sync_all()?;
@@ -71,13 +102,25 @@ pub(crate) fn directory_of(file: &Path) -> &Path {
     }
 }
 
-/// An empty replacement; `None` for a pipe or a device.
+fn write_to_stream(path: &Path, content: &[u8]) -> io::Result<()> {
+    let mut stream = Handle::from_file(File::options().append(true).open(path)?)?;
+    // Opening a redirected descriptor again gives it a second file offset, and later output would overwrite this content.
+    let mut standard = [Handle::stdout(), Handle::stderr()].into_iter().flatten();
+    if let Some(same) = standard.find(|handle| *handle == stream) {
+        stream = same;
+    }
+    stream.as_file_mut().write_all(content)
+}
+
+/// An empty replacement; `None` for a stream.
 fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
+    if is_stream(path) {
+        return Ok(None);
+    }
     let destination = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     let old = match fs::metadata(&destination) {
-        Ok(old) if old.is_file() => Some(old),
         Ok(old) if old.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
-        Ok(_) => return Ok(None),
+        Ok(old) => Some(old),
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
         Err(error) => return Err(error),
     };

@@ -32,6 +32,9 @@ use divan as _;
 use fencepost_check::LoadError;
 use resolve::resolve;
 
+/// For the tests only.
+#[doc(hidden)]
+pub use cli::command_line_definition;
 /// For `main.rs` only.
 #[doc(hidden)]
 pub use cli::run_command_line;

@@ -1,7 +1,7 @@
 //! `fencepost audit`: checks a recorded history.
 
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
@@ -12,15 +12,20 @@ use fencepost_audit::{
 };
 use fencepost_audit_report::{Request, ci, html, json, text};
 use fencepost_check::Conclusion;
+use fencepost_document::SpecError;
 use fencepost_report::output::block::Block;
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
+use super::failure::{Failure, Outcome};
+use super::format::{Format, as_markdown, base, junit_xml};
 use super::invocation::without_option;
-use super::output::{emit_stderr, wants_color};
-use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
+use super::output::wants_color;
+use super::output_files::OutputFiles;
+use super::outputs::Outputs;
 use super::overwrite::Inputs;
 use super::search_args::time_limit;
+use super::unfinished::Schema;
 use super::{CliError, CliResult};
 
 /// Check the logs of a real lock, or a Jepsen history
@@ -121,12 +126,8 @@ fn precision(text: &str) -> Result<Nanos, &'static str> {
 
 impl Audit {
     pub(super) fn run(self) -> CliResult {
-        let invalid = |error: Error| {
-            let message = format!("error: {}\n", printable(&error.to_string()));
-            self.reported(&error, message)
-        };
         let profile = self.profile.as_deref().map(Profile::load);
-        let mut dialect = Dialect {
+        let dialect = Dialect {
             profile: profile.clone().and_then(Result::ok),
             aliases: self.map.clone(),
             ttl_unit: self.ttl_unit,
@@ -135,14 +136,32 @@ impl Audit {
             max_memory: (self.max_memory).map(|mib| mib.get().saturating_mul(1 << 20)),
             ..Dialect::default()
         };
-        // First, because any later error is written to the outputs.
-        let inputs = Inputs::in_dialect(&dialect).with(&self.files);
-        self.outputs.check_files(&inputs.with(&self.profile))?;
+        let mut files = OutputFiles::beside(Inputs::in_dialect(&dialect));
+        files.inputs.add(self.files.iter().chain(&self.profile));
+        self.outputs.add_to(&mut files, Schema::Audit);
+        files.during(|files| self.audit(files, dialect, profile.and_then(Result::err)))
+    }
+
+    fn audit(
+        &self,
+        files: &mut OutputFiles,
+        mut dialect: Dialect,
+        profile_error: Option<SpecError>,
+    ) -> Outcome {
         self.set_zones(&mut dialect)
-            .map_err(|why| invalid(Error::new(why)))?;
-        if let Some(Err(error)) = profile {
-            return Err(self.reported(&error.clone().into(), format!("{error}\n")));
+            .and_then(|()| self.check_durations())
+            .and_then(|()| self.files.iter().try_for_each(|file| check_input(file)))
+            .map_err(|why| self.invalid(&Error::new(why)))?;
+        if let Some(error) = profile_error {
+            let message = CliError::InvalidInput(format!("{error}\n"));
+            let exists = self
+                .profile
+                .as_deref()
+                .is_some_and(|file| check_input(file).is_ok());
+            return Err(self.failure(&error.into(), message).in_input_if(exists));
         }
+        files.start()?;
+
         let request = Request {
             files: self.files.clone(),
             unit: self.time_unit,
@@ -154,12 +173,10 @@ impl Audit {
             examples: self.examples.get(),
         };
         let began = Instant::now();
-        let Some(audit) = within(self.timeout, move || request.run()) else {
-            return self.report_timeout();
-        };
-        let audit = audit.map_err(invalid)?;
-        self.outputs.write_each(|format, to_file| {
-            Ok(Some(match format {
+        let audit = within(self.timeout, move || request.run()).ok_or_else(|| self.timed_out())?;
+        let audit = audit.map_err(|error| self.invalid(&error))?;
+        self.outputs.write_each(files, |format, to_file| {
+            Ok(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
                     text::report(&audit, color, self.verbose)
                 }),
@@ -168,7 +185,7 @@ impl Audit {
                 Format::Json => Sanitised::json(&json::report(&audit)),
                 Format::Junit => junit_xml(&[ci::suite(&audit, began.elapsed())])?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),
-            }))
+            })
         })?;
         Ok(audit.conclusion().exit_code())
     }
@@ -193,30 +210,56 @@ impl Audit {
         Ok(())
     }
 
-    /// Writes an error to the reports that have a form for it, and returns it. `message` is its form for people.
-    fn reported(&self, error: &Error, message: String) -> CliError {
+    /// The unit of a plain number is not known until the logs are read, so a duration is accepted if any unit fits it.
+    fn check_durations(&self) -> Result<(), String> {
+        for (option, text) in [("--skew", &self.skew), ("--ttl", &self.ttl)] {
+            let Some(text) = text else { continue };
+            let duration = self.time_unit.unwrap_or_default().duration(text);
+            let duration = duration.or_else(|why| Unit::Nanoseconds.duration(text).or(Err(why)));
+            duration.map_err(|why| format!("`{option} {text}`: {why}"))?;
+        }
+        Ok(())
+    }
+
+    fn invalid(&self, error: &Error) -> Failure {
+        let message = format!("error: {}\n", printable(&error.to_string()));
+        self.failure(error, CliError::InvalidInput(message))
+    }
+
+    /// `shown` is the same error in its form for people.
+    fn failure(&self, error: &Error, shown: CliError) -> Failure {
         let file = self.files[0].display().to_string();
-        self.outputs.input_error(
-            message,
-            &ci::error_suite(&file, error),
-            &ci::error_annotation(&file, error, &base()),
+        Failure::with_details(
+            shown,
+            vec![ci::error_suite(&file, error)],
+            ci::error_annotation(&file, error, &base()),
         )
     }
 
     /// A part of a history can show false findings, so there are no verdicts.
-    fn report_timeout(&self) -> CliResult {
+    fn timed_out(&self) -> Failure {
         let reason =
             "The time ran out before any verdict; raise --timeout, or audit a shorter period";
         let block = Block {
             next: vec![without_option("--timeout")],
             ..Block::new(Conclusion::Unknown, reason)
         };
-        match self.reported(&Error::new(reason), block.text(false, false)) {
-            CliError::InvalidInput(message) => emit_stderr(Sanitised::plain(&message)),
-            error => return Err(error),
-        }
-        Ok(block.conclusion.exit_code())
+        self.failure(
+            &Error::new(reason),
+            CliError::TimedOut(block.text(false, false)),
+        )
     }
+}
+
+/// Checks that an input exists. It does not open the file, because that would block on a pipe.
+fn check_input(file: &Path) -> Result<(), String> {
+    let cause = match file.metadata() {
+        _ if file == Path::new("-") => return Ok(()),
+        Ok(found) if found.is_dir() => "it is a directory".to_owned(),
+        Ok(_) => return Ok(()),
+        Err(cause) => cause.to_string(),
+    };
+    Err(format!("cannot read {}: {cause}", file.display()))
 }
 
 /// Nothing, if the work takes longer. It may be blocked on a pipe, so it is left to end with the process.

@@ -1,5 +1,6 @@
 //! `fencepost check`: plans the checks, runs them and writes the reports.
 
+use std::cell::Cell;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
@@ -13,21 +14,24 @@ use fencepost_memory::Exhausted;
 use fencepost_pipeline::{Error, Stage};
 use fencepost_report::formats::files::place;
 use fencepost_report::formats::text;
+use fencepost_search::parallel::cluster::Cluster;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
 use super::errors::{cluster_error, plan_failure};
+use super::failure::{Failure, Outcome};
 use super::invocation::invocation;
 use super::job_args::JobArgs;
 use super::model_args::ModelArgs;
 use super::output::{emit_report, emit_stderr, painted, stderr_is_terminal};
+use super::output_files::OutputFiles;
 use super::outputs::Outputs;
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
-use super::stale_outputs::EarlierOutputs;
-use super::trace_args::TraceArgs;
+use super::trace_args::{Destinations, TraceArgs};
+use super::unfinished::Schema;
 use super::watch::{self, Revision};
 use super::{CliError, CliResult, progress, save_expect};
 use crate::LoadError;
@@ -116,41 +120,77 @@ pub(super) struct Check {
 
 impl Check {
     pub(super) fn run(&self) -> CliResult {
-        match self.watch {
-            false if self.save_expect => self.save(),
-            true => watch::repeat(
-                &self.models,
-                self.recursive,
-                self.model_args.overrides()?,
-                |revision| EarlierOutputs::find().guard(|| self.check(Some(revision))),
-            ),
-            false => self.check(None),
+        if self.save_expect {
+            return Ok(self.save()?);
         }
+        let destinations = self.trace.destinations()?;
+        // Once `--watch` has accepted its arguments, every later error is caused by a change to the models.
+        let was_accepted = Cell::new(false);
+        let check = |revision: Option<&Revision>| {
+            self.output_files(&destinations).during(|files| {
+                let outcome = self.check(files, &destinations, revision);
+                was_accepted.set(was_accepted.get() || files.has_started());
+                outcome.map_err(|failure| {
+                    let is_in_input = failure.is_in_input || was_accepted.get();
+                    failure.in_input_if(is_in_input)
+                })
+            })
+        };
+        if !self.watch {
+            return check(None);
+        }
+        let overrides = self.model_args.overrides()?;
+        watch::repeat(&self.models, self.recursive, overrides, |revision| {
+            check(Some(revision))
+        })
     }
 
-    fn check(&self, revision: Option<&Revision>) -> CliResult {
+    fn output_files(&self, destinations: &Destinations) -> OutputFiles {
+        let mut files = OutputFiles::beside(Inputs::of_models(&self.models, self.recursive));
+        files.inputs.add(&self.search.hosts);
+        if !self.search.is_worker() {
+            self.outputs.add_to(&mut files, Schema::Check);
+            destinations.add_to(&mut files);
+        }
+        files
+    }
+
+    fn check(
+        &self,
+        output_files: &mut OutputFiles,
+        destinations: &Destinations,
+        revision: Option<&Revision>,
+    ) -> Outcome {
         let begin = Instant::now();
+        // The options that do not need a model come first, because a broken model replaces the outputs.
         let set = self
             .jobs
             .before(self.model_args.overrides_with_any_clients()?);
-        let (files, skipped) = self.load(Input::load, |it| it)?;
-        let files = Vec::from_iter(&files);
-        let destinations = self.trace.destinations()?;
+        let cluster = self.search.validate()?;
         let outputs = match destinations.take_standard_output() {
             true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
+        let (files, skipped) = self.load(Input::load)?;
+        let files = Vec::from_iter(&files);
         let fixes = outputs.wanted_fixes(destinations.has_page());
         let options = Options {
             ends_after_failure: outputs.is_plain_text() && !self.verbose && destinations.is_empty(),
             ..self.options(Mode::Automatic, set, fixes)
         };
 
-        let inputs = self.inputs(&origins(&files));
+        for file in &files {
+            output_files.inputs.add_model(&file.origin, &options.set);
+        }
+
+        let is_one = |configurations| configurations == 1 && self.property.len() == 1;
         let start = |plans: &[_]| {
-            destinations.check_files(plans, &inputs, outputs.files())?;
-            outputs.check_files(&inputs)?;
-            self.session(plans, begin, revision)
+            self.check_engine(plans)?;
+            if !self.search.is_worker() {
+                destinations.add_counterexamples(output_files, plans, is_one(plans.len()))?;
+            }
+            output_files.start()?;
+            self.session(plans, cluster, begin, revision)
         };
         let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
@@ -178,16 +218,16 @@ impl Check {
         if is_outdated() {
             return Ok(Conclusion::Unknown.exit_code());
         }
-        let (reports, session) = result.map_err(|error| self.failure(error, &files))?;
+        let (reports, session) = result.map_err(|error| failure(error, &files))?;
         if session.is_worker() {
-            return finish(session, Conclusion::Unknown);
+            return Ok(finish(session, Conclusion::Unknown)?);
         }
 
         let (checks, conclusion) = (&reports.checks, reports.conclusion());
-        let is_one = checks.len() == 1 && self.property.len() == 1;
-        let write = || {
-            outputs.write(&reports, self.verbose)?;
-            destinations.write(checks, is_one, conclusion, &invocation())
+        let mut write = || {
+            outputs.write(output_files, &reports, self.verbose)?;
+            let is_one = is_one(checks.len());
+            destinations.write(output_files, checks, is_one, conclusion, &invocation())
         };
         if outputs.is_plain_text() && destinations.is_empty() {
             // The text is the verdict itself, and needs no more than the check has.
@@ -208,39 +248,48 @@ impl Check {
             emit_stderr(&note);
         }
         emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
-        finish(session, conclusion)
+        Ok(finish(session, conclusion)?)
     }
 
-    fn save(&self) -> CliResult {
+    fn save(&self) -> Outcome {
         let begin = Instant::now();
-        let (mut recordings, skipped) = self.load(save_expect::open, |it| &it.file)?;
+        let cluster = self.search.validate()?;
+        let (mut recordings, skipped) = self.load(save_expect::open)?;
         let mut seen = HashSet::new();
         recordings.retain(|it| seen.insert(place(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
         let options = self.options(Mode::Expectations, Vec::new(), WantedFixes::None);
-        let start = |plans: &[_]| self.session(plans, begin, None);
+        let start = |plans: &[_]| {
+            self.check_engine(plans)?;
+            self.session(plans, cluster, begin, None)
+        };
         let (reports, session) = fencepost_pipeline::check(&files, &options, start, |_, _| Ok(()))
-            .map_err(|error| self.failure(error, &files))?;
+            .map_err(|error| failure(error, &files))?;
         if session.is_worker() {
-            return finish(session, Conclusion::Unknown);
+            return Ok(finish(session, Conclusion::Unknown)?);
         }
         let conclusion = save_expect::save(&recordings, &reports.checks)?;
         emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
-        finish(session, conclusion)
+        Ok(finish(session, conclusion)?)
+    }
+
+    fn check_engine(&self, plans: &[Arc<CheckPlan>]) -> Result<(), CliError> {
+        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
+        if plans.iter().all(|it| it.model.program.timing.is_some()) {
+            plans.iter().try_for_each(|it| self.search.check_plan(it))?;
+        }
+        Ok(())
     }
 
     fn session(
         &self,
         plans: &[Arc<CheckPlan>],
+        cluster: Option<Cluster>,
         begin: Instant,
         revision: Option<&Revision>,
     ) -> Result<Session, CliError> {
-        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
-        if plans.iter().all(|it| it.model.program.timing.is_some()) {
-            plans.iter().try_for_each(|it| self.search.check_plan(it))?;
-        }
         progress::clear_notice();
-        let mut session = self.search.session(begin, revision)?;
+        let mut session = self.search.session(cluster, begin, revision)?;
         session.notify = stderr_is_terminal().then_some(progress::show_notice);
         if matches!(session.backend, Backend::Cluster(..)) && !session.is_worker() {
             emit_notes(unshared(plans).as_slice());
@@ -251,8 +300,7 @@ impl Check {
     fn load<T>(
         &self,
         open: fn(Input) -> Result<T, LoadError>,
-        file: fn(&T) -> &ModelFile,
-    ) -> Result<(Vec<T>, Skipped), CliError> {
+    ) -> Result<(Vec<T>, Skipped), Failure> {
         let default = [self.jobs.default_model().to_owned()];
         let models = if self.models.is_empty() {
             &default[..]
@@ -260,27 +308,21 @@ impl Check {
             &self.models
         };
         let (mut files, mut failures, mut skipped) = (Vec::new(), Vec::new(), Skipped::default());
+        let mut all_exist = true;
         for input in models
             .iter()
             .flat_map(|it| resolve::inputs(it, self.recursive, &mut skipped))
         {
+            all_exist &= input.is_ok();
             match input.and_then(open) {
                 Ok(file) => files.push(file),
                 Err(failure) => failures.push(failure),
             }
         }
         if !failures.is_empty() {
-            let loaded = files.iter().map(|it| file(it).origin.as_str());
-            let all = Vec::from_iter(loaded.chain(failures.iter().map(|failure| &*failure.origin)));
-            return Err(self.outputs.load_errors(&failures, &self.inputs(&all)));
+            return Err(Failure::of_models(&failures).in_input_if(all_exist));
         }
         Ok((files, skipped))
-    }
-
-    fn inputs(&self, origins: &[&str]) -> Inputs {
-        // Invalid overrides have ended the command before.
-        let overrides = self.model_args.overrides_with_any_clients();
-        Inputs::of_models(origins, &overrides.unwrap_or_default()).with(&self.search.hosts)
     }
 
     fn options(&self, mode: Mode, set: Vec<Override>, fixes: WantedFixes) -> Options {
@@ -297,17 +339,22 @@ impl Check {
             ends_after_failure: false,
         }
     }
+}
 
-    /// Options that do not fit a model are reported as a model that does not load is.
-    fn failure(&self, error: Error<CliError>, files: &[&ModelFile]) -> CliError {
-        let Error::Plan((origin, error)) = error else {
-            return error.into();
-        };
-        self.outputs.load_errors(
-            &[plan_failure(origin, error)],
-            &self.inputs(&origins(files)),
-        )
-    }
+/// Options that do not fit a model are reported in the same way as a model that does not load.
+fn failure(error: Error<CliError>, files: &[&ModelFile]) -> Failure {
+    let Error::Plan((origin, error)) = error else {
+        return CliError::from(error).into();
+    };
+    let failed = plan_failure(origin, error);
+    // The mistake is in the model if it also occurs without any option.
+    let is_in_model = |file: &&ModelFile| {
+        let error = Options::default().plan(&[file]).err();
+        error.is_some_and(|(origin, error)| plan_failure(origin, error).errors == failed.errors)
+    };
+    let mut suspects = files.iter().filter(|file| file.origin == failed.origin);
+    let is_in_input = suspects.any(is_in_model);
+    Failure::of_models(&[failed]).in_input_if(is_in_input)
 }
 
 fn report_too_large(exhausted: Exhausted) -> CliError {

@@ -146,8 +146,9 @@ impl Explore {
         for revision in watch {
             revision.announce();
             model.begin_check();
-            let check =
-                one_model("explore", file).and_then(|it| self.check(&it, &revision, || Ok(())));
+            let check = one_model("explore", file)
+                .map_err(CliError::from)
+                .and_then(|it| self.check(&it, &revision, || Ok(())));
             if revision.interrupt.load(Ordering::Relaxed) {
                 continue;
             }
@@ -185,7 +186,9 @@ impl Explore {
         check_one(file, &options, |plan| {
             prepare()?;
             self.search.reject_hosts("explore")?;
-            let session = self.search.session(Instant::now(), Some(revision))?;
+            let session =
+                self.search
+                    .session(self.search.validate()?, Instant::now(), Some(revision))?;
             self.search.check_plan(plan)?;
             print_problems(&plan.model);
             Ok(session)

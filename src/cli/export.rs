@@ -11,11 +11,13 @@ use fencepost_promela::Head;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
+use super::failure::Outcome;
 use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit, emit_stderr};
+use super::output_files::{Content, OutputFiles};
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
-use super::{CliError, CliResult, write};
+use super::{CliError, CliResult};
 
 /// Export a model as Promela, for SPIN
 ///
@@ -70,13 +72,23 @@ enum Format {
 
 impl Export {
     pub(super) fn run(&self) -> CliResult {
+        let mut files = OutputFiles::beside(Inputs::of_models(&[&self.model], false));
+        if let Some(out) = &self.out {
+            files.add(out, Content::Data);
+        }
+        files.during(|files| self.export(files))
+    }
+
+    fn export(&self, files: &mut OutputFiles) -> Outcome {
+        let overrides = self.model_args.overrides()?;
         let file = one_model("export", &self.model)?;
-        let inputs = Inputs::of_models(&[&file.origin], &self.model_args.overrides()?);
-        inputs.check_reports(&self.out)?;
+        files.inputs.add_model(&file.origin, &overrides);
         let query = self.query(&file)?;
+        files.start()?;
+
         let text = self.text(&file, &query)?;
         match &self.out {
-            Some(out) => write::replace(&[(out.clone(), text)])?,
+            Some(out) => files.write(vec![(out.clone(), text.into_bytes())])?,
             None => emit(&text)?,
         }
         if query.model.omissions.is_empty() {

@@ -71,7 +71,7 @@ fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> CliResul
     for (name, page) in pages {
         files.push((directory.join(format!("{name}.1")), rendered(&page)?));
     }
-    Inputs::default().check_reports(files.iter().map(|(file, _)| file))?;
+    Inputs::default().check_outputs(files.iter().map(|(file, _)| (file, None)))?;
     write::replace(&files).map(|()| 0)
 }
 

@@ -2,15 +2,19 @@
 
 use clap::Args;
 use fencepost_analyses::margin::{self, Plan};
+use fencepost_check::Request;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
+use super::failure::Outcome;
 use super::invocation::{invocation, report_options};
 use super::model_args::{ModelArgs, one_model};
+use super::output_files::OutputFiles;
 use super::outputs::SingleOutput;
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
+use super::unfinished::Schema;
 use super::{CliError, CliResult};
 
 /// Find the value of one key at which the verdict changes
@@ -63,9 +67,19 @@ pub(super) struct Margin {
 
 impl Margin {
     pub(super) fn run(&self) -> CliResult {
+        let mut files = OutputFiles::beside(Inputs::of_models(&[&self.model], false));
+        self.output.outputs().add_to(&mut files, Schema::Margin);
+        files.during(|files| self.measure(files))
+    }
+
+    fn measure(&self, files: &mut OutputFiles) -> Outcome {
+        // The options that do not need the model come first, because a broken model replaces the outputs.
+        let mut session = self.search.local_session("margin")?;
+        self.model_args.overrides()?;
         let file = one_model("margin", &self.model)?;
         let variant = self.model_args.variant.as_deref();
         let overrides = self.model_args.obeyed_overrides(&file)?;
+        files.inputs.add_model(&file.origin, &overrides);
         let plan =
             Plan::new(&file, variant, &overrides, &self.key, &self.property).map_err(plan_error)?;
         super::model_args::print_omissions(&plan.omissions);
@@ -78,9 +92,11 @@ impl Margin {
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
         let target = plan.target(self.tolerate.as_deref()).map_err(plan_error)?;
-        let inputs = Inputs::of_models(&[&file.origin], &overrides);
-        self.output.outputs().check_files(&inputs)?;
-        let mut session = self.search.local_session("margin")?;
+        if let Ok(configured) = Request::new(&file, &overrides, &[]).plan(variant) {
+            self.search.check_plan(&configured)?;
+        }
+        files.start()?;
+
         let mut check = |plan| {
             self.search.check_plan(&plan)?;
             session.check_and_decide(plan, None).map_err(CliError::from)
@@ -89,10 +105,13 @@ impl Margin {
         if let Some(target) = target {
             found.tolerate(target, check)?;
         }
-        found.explain(self.search.max_states(), &mut |plan, zones| {
-            session.check_and_decide(plan, Some(zones))
-        })?;
+        found
+            .explain(self.search.max_states(), &mut |plan, zones| {
+                session.check_and_decide(plan, Some(zones))
+            })
+            .map_err(CliError::from)?;
         self.output.write(
+            files,
             |color| margin::text(&found, &report_options(color), self.verbose),
             || margin::json(&found, &invocation()),
         )?;

@@ -8,7 +8,9 @@ mod errors;
 mod explain;
 mod explore;
 mod export;
+mod failure;
 mod fmt;
+mod format;
 mod help;
 mod invocation;
 mod job_args;
@@ -19,6 +21,7 @@ mod model_args;
 mod models;
 mod new;
 mod output;
+mod output_files;
 mod outputs;
 mod overwrite;
 mod progress;
@@ -30,13 +33,14 @@ mod save_expect;
 mod schema;
 mod search_args;
 mod shrink;
-mod stale_outputs;
 mod study;
 mod sweep;
 mod test;
 mod test_progress;
 mod trace_args;
+mod unfinished;
 mod watch;
+mod worker_command;
 mod write;
 
 use std::process::ExitCode;
@@ -44,7 +48,6 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use result::{CliError, CliResult};
-use stale_outputs::EarlierOutputs;
 
 #[derive(Parser)]
 #[command(
@@ -111,21 +114,19 @@ fn read() -> Result<Cli, clap::Error> {
     })
 }
 
+/// The definition of all commands and their options.
+#[must_use]
+pub fn command_line_definition() -> clap::Command {
+    Cli::command()
+}
+
 /// Runs the `fencepost` command with the arguments of this process.
 pub fn run_command_line() -> ExitCode {
     output::silence_panics();
-    let earlier = EarlierOutputs::find();
-    let subcommand = match read() {
-        Ok(cli) => cli.subcommand,
-        Err(error) => {
-            if error.use_stderr() {
-                earlier.clear(&error.to_string());
-            }
-            return output::print_clap_error(&error);
-        }
-    };
-    let result = earlier.guard(|| run(subcommand));
-    ExitCode::from(result.unwrap_or_else(CliError::report))
+    match read() {
+        Ok(cli) => ExitCode::from(run(cli.subcommand).unwrap_or_else(CliError::report)),
+        Err(error) => output::print_clap_error(&error),
+    }
 }
 
 fn run(subcommand: Action) -> CliResult {

@@ -13,7 +13,9 @@ use fencepost_trace::escape::printable;
 
 use super::CliError;
 use super::errors::{spec_error, spec_errors};
+use super::failure::Failure;
 use super::output::emit_stderr;
+use crate::resolve::{self, Skipped};
 
 #[derive(Args)]
 pub(super) struct OverrideArgs {
@@ -165,15 +167,20 @@ pub(super) fn print_omissions(omissions: &[SpecError]) {
     }
 }
 
-pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, CliError> {
-    let files = crate::resolve(argument).map_err(spec_errors)?;
-    match <[ModelFile; 1]>::try_from(files) {
-        Ok([file]) => Ok(file),
-        Err(files) => Err(CliError::invalid(format!(
+pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, Failure> {
+    let inputs = resolve::inputs(argument, false, &mut Skipped::default());
+    match <[_; 1]>::try_from(inputs) {
+        Ok([input]) => {
+            let input = input.map_err(|missing| spec_errors(missing.errors))?;
+            let in_text = |errors| Failure::from(spec_errors(errors)).in_input_if(true);
+            input.load().map_err(|broken| in_text(broken.errors))
+        }
+        Err(inputs) => Err(CliError::invalid(format!(
             "`{subcommand}` takes one model at a time, and {} has {}; name one of its files",
             printable(argument),
-            files.len()
-        ))),
+            inputs.len()
+        ))
+        .into()),
     }
 }
 

@@ -1,5 +1,6 @@
 //! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args, ValueEnum};
@@ -142,7 +143,15 @@ fn write_pages(directory: &Path) -> Result<(), CliError> {
             .iter()
             .map(|(name, text)| (directory.join(name), text)),
     );
-    Inputs::default().check_reports(files.iter().map(|(file, _)| file))?;
+    Inputs::default().check_outputs(files.iter().map(|(file, _)| (file, None)))?;
+    // Most directories have a README.md of their own, and the user has not named that file.
+    for (file, page) in files.iter().filter(|(file, _)| file.is_file()) {
+        let old = fs::read_to_string(file).unwrap_or_default();
+        if old.lines().next() != page.lines().next() {
+            let why = "it is not a generated page; name another directory";
+            return Err(write::error(file, why));
+        }
+    }
     write::replace(&files)?;
     let written = format!("Wrote {} pages to {}\n", pages.len(), directory.display());
     emit(Sanitised::plain(&written))

@@ -9,7 +9,6 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
-use fencepost_check::Conclusion;
 use fencepost_document::encoding::Encoding;
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::output::terminal;
@@ -147,9 +146,6 @@ impl CliError {
     /// Prints the error and returns its exit code.
     pub(super) fn report(self) -> u8 {
         emit_stderr(self.message());
-        match self {
-            CliError::InvalidInput(_) | CliError::Diagnostic(_) => INVALID_INPUT,
-            CliError::Internal(_) => Conclusion::Unknown.exit_code(),
-        }
+        self.exit_code()
     }
 }

@@ -1,40 +1,20 @@
 //! `--format` and `--out`: pairs each report format with its destination and writes the reports.
 
 use std::path::{Path, PathBuf};
-use std::slice;
 
 use clap::error::ErrorKind;
-use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
-use fencepost_check::{WantedFixes, rendered};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
+use fencepost_check::WantedFixes;
 use fencepost_pipeline::Reports;
-use fencepost_report::formats::{github, junit, markdown, text};
-use fencepost_report::html::findings::of_error;
+use fencepost_report::formats::text;
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::output::test_suite::{self, Suite};
 
-use super::errors::spec_errors;
+use super::format::{Format, base, name};
 use super::invocation::invocation;
-use super::output::{emit, emit_report, emit_stderr, for_stdout, painted, wants_color};
-use super::overwrite::Inputs;
-use super::stale_outputs::is_report;
+use super::output::{emit, emit_report, for_stdout, painted, wants_color};
+use super::output_files::{OutputFiles, text_file};
+use super::unfinished::Schema;
 use super::{CliError, write};
-use crate::LoadError;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Format {
-    /// Plain text
-    Human,
-    /// JSON in a documented, versioned format
-    Json,
-    /// JUnit XML: one test case per property
-    Junit,
-    /// GitHub Actions annotations
-    Github,
-    /// One self-contained page
-    Html,
-    /// A summary for a CI job or a pull request
-    Markdown,
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Output {
@@ -88,7 +68,8 @@ fn out() -> Arg {
         .help("Write the preceding --format to this file instead of standard output")
         .long_help(
             "Write the preceding --format to this file instead of standard output\n\nIts directory is \
-             created if needed. The file is checked for write access before the search, and replaced atomically after it.",
+             created if needed. When all arguments are valid, the file is replaced with a report that says that the run \
+             did not finish. The result replaces that report atomically. A usage error changes no file.",
         )
 }
 
@@ -184,21 +165,24 @@ impl Outputs {
         }
     }
 
-    pub(super) fn files(&self) -> impl Iterator<Item = &Path> {
-        self.0.iter().filter_map(|output| output.file.as_deref())
-    }
-
-    /// Checks the files before a long search.
-    pub(super) fn check_files(&self, inputs: &Inputs) -> Result<(), CliError> {
-        inputs.check_reports(self.files())
+    /// Lists these reports among the outputs of the command.
+    pub(super) fn add_to(&self, files: &mut OutputFiles, schema: Schema) {
+        for output in &self.0 {
+            files.add_report(output.file.as_deref(), output.format, schema);
+        }
     }
 
     /// Writes the reports of a check. The text report on standard output has been streamed already and only
     /// needs its summary.
-    pub(super) fn write(&self, reports: &Reports, verbose: bool) -> Result<(), CliError> {
+    pub(super) fn write(
+        &self,
+        files: &mut OutputFiles,
+        reports: &Reports,
+        verbose: bool,
+    ) -> Result<(), CliError> {
         let invocation = &invocation();
-        self.write_each(|format, to_file| {
-            Ok(Some(match format {
+        self.write_each(files, |format, to_file| {
+            Ok(match format {
                 Format::Human if to_file => reports.text(invocation, verbose),
                 Format::Human => {
                     painted(|options| text::summary(&reports.checks, options, verbose))
@@ -208,58 +192,6 @@ impl Outputs {
                 Format::Html => reports.html(invocation).map_err(CliError::internal)?,
                 Format::Markdown => reports.markdown(invocation),
                 Format::Github => reports.github(invocation, &base()),
-            }))
-        })
-    }
-
-    /// Reports the inputs that could not be loaded, and returns the error that ends the command.
-    ///
-    /// JSON has no form for these errors.
-    pub(super) fn load_errors(&self, failures: &[LoadError], inputs: &Inputs) -> CliError {
-        let errors = failures.iter().flat_map(|it| &it.errors);
-        let errors: Vec<_> = errors.cloned().collect();
-        let message = rendered(&errors, false) + "\n";
-        let annotations = github::load_errors(failures, &base());
-        let report = |()| self.write_error(&message, &junit::load_suites(failures), &annotations);
-        match self.check_files(inputs).and_then(report) {
-            Ok(()) => spec_errors(errors),
-            Err(error) => {
-                emit_stderr(&message);
-                error
-            }
-        }
-    }
-
-    /// Writes an error of `test` or `audit` to the reports that have a form for it, and returns it.
-    pub(super) fn input_error(&self, message: String, suite: &Suite, annotation: &str) -> CliError {
-        // Without its profile, `audit` cannot tell whether `--out` has taken a log for its value.
-        let is_other = |file: &PathBuf| {
-            file.metadata()
-                .is_ok_and(|known| known.is_file() && known.len() > 0)
-                && !is_report(file)
-        };
-        let mut outputs = self.clone();
-        outputs
-            .0
-            .retain(|output| !output.file.as_ref().is_some_and(is_other));
-        let written = outputs.write_error(&message, slice::from_ref(suite), annotation);
-        written.err().unwrap_or(CliError::InvalidInput(message))
-    }
-
-    fn write_error(
-        &self,
-        message: &str,
-        suites: &[Suite],
-        annotation: &str,
-    ) -> Result<(), CliError> {
-        self.write_each(|format, to_file| {
-            Ok(match format {
-                Format::Human => to_file.then(|| Sanitised::plain(message)),
-                Format::Json => None,
-                Format::Html => to_file.then(|| Sanitised::plain(&of_error(message))),
-                Format::Markdown => Some(as_markdown(message)),
-                Format::Junit => Some(junit_xml(suites)?),
-                Format::Github => Some(Sanitised::annotations(annotation)),
             })
         })
     }
@@ -268,22 +200,23 @@ impl Outputs {
     /// so that they exist even if standard output is closed.
     pub(super) fn write_each(
         &self,
-        report: impl Fn(Format, bool) -> Result<Option<Sanitised>, CliError>,
+        files: &mut OutputFiles,
+        report: impl Fn(Format, bool) -> Result<Sanitised, CliError>,
     ) -> Result<(), CliError> {
-        let mut files = Vec::new();
+        let mut results = Vec::new();
         for output in &self.0 {
-            if let Some(file) = &output.file
-                && let Some(text) = report(output.format, true)?
-            {
-                files.push((file.clone(), text.as_str().to_string()));
+            if let Some(file) = &output.file {
+                results.push(text_file(file, &report(output.format, true)?));
             }
         }
-        write::replace(&files)?;
+        files.write(results)?;
         let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
         on_stdout.try_for_each(|output| match output.format {
-            Format::Human => for_stdout(|| report(Format::Human, false))?
-                .map_or(Ok(()), |text| emit_report(|| text)),
-            format => report(format, false)?.map_or(Ok(()), emit),
+            Format::Human => {
+                let text = for_stdout(|| report(Format::Human, false))?;
+                emit_report(|| text)
+            }
+            format => emit(report(format, false)?),
         })
     }
 }
@@ -324,36 +257,17 @@ impl SingleOutput {
     /// `text` gets whether to use colour.
     pub(super) fn write<E: std::fmt::Display>(
         &self,
+        files: &mut OutputFiles,
         text: impl Fn(bool) -> String,
         json: impl Fn() -> Result<String, E>,
     ) -> Result<(), CliError> {
-        self.outputs().write_each(|format, to_file| {
-            Ok(Some(match format {
+        self.outputs().write_each(files, |format, to_file| {
+            Ok(match format {
                 Format::Json => Sanitised::json(&json().map_err(CliError::internal)?),
                 _ => Sanitised::painted(!to_file && wants_color(), &text),
-            }))
+            })
         })
     }
-}
-
-pub(super) fn junit_xml(suites: &[Suite]) -> Result<Sanitised, CliError> {
-    let xml = test_suite::xml(suites).map_err(CliError::internal)?;
-    Ok(Sanitised::plain(&xml))
-}
-
-/// A text report or an error, as a code block.
-pub(super) fn as_markdown(text: &str) -> Sanitised {
-    Sanitised::plain(&markdown::code_block(text))
-}
-
-/// The directory from which GitHub resolves the paths of annotations.
-pub(super) fn base() -> PathBuf {
-    std::env::current_dir().unwrap_or_default()
-}
-
-pub(super) fn name(value: impl ValueEnum) -> String {
-    let value = value.to_possible_value();
-    value.map_or_else(String::new, |value| value.get_name().to_string())
 }
 
 fn conflict(message: impl std::fmt::Display) -> clap::Error {

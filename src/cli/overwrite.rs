@@ -1,30 +1,36 @@
-//! The check that every output passes before its search: it never replaces a file that Fencepost reads.
+//! The check that every output passes before it is changed: an output never replaces a file that Fencepost reads.
 
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use fencepost_audit::Dialect;
 use fencepost_loader::Override;
-use fencepost_report::formats::files::place;
+use same_file::is_same_file;
 
 use super::{CliError, write};
+use crate::atomic_file::{is_stream, resolved};
+use crate::resolve;
 use crate::resolve::file_kind::{EXPECTATIONS, FileKind, SCHEDULE, has_extension};
+use crate::resolve::report_file::is_report;
 
 /// The files that a command reads. They can have any name and any content.
 #[derive(Default)]
 pub(super) struct Inputs {
     paths: Vec<PathBuf>,
-    /// What `audit` is told about its logs. In `--out *.log`, the first of them is not among the `paths`.
+    /// What `audit` is told about its logs. In `--out *.log`, the first log is not among the `paths`.
     dialect: Option<Dialect>,
 }
 
 impl Inputs {
-    /// The models and the code files that they include.
-    pub(super) fn of_models(origins: &[&str], overrides: &[Override]) -> Inputs {
-        // Reading a pipe again would block.
-        let models = origins.iter().map(Path::new).filter(|path| path.is_file());
-        let code =
-            (models.clone()).flat_map(|model| fencepost_loader::code_files(model, overrides));
-        Inputs::default().with(models).with(code)
+    /// The model files that the arguments name, and the code files that these models include.
+    pub(super) fn of_models(arguments: &[impl AsRef<Path>], is_recursive: bool) -> Inputs {
+        let mut inputs = Inputs::default();
+        for argument in arguments {
+            for model in resolve::paths(argument.as_ref(), is_recursive) {
+                inputs.add_model(&model, &[]);
+            }
+        }
+        inputs
     }
 
     pub(super) fn in_dialect(dialect: &Dialect) -> Inputs {
@@ -34,49 +40,55 @@ impl Inputs {
         }
     }
 
-    pub(super) fn with(mut self, files: impl IntoIterator<Item = impl AsRef<Path>>) -> Inputs {
-        self.paths
-            .extend(files.into_iter().map(|file| file.as_ref().to_path_buf()));
-        self
+    /// Adds a model, and the code files that it includes with these overrides.
+    pub(super) fn add_model(&mut self, model: impl AsRef<Path>, overrides: &[Override]) {
+        let model = model.as_ref();
+        // Reading a pipe here would take its content away from the command.
+        if model.is_file() && !is_stream(model) {
+            self.add(fencepost_loader::code_files(model, overrides));
+        }
+        self.add([model]);
     }
 
-    /// Checks that the reports are distinct and writable, and replace nothing that Fencepost reads.
-    pub(super) fn check_reports(
-        &self,
-        reports: impl IntoIterator<Item = impl AsRef<Path>>,
-    ) -> Result<(), CliError> {
-        self.check_outputs(reports.into_iter().map(|report| (report, None)))
+    pub(super) fn add(&mut self, files: impl IntoIterator<Item = impl AsRef<Path>>) {
+        let files = files.into_iter().map(|file| file.as_ref().to_path_buf());
+        // Opening a pipe to compare it with an output would block.
+        self.paths.extend(files.filter(|file| file.is_file()));
     }
 
-    /// The same for outputs with a purpose: the kind of input that their option is meant to write, and so may replace.
+    /// Checks that the outputs are distinct and writable, and replace nothing that Fencepost reads. It changes no file.
+    ///
+    /// Each output comes with its purpose: the kind of input that its option is meant to write, and so may replace.
     pub(super) fn check_outputs(
         &self,
         outputs: impl IntoIterator<Item = (impl AsRef<Path>, Option<FileKind>)>,
     ) -> Result<(), CliError> {
-        let mut taken = Vec::new();
+        let mut taken: Vec<PathBuf> = Vec::new();
+        // The outputs that exist already, and so can be hard links to the same file.
+        let mut existing: Vec<PathBuf> = Vec::new();
         for (output, purpose) in outputs {
             let output = output.as_ref();
-            // First, because it creates the directories through which the path may lead.
+            let place = resolved(output);
+            let overlaps = |other: &PathBuf| other.starts_with(&place) || place.starts_with(other);
+            // The name can have an extension that the target of a link does not have.
+            let file = if output.exists() { output } else { &place };
             write::check_file(output)?;
-            let cause = if taken.contains(&place(output)) {
+            let cause = if taken.iter().any(overlaps) || is_among(file, &existing) {
                 Some("that would overwrite another output".to_owned())
             } else {
-                self.conflict(output, purpose)
+                self.conflict(file, purpose)
             };
             if let Some(cause) = cause {
                 return Err(write::error(output, &(cause + "; give it another name")));
             }
-            taken.push(place(output));
+            existing.extend(place.is_file().then(|| place.clone()));
+            taken.push(place);
         }
         Ok(())
     }
 
     /// Why an output must not take the place of this file.
-    pub(super) fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
-        // Opening a pipe would block. The comparison also sees through hard links and letter case.
-        let is_output = |input: &PathBuf| {
-            input.is_file() && same_file::is_same_file(input, output).unwrap_or(false)
-        };
+    fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
         // Under these names, a report would be taken for a broken input from then on.
         let is_reserved = has_extension(output, "lock")
             || has_extension(output, "toml") && !matches!(purpose, Some(SCHEDULE | EXPECTATIONS));
@@ -84,11 +96,37 @@ impl Inputs {
             Some(kind) if Some(kind) != purpose => {
                 Some(format!("that would overwrite {}", kind.with_article()))
             }
-            _ if output.is_file() && self.paths.iter().any(is_output) => {
+            _ if is_among(output, &self.paths) => {
                 Some("that would overwrite an input of this command".to_owned())
             }
             _ if is_reserved => Some("names in .toml and .lock are kept for inputs".to_owned()),
-            _ => None,
+            Some(_) => None,
+            None => self.lookalike(output).map(|input| {
+                format!(
+                    "that would overwrite a file that has the same extension as the input {}, and is not a \
+                     Fencepost report",
+                    write::shown(input)
+                )
+            }),
         }
     }
+
+    /// An input with the same extension as an existing file that is not a report. The shell expands `--out *.log` to
+    /// several names, so `--out` gets a file that was meant as an input.
+    fn lookalike(&self, output: &Path) -> Option<&Path> {
+        if !output.is_file() || is_stream(output) {
+            return None;
+        }
+        let input = self.paths.iter().find(|input| {
+            let extension = input.extension().and_then(OsStr::to_str);
+            extension.is_some_and(|extension| has_extension(output, extension))
+        })?;
+        (!is_report(output)).then_some(input)
+    }
+}
+
+/// The comparison sees through links, and through letter case on file systems that ignore it.
+fn is_among(file: &Path, others: &[PathBuf]) -> bool {
+    let is_same = |other: &PathBuf| is_same_file(other, file).unwrap_or(false);
+    file.is_file() && others.iter().any(is_same)
 }

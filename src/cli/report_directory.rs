@@ -1,25 +1,60 @@
-//! Writes the directory of `--report`, and removes the files that only the earlier report had.
+//! Checks and writes the directory of `--report`, and removes the files that only the earlier report had.
 //!
 //! The directory can also hold the user's files. So each report lists its own with their hashes, and the next one removes a file
 //! only if it is listed and unchanged.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::hash::{DefaultHasher, Hasher};
 use std::path::Path;
+use std::{fs, io};
 
 use fencepost_report::formats::files::{File, PAGE, REPORT};
-use fencepost_report::html::findings::of_error;
-use fencepost_report::output::sanitise::Sanitised;
 
-use super::CliError;
-use super::overwrite::Inputs;
-use super::write::{self, MANIFEST};
+use super::{CliError, write};
+use crate::atomic_file::{is_temporary, resolved};
+use crate::resolve::report_file::is_report;
+
+/// The name of the list of a report's files.
+const MANIFEST: &str = ".fencepost.json";
 
 /// The hash of each file, by its name.
 type Manifest = BTreeMap<String, String>;
 
-/// For a directory that passed [`write::check_directory`] before the search.
+/// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
+///
+/// What a failed attempt can leave does not count: temporary files, and the command's `other_outputs`.
+pub(super) fn check(directory: &Path, other_outputs: &[&Path]) -> Result<(), CliError> {
+    let other_outputs = Vec::from_iter(other_outputs.iter().map(|output| resolved(output)));
+    let is_ours = |entry: &fs::DirEntry| {
+        let place = resolved(&entry.path());
+        is_temporary(&entry.file_name())
+            || other_outputs
+                .iter()
+                .any(|output| output.starts_with(&place))
+    };
+    let place = resolved(directory);
+    let has_foreign_entry = match fs::read_dir(&place) {
+        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| is_ours(&entry))),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => false,
+        Err(cause) => return Err(write::error(directory, &cause.to_string())),
+    };
+    if has_foreign_entry && !has_report(&place) {
+        return Err(write::error(
+            directory,
+            "it is not empty and holds no fencepost report; name a new or an empty directory",
+        ));
+    }
+    Ok(())
+}
+
+/// The list is written last, so it is missing if the first run was killed. A copy of the directory can also lack the hidden file.
+fn has_report(directory: &Path) -> bool {
+    let page = directory.join(PAGE);
+    directory.join(MANIFEST).is_file()
+        || is_report(&directory.join(REPORT)) && (is_report(&page) || !page.exists())
+}
+
+/// The directory must have passed [`check`].
 pub(super) fn replace(
     directory: &Path,
     files: impl Iterator<Item = serde_json::Result<File>>,
@@ -50,24 +85,6 @@ pub(super) fn replace(
     }
     let manifest = serde_json::to_string_pretty(&new).map_err(CliError::internal)?;
     write::replace(&[(path, manifest + "\n")])
-}
-
-/// Replaces an earlier report by a page with the error.
-pub(super) fn show_error(directory: &Path, error: &str, inputs: &Inputs) -> Result<(), CliError> {
-    if !write::has_report(directory) {
-        return Ok(());
-    }
-    let page = File {
-        name: PAGE.to_owned(),
-        content: Sanitised::plain(&of_error(error)).as_str().to_owned(),
-    };
-    replace(directory, std::iter::once(Ok(page)))?;
-    // The list may lack it, or have its hash from another release.
-    let report = directory.join(REPORT);
-    if report.is_file() && inputs.conflict(&report, None).is_none() {
-        write::remove(&report)?;
-    }
-    Ok(())
 }
 
 /// `None` for a link, a pipe or a directory, which no report creates.

@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+use fencepost_check::Conclusion;
 use fencepost_report::output::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
@@ -13,6 +14,8 @@ pub(super) enum CliError {
     Diagnostic(Sanitised),
     /// An internal error. Holds the complete message.
     Internal(String),
+    /// The time ran out before there was any result. Holds the complete message.
+    TimedOut(String),
 }
 
 impl CliError {
@@ -27,8 +30,17 @@ impl CliError {
     /// The complete message, possibly coloured.
     pub(super) fn message(&self) -> Sanitised {
         match self {
-            CliError::InvalidInput(message) | CliError::Internal(message) => message.into(),
+            CliError::InvalidInput(message)
+            | CliError::Internal(message)
+            | CliError::TimedOut(message) => message.into(),
             CliError::Diagnostic(message) => message.clone(),
+        }
+    }
+
+    pub(super) fn exit_code(&self) -> u8 {
+        match self {
+            CliError::InvalidInput(_) | CliError::Diagnostic(_) => INVALID_INPUT,
+            CliError::Internal(_) | CliError::TimedOut(_) => Conclusion::Unknown.exit_code(),
         }
     }
 }

@@ -1,20 +1,25 @@
 //! `fencepost run`: executes one schedule file and reports its violations.
 
+use std::path::Path;
+
 use clap::Args;
 use fencepost_check::Conclusion;
 use fencepost_check::plan::arguments::all_arguments;
 use fencepost_document::SpecError;
 use fencepost_document::wording::for_a_shell;
+use fencepost_loader::Override;
 use fencepost_loader::origin::is_built_in;
 use fencepost_report::formats::run as report;
 use fencepost_schedule::{ScheduleFile, catalogue};
 
 use super::errors::{spec_error, spec_errors};
+use super::failure::{Failure, Outcome};
 use super::invocation::{invocation, report_options};
 use super::model_args::{OverrideArgs, print_problems};
+use super::output_files::OutputFiles;
 use super::outputs::SingleOutput;
-use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
+use super::unfinished::Schema;
 use super::{CliError, CliResult};
 use crate::PropertyId;
 
@@ -53,11 +58,16 @@ pub(super) struct Run {
 
 impl Run {
     pub(super) fn run(&self) -> CliResult {
-        fencepost_memory::within(None, || self.execute()).map_err(|_| {
-            CliError::invalid(
-                "the run needs more memory than the system has left\n  stop it earlier with `until`, or raise `time.step`",
-            )
-        })?
+        let mut files = OutputFiles::default();
+        files.inputs.add([&self.schedule]);
+        self.output.outputs().add_to(&mut files, Schema::Run);
+        files.during(|files| {
+            fencepost_memory::within(None, || self.execute(files)).map_err(|_| {
+                CliError::invalid(
+                    "the run needs more memory than the system has left\n  stop it earlier with `until`, or raise `time.step`",
+                )
+            })?
+        })
     }
 
     /// Adds how to save the schedule again, if it is a saved counterexample that its own built-in model no longer allows.
@@ -89,28 +99,39 @@ impl Run {
             .help([format!("save it again: fencepost {}", words.join(" "))])
     }
 
-    fn execute(&self) -> CliResult {
-        let overrides = self.changes.overrides()?;
-        let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
-        let mut execution = file.run(&overrides).map_err(|errors| {
-            let explained = (errors.into_iter()).map(|error| self.with_upgrade_step(error, &file));
-            spec_errors(explained.collect())
-        })?;
-        print_problems(&execution.model);
+    /// Checks that the overrides and the properties fit the model of the schedule.
+    fn check_options(&self, file: &ScheduleFile, overrides: &[Override]) -> Result<(), CliError> {
+        let model = file.in_model(overrides).map_err(spec_errors)?;
         for &id in &self.property {
             let error = |title: String| SpecError::new(title).in_file(&file.model.origin);
-            execution.model.check_name(id, error).map_err(spec_error)?;
-            if let Some(reason) = execution.model.why_inapplicable(id) {
+            model.check_name(id, error).map_err(spec_error)?;
+            if let Some(reason) = model.why_inapplicable(id) {
                 return Err(spec_error(error(format!(
                     "`{id}` does not apply: {reason}"
                 ))));
             }
         }
+        Ok(())
+    }
+
+    fn execute(&self, files: &mut OutputFiles) -> Outcome {
+        let overrides = self.changes.overrides()?;
+        let file = catalogue::resolve(&self.schedule).map_err(|errors| {
+            let path = Path::new(&self.schedule);
+            Failure::from(spec_errors(errors)).in_input_if(path.exists() && !path.is_dir())
+        })?;
+        files.inputs.add_model(&file.model.origin, &overrides);
+        self.check_options(&file, &overrides)?;
+        files.start()?;
+
+        let mut execution = file.run(&overrides).map_err(|errors| {
+            let explained = (errors.into_iter()).map(|error| self.with_upgrade_step(error, &file));
+            spec_errors(explained.collect())
+        })?;
+        print_problems(&execution.model);
         if !self.property.is_empty() {
             execution = execution.requiring(&self.property);
         }
-        let inputs = Inputs::of_models(&[&file.model.origin], &overrides).with([&self.schedule]);
-        self.output.outputs().check_files(&inputs)?;
         let search =
             report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
         let text = |color| {
@@ -130,7 +151,7 @@ impl Run {
         } else {
             Conclusion::Unknown
         };
-        self.output.write(text, || {
+        self.output.write(files, text, || {
             report::json(&file, &execution, conclusion.exit_code())
         })?;
         Ok(conclusion.exit_code())

@@ -17,8 +17,8 @@ use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
 use fencepost_search::{Engine, Limits, Plain, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
+use super::format::name;
 use super::output::emit_stderr;
-use super::outputs::name;
 use super::progress::Progress;
 use super::watch::Revision;
 use super::{CliError, ctrl_c};
@@ -76,14 +76,25 @@ pub(super) struct SweepSearch {
 }
 
 impl SearchArgs {
-    /// The timeout counts from `begin`. Ctrl-C stops the searches, and so does the end of `revision`.
+    /// Checks the options that depend on no model, and reads the list of hosts.
+    pub(super) fn validate(&self) -> Result<Option<Cluster>, CliError> {
+        self.check_engine_options()?;
+        self.cluster()
+    }
+
+    /// Whether this process leaves the reports to process 0 of a cluster.
+    pub(super) fn is_worker(&self) -> bool {
+        self.process.is_some_and(|process| process > 0)
+    }
+
+    /// `cluster` comes from [`SearchArgs::validate`]. The timeout counts from `begin`. Ctrl-C stops the searches, and so
+    /// does the end of `revision`.
     pub(super) fn session(
         &self,
+        cluster: Option<Cluster>,
         begin: Instant,
         revision: Option<&Revision>,
     ) -> Result<Session, CliError> {
-        self.check_engine_options()?;
-        let cluster = self.cluster()?;
         let mut limits = match revision {
             Some(revision) => self.limits(&revision.interrupt),
             None => self.limits(&ctrl_c::register(None)),
@@ -129,7 +140,7 @@ impl SearchArgs {
 
     pub(super) fn local_session(&self, subcommand: &str) -> Result<Session, CliError> {
         self.reject_hosts(subcommand)?;
-        self.session(Instant::now(), None)
+        self.session(self.validate()?, Instant::now(), None)
     }
 
     /// The engine and limits of `study`.

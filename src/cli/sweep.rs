@@ -14,12 +14,16 @@ use fencepost_search::Limits;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
+use super::failure::{Failure, Outcome};
+use super::format;
 use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_picture};
+use super::output_files::{Content, OutputFiles, text_file};
 use super::outputs::SingleOutput;
 use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
+use super::unfinished::Schema;
 use super::{CliError, CliResult, ctrl_c, progress, write};
 
 const STOPPING: &str = "note: stopping; finished cells will be reported";
@@ -45,7 +49,7 @@ const STOPPING: &str = "note: stopping; finished cells will be reported";
 
 Exit codes: 0 every cell has a verdict; 1 the formula is wrong; 2 invalid arguments or a model error; \
 3 some cells are unknown. After a limit or Ctrl-C, partial results are still shown and written. \
-A second Ctrl-C ends at once and writes nothing.")]
+A second Ctrl-C ends the command immediately, and leaves the output files without a result.")]
 pub(super) struct Sweep {
     /// One or two axes, then a model file or built-in model name [default: pause-against-lease]
     #[arg(value_name = "KEY=FROM..TO[..STEP] | MODEL", required = true)]
@@ -102,8 +106,20 @@ enum Format {
 type Target<'a> = (Option<&'a Path>, Format);
 
 impl Format {
+    fn content(self) -> Content {
+        match self {
+            Format::Json => Content::Report(format::Format::Json, Schema::Sweep),
+            Format::Svg | Format::Png | Format::Csv => Content::Data,
+        }
+    }
+
     /// `file` is `None` for standard output.
-    fn write(self, result: &SweepReport, file: Option<&Path>) -> Result<(), CliError> {
+    fn write(
+        self,
+        files: &mut OutputFiles,
+        result: &SweepReport,
+        file: Option<&Path>,
+    ) -> Result<(), CliError> {
         let grid = &result.grid;
         let text = match self {
             Format::Svg => Sanitised::plain(&picture::svg(grid).map_err(CliError::internal)?),
@@ -113,23 +129,35 @@ impl Format {
                 let pixels = picture::png(grid).map_err(CliError::internal)?;
                 return match file {
                     None => emit_picture(&pixels),
-                    Some(file) => write::replace(&[(file.to_path_buf(), pixels)]),
+                    Some(file) => files.write(vec![(file.to_path_buf(), pixels)]),
                 };
             }
         };
         match file {
             None => emit(text),
-            Some(file) => write::replace(&[(file.to_path_buf(), text.as_str())]),
+            Some(file) => files.write(vec![text_file(file, &text)]),
         }
     }
 }
 
 impl Sweep {
     pub(super) fn run(&self) -> CliResult {
+        let targets = self.targets()?;
+        let models = self.arguments.iter().filter(|word| !Axis::is_meant(word));
+        let mut files = OutputFiles::beside(Inputs::of_models(&Vec::from_iter(models), false));
+        for (file, format) in &targets {
+            if let Some(file) = file {
+                files.add(file, format.content());
+            }
+        }
+        self.output.outputs().add_to(&mut files, Schema::Sweep);
+        files.during(|files| self.sweep(files, &targets))
+    }
+
+    fn sweep(&self, files: &mut OutputFiles, targets: &[Target<'_>]) -> Outcome {
         let stop = ctrl_c::register(Some(STOPPING));
         let cells = self.search.cells(&stop)?;
-        let targets = self.targets()?;
-        let plan = self.plan(&cells.limits, &targets)?;
+        let plan = self.plan(files, &cells.limits)?;
         super::model_args::print_omissions(&plan.omissions);
         if plan.is_timed() {
             self.search.check_timed("the model")?;
@@ -137,13 +165,16 @@ impl Sweep {
         let predict = |text| Prediction::new(&Formula::parse(text, plan.axes())?, &plan);
         let prediction = self.formula.as_deref().map(predict);
         let prediction = prediction.transpose().map_err(spec_error)?;
+        files.start()?;
+
         let result = self.compute(&plan, prediction.as_ref(), cells, &stop)?;
-        for (file, format) in &targets {
-            format.write(&result, *file)?;
+        for (file, format) in targets {
+            format.write(files, &result, *file)?;
         }
         let is_shown = targets.iter().any(|(file, _)| file.is_none());
         if !is_shown || self.output.has_file() {
             self.output.write(
+                files,
                 |color| sweep::report(&result, color),
                 || sweep::json(&result),
             )?;
@@ -151,29 +182,32 @@ impl Sweep {
         Ok(result.conclusion().exit_code())
     }
 
-    fn plan(&self, limits: &Limits, targets: &[Target<'_>]) -> Result<Plan, CliError> {
+    fn plan(&self, files: &mut OutputFiles, limits: &Limits) -> Result<Plan, Failure> {
         let (axes, models): (Vec<_>, Vec<_>) =
             self.arguments.iter().partition(|word| Axis::is_meant(word));
+        // The options that do not need the model come first, because a broken model replaces the outputs.
+        self.model_args.overrides()?;
         let file = match models.as_slice() {
             [] => one_model("sweep", sweep::DEFAULT_MODEL)?,
-            [model] => one_model("sweep", model)?,
+            [model] => one_model("sweep", model).map_err(|failure| {
+                let is_in_input = failure.is_in_input && !axes.is_empty();
+                failure.in_input_if(is_in_input)
+            })?,
             [_, second, ..] => {
                 return Err(CliError::invalid(format!(
                     "`sweep` takes one model, and `{second}` would be another; an axis is \
                      KEY=FROM..TO"
-                )));
+                ))
+                .into());
             }
         };
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.obeyed_overrides(&file)?;
-        let outputs = self.output.outputs();
-        let files = || targets.iter().filter_map(|(file, _)| *file);
-        let inputs = Inputs::of_models(&[&file.origin], &overrides);
-        inputs.check_reports(files().chain(outputs.files()))?;
-        files().try_for_each(write::check_editable)?;
+        files.inputs.add_model(&file.origin, &overrides);
         let variant = self.model_args.variant.as_deref();
-        Plan::new(&file, variant, &overrides, axes, &self.property, limits).map_err(plan_error)
+        let plan = Plan::new(&file, variant, &overrides, axes, &self.property, limits);
+        Ok(plan.map_err(plan_error)?)
     }
 
     fn targets(&self) -> Result<Vec<Target<'_>>, CliError> {
@@ -229,6 +263,6 @@ fn failed(CellFailure { error, cell }: CellFailure) -> CliError {
     match error {
         CliError::InvalidInput(message) => CliError::InvalidInput(in_cell(message)),
         CliError::Internal(message) => CliError::Internal(in_cell(message)),
-        other @ CliError::Diagnostic(_) => other,
+        other @ (CliError::Diagnostic(_) | CliError::TimedOut(_)) => other,
     }
 }

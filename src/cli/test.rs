@@ -1,20 +1,25 @@
 //! `fencepost test`: runs a real lock client or an application under schedules of faults.
 
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::Args;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use fencepost_document::read;
 use fencepost_harness::{Options, Report};
 use fencepost_harness_report::{self as real_code, Case};
 use fencepost_report::output::sanitise::Sanitised;
 
+use super::failure::{Failure, Outcome};
+use super::format::{Format, as_markdown, base, junit_xml};
 use super::output::{emit_stderr, wants_color};
-use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
-use super::overwrite::Inputs;
+use super::output_files::{Content, OutputFiles};
+use super::outputs::Outputs;
 use super::test_progress::Progress;
-use super::{CliError, CliResult, ctrl_c, invocation, write};
-use crate::resolve::file_kind::{EXPECTATIONS, HISTORY};
+use super::unfinished::Schema;
+use super::{CliError, CliResult, ctrl_c, invocation, worker_command, write};
+use crate::resolve::file_kind::EXPECTATIONS;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
@@ -71,6 +76,8 @@ pub(super) struct Test {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["schedule", "fail_fast", "partition"])]
     save_expect: Option<PathBuf>,
     /// Write the run of --schedule to this file, for `fencepost audit`
+    ///
+    /// It replaces a history only if `test` has written that history.
     #[arg(
         long,
         value_name = "FILE",
@@ -116,31 +123,33 @@ fn application_file(text: &str) -> Result<PathBuf, &'static str> {
 
 impl Test {
     pub(super) fn run(&self) -> CliResult {
-        self.check_files()?;
+        self.output_files().during(|files| self.test(files))
+    }
+
+    fn test(&self, files: &mut OutputFiles) -> Outcome {
         let (began, stop) = (Instant::now(), ctrl_c::register(Some(STOPPING)));
-        let options = match &self.application {
-            Some(file) => self.options.with_application(file),
-            None => Ok(self.options.clone()),
-        };
-        let result = options.and_then(|mut options| {
-            options.ends_at_failure_without_fault = self.save_expect.is_none();
+        let mut options = self.validated_options()?;
+        files.start()?;
+
+        options.ends_at_failure_without_fault = self.save_expect.is_none();
+        let result = {
             let mut progress = Progress::new(options.could_fork());
             fencepost_harness::run(&options, &stop, &mut |update| progress.show(update))
-        });
-        let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
-        self.write_files(&report)?;
+        };
+        let report = result.map_err(|error| self.failure(&error, began.elapsed()))?;
+        self.write_files(files, &report)?;
         let without_timeout = invocation::without_option("--timeout");
         let text = |color| real_code::text(&report, &without_timeout, color, self.verbose);
         let suite = || real_code::suite(self.subject(), &Case::all(&report), began.elapsed());
-        self.outputs.write_each(|format, to_file| {
-            Ok(Some(match format {
+        self.outputs.write_each(files, |format, to_file| {
+            Ok(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), text),
                 Format::Html => Sanitised::plain(&real_code::html::of_test(&report)),
                 Format::Markdown => as_markdown(&text(false)),
                 Format::Json => Sanitised::json(&report.json()),
                 Format::Junit => junit_xml(&[suite()])?,
                 Format::Github => Sanitised::annotations(&self.annotations(&Case::all(&report))),
-            }))
+            })
         })?;
         Ok(report.status().exit_code())
     }
@@ -161,25 +170,54 @@ impl Test {
             .chain(self.application.as_deref())
     }
 
-    fn check_files(&self) -> Result<(), CliError> {
+    fn output_files(&self) -> OutputFiles {
+        let mut files = OutputFiles::default();
         // `--save-expect` may renew the file of `--expect`.
         let expect = (self.options.expect.as_deref()).filter(|_| self.save_expect.is_none());
-        let saved = [(&self.save_expect, EXPECTATIONS), (&self.history, HISTORY)];
-        let saved = saved.map(|(file, kind)| Some((file.as_deref()?, Some(kind))));
-        let reports = self.outputs.files().map(|file| (file, None));
-        let inputs = Inputs::default().with(self.worker_files()).with(expect);
-        inputs.check_outputs(saved.into_iter().flatten().chain(reports))?;
-        (self.save_expect.as_deref()).map_or(Ok(()), write::check_editable)
+        files.inputs.add(self.worker_files().chain(expect));
+        if let Some(file) = &self.save_expect {
+            files.add(file, Content::Saved(EXPECTATIONS));
+        }
+        if let Some(file) = &self.history {
+            files.add(file, Content::History);
+        }
+        self.outputs.add_to(&mut files, Schema::Test);
+        files
     }
 
-    fn write_files(&self, report: &Report) -> Result<(), CliError> {
-        let mut files = Vec::new();
+    /// The options, with the settings of the application file if there is such a file.
+    fn validated_options(&self) -> Result<Options, Failure> {
+        let invalid = |error: &dyn Display| self.failure(error, Duration::ZERO);
+        let is_missing = |file: &Path| !file.exists() || file.is_dir();
+        if let Some(file) = self
+            .options
+            .expect
+            .as_deref()
+            .filter(|file| is_missing(file))
+        {
+            let text = read::long_text(file, "the expectations file");
+            text.map_err(|error| invalid(&fencepost_harness::Error::from(error)))?;
+        }
+        let options = match &self.application {
+            Some(file) => (self.options.with_application(file))
+                .map_err(|error| invalid(&error).in_input_if(!is_missing(file)))?,
+            None => self.options.clone(),
+        };
+        options.validate().map_err(|error| invalid(&error))?;
+        if self.application.is_none() {
+            worker_command::check(&options.command).map_err(|error| invalid(&error))?;
+        }
+        Ok(options)
+    }
+
+    fn write_files(&self, files: &mut OutputFiles, report: &Report) -> Result<(), CliError> {
+        let mut results = Vec::new();
         for (file, content) in [
             (&self.save_expect, report.expectations()),
             (&self.history, report.history()),
         ] {
             match (file, content) {
-                (Some(file), Some(content)) => files.push((file.clone(), content)),
+                (Some(file), Some(content)) => results.push((file.clone(), content.into_bytes())),
                 (Some(file), None) => emit_stderr(&format!(
                     "warning: nothing was written to {}, because the test was stopped before its end",
                     write::shown(file)
@@ -187,17 +225,15 @@ impl Test {
                 (None, _) => {}
             }
         }
-        write::replace(&files)
+        files.write(results)
     }
 
-    /// Writes an error to the reports that have a form for it, and returns it.
-    fn reported(&self, error: &str, time: Duration) -> CliError {
-        let cases = [Case::of_error(error)];
-        let suite = real_code::suite(self.subject(), &cases, time);
-        self.outputs.input_error(
-            format!("error: {error}\n"),
-            &suite,
-            &self.annotations(&cases),
+    fn failure(&self, error: &dyn Display, time: Duration) -> Failure {
+        let cases = [Case::of_error(&error.to_string())];
+        Failure::with_details(
+            CliError::InvalidInput(format!("error: {error}\n")),
+            vec![real_code::suite(self.subject(), &cases, time)],
+            self.annotations(&cases),
         )
     }
 

@@ -1,6 +1,5 @@
 //! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes counterexamples.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,11 +9,11 @@ use fencepost_check::{CheckPlan, CheckResult, Conclusion};
 use fencepost_report::formats::{files, schedules};
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, TraceFormat};
-use fencepost_semantics::property::Property;
 
 use super::output::{emit, emit_stderr};
-use super::overwrite::Inputs;
-use super::{CliError, write};
+use super::output_files::{Content, OutputFiles};
+use super::unfinished::Schema;
+use super::{CliError, format, write};
 use crate::atomic_file::directory_of;
 use crate::resolve::file_kind::SCHEDULE;
 
@@ -35,6 +34,8 @@ pub(super) struct TraceArgs {
     /// Other formats get one file for each counterexample: cex.svg becomes cex-lost-update.svg.
     /// With several configurations, the name also has the model and variant. To write exactly FILE, check
     /// one --property in one configuration.
+    ///
+    /// Before the search, an existing file with exactly one of these names is emptied, unless it is a schedule.
     #[arg(long, value_name = "FILE")]
     trace_out: Option<String>,
 
@@ -101,6 +102,14 @@ impl Format {
             Format::Schedule => schedules::EXTENSION,
         }
     }
+
+    fn content(self) -> Content {
+        match self {
+            Format::HTML => Content::Report(format::Format::Html, Schema::Check),
+            Format::Trace(_) => Content::Data,
+            Format::Schedule => Content::Saved(SCHEDULE),
+        }
+    }
 }
 
 /// Output destinations, validated before the search starts.
@@ -136,40 +145,44 @@ impl TraceArgs {
 }
 
 impl Destinations {
-    /// Checks the files before a long search. Those of counterexamples have no names yet, so it checks each existing
-    /// file whose name one could get.
-    pub(super) fn check_files<'a>(
-        &self,
-        plans: &[Arc<CheckPlan>],
-        inputs: &Inputs,
-        reports: impl Iterator<Item = &'a Path>,
-    ) -> Result<(), CliError> {
-        let planned = plans.iter().flat_map(|plan| &plan.properties);
-        let properties = planned.map(ToString::to_string);
-        let properties = Vec::from_iter(
-            properties.chain(Property::ALL.map(|property| property.name().to_owned())),
-        );
-        let mut other_outputs = Vec::from_iter(reports.map(Path::to_path_buf));
-        if let Some((format, Some(file))) = &self.trace {
-            let purpose = (*format == Format::Schedule).then_some(SCHEDULE);
-            let (start, end) = around_stem(*format, file);
-            let others = counterexamples_in(directory_of(file), &start, &end, &properties);
-            inputs.check_outputs([(file, purpose)])?;
-            inputs.check_outputs(others.iter().map(|other| (other, purpose)))?;
-            other_outputs.extend(others.into_iter().chain([file.clone()]));
+    /// Lists the outputs whose names do not depend on the models.
+    pub(super) fn add_to(&self, files: &mut OutputFiles) {
+        if let Some((Format::HTML, Some(file))) = &self.trace {
+            files.add(file, Format::HTML.content());
         }
         if let Some(directory) = &self.report {
-            write::check_directory(directory, &other_outputs)?;
+            files.add_directory(directory);
         }
-        if let Some(directory) = self.report.as_ref().filter(|directory| directory.exists()) {
-            inputs.check_reports([files::PAGE, files::REPORT].map(|name| directory.join(name)))?;
-            for format in TraceFormat::ALL {
-                inputs.check_reports(counterexamples_in(
-                    directory,
-                    "",
-                    format.extension(),
-                    &properties,
-                ))?;
+    }
+
+    /// Lists the file of each counterexample that the plans can have. `is_one` is as in [`Destinations::write`].
+    pub(super) fn add_counterexamples(
+        &self,
+        files: &mut OutputFiles,
+        plans: &[Arc<CheckPlan>],
+        is_one: bool,
+    ) -> Result<(), CliError> {
+        let stems = files::planned_stems(plans);
+        match &self.trace {
+            None | Some((_, None) | (Format::HTML, _)) => {}
+            Some((format, Some(file))) if is_one => files.add(file, format.content()),
+            Some((format, Some(file))) => {
+                // The file itself is not written, but a name that belongs to an input shows a mistake.
+                files
+                    .inputs
+                    .check_outputs([(file, format.content().purpose())])?;
+                for stem in &stems {
+                    files.add(with_stem(*format, file, stem), format.content());
+                }
+            }
+        }
+        if let Some(directory) = &self.report {
+            let formats = TraceFormat::ALL.into_iter();
+            for format in formats.filter(|format| *format != TraceFormat::Html) {
+                for stem in &stems {
+                    let name = format!("{stem}{}", format.extension());
+                    files.add(directory.join(name), Content::Listed);
+                }
             }
         }
         Ok(())
@@ -191,6 +204,7 @@ impl Destinations {
     /// `is_one` means that the options allow at most one counterexample.
     pub(super) fn write(
         &self,
+        outputs: &mut OutputFiles,
         checks: &[CheckResult],
         is_one: bool,
         conclusion: Conclusion,
@@ -209,17 +223,18 @@ impl Destinations {
             let drawn = Vec::from_iter(drawn.into_iter().map(|file| self.itf_dialect.apply(file)));
             match target {
                 None => print(*format, &drawn)?,
-                Some(file) => write_files(*format, file, is_one, drawn)?,
+                Some(file) => {
+                    let results = named(*format, file, is_one, drawn);
+                    // A further check can report a property that no plan has, such as progress without faults.
+                    for (path, _) in &results {
+                        outputs.add_late(path, format.content())?;
+                    }
+                    outputs.write(results)?;
+                }
             }
         }
-        if let Some(directory) = &self.report {
-            let files = files::everything(checks, conclusion, invocation);
-            super::report_directory::replace(
-                directory,
-                files.map(|file| Ok(self.itf_dialect.apply(file?))),
-            )?;
-        }
-        Ok(())
+        let files = files::everything(checks, conclusion, invocation);
+        outputs.write_directory(files.map(|file| Ok(self.itf_dialect.apply(file?))))
     }
 }
 
@@ -245,30 +260,30 @@ fn print(format: Format, drawn: &[files::File]) -> Result<(), CliError> {
     }
 }
 
-fn write_files(
+/// The path and the content of each counterexample.
+fn named(
     format: Format,
     file: &Path,
     is_one: bool,
     drawn: Vec<files::File>,
-) -> Result<(), CliError> {
+) -> Vec<(PathBuf, Vec<u8>)> {
     if drawn.is_empty() {
         emit_stderr(&format!(
-            "note: there is no counterexample, so {} was not written",
+            "note: there is no counterexample, so nothing was written to {}",
             write::shown(file)
         ));
     }
     let exact_name = format == Format::HTML || is_one;
     let stems = stems(format, &drawn);
-    let (start, end) = around_stem(format, file);
     let names = stems.iter().map(|stem| {
         if exact_name {
             file.to_path_buf()
         } else {
-            file.with_file_name(format!("{start}{stem}{end}"))
+            with_stem(format, file, stem)
         }
     });
-    let contents = drawn.into_iter().map(|file| file.content);
-    write::replace(&names.zip(contents).collect::<Vec<_>>())
+    let contents = drawn.into_iter().map(|file| file.content.into_bytes());
+    names.zip(contents).collect()
 }
 
 fn stems(format: Format, files: &[files::File]) -> Vec<String> {
@@ -276,44 +291,15 @@ fn stems(format: Format, files: &[files::File]) -> Vec<String> {
     files.iter().map(stem).collect()
 }
 
-/// The parts of a counterexample's name before and after its stem: `cex-` and `.svg` for `cex.svg`.
-fn around_stem(format: Format, file: &Path) -> (String, String) {
+/// The file of one of several counterexamples: `cex-lost-update.svg` for `cex.svg`.
+fn with_stem(format: Format, file: &Path, stem: &str) -> PathBuf {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let end = if name.to_ascii_lowercase().ends_with(format.extension()) {
         name.len() - format.extension().len()
     } else {
         name.rfind('.').filter(|dot| *dot > 0).unwrap_or(name.len())
     };
-    (format!("{}-", &name[..end]), name[end..].to_owned())
-}
-
-/// The files that `--trace-out` may have written for built-in properties, beside the one that it names.
-pub(super) fn earlier_counterexamples(file: &Path) -> Vec<PathBuf> {
-    let format = Format::of_file(&file.to_string_lossy()).unwrap_or(Format::HTML);
-    let (start, end) = around_stem(format, file);
-    let properties = Property::ALL.map(|property| property.name().to_owned());
-    counterexamples_in(directory_of(file), &start, &end, &properties)
-}
-
-/// The files with one of the properties between this start and end of their names. Some file systems ignore case.
-fn counterexamples_in(
-    directory: &Path,
-    start: &str,
-    end: &str,
-    properties: &[String],
-) -> Vec<PathBuf> {
-    let fits = |entry: &fs::DirEntry| {
-        let name = entry.file_name().to_string_lossy().to_lowercase();
-        let rest = name.strip_prefix(&start.to_lowercase());
-        let stem = rest.and_then(|rest| rest.strip_suffix(&end.to_lowercase()));
-        stem.is_some_and(|stem| {
-            properties
-                .iter()
-                .any(|name| stem.contains(&name.to_lowercase()))
-        })
-    };
-    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.filter(fits).map(|entry| entry.path()).collect()
+    file.with_file_name(format!("{}-{stem}{}", &name[..end], &name[end..]))
 }
 
 fn unknown_format(file: &str) -> CliError {

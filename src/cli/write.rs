@@ -1,42 +1,56 @@
 //! Checks and writes the output files of a command, and words the errors.
 
-use std::path::{Path, PathBuf};
-use std::{fs, io};
+use std::fs;
+use std::path::{Path, PathBuf, is_separator};
 
-use fencepost_report::formats::files::{File, REPORT, place};
+use fencepost_report::formats::files::File;
 use fencepost_trace::escape::printable;
 
 use super::CliError;
-use crate::atomic_file::{self, directory_of};
+use crate::atomic_file::{self, directory_of, resolved};
 
 /// The file that an option names. `None` for `-`, which is standard output.
 pub(super) fn file_named(word: &str) -> Option<&Path> {
     (word != "-").then(|| Path::new(word))
 }
 
-/// Creates the directory of the file, and checks as far as possible that the file can be written.
+/// Checks as far as possible that the file can be written. It does not create the file or its directory.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
-    let directory = directory_of(file);
-    if file.is_dir() {
+    if atomic_file::is_stream(file) {
+        return Ok(());
+    }
+    let place = resolved(file);
+    if place.is_dir() {
         return Err(error(file, "it is a directory"));
     }
-    fs::create_dir_all(directory).map_err(|cause| {
-        let cause = match cause.kind() {
-            io::ErrorKind::AlreadyExists | io::ErrorKind::NotADirectory => {
-                "a file is in the way".to_owned()
-            }
-            kind => kind.to_string(),
-        };
-        let why = format!(
-            "the directory {} cannot be created: {cause}",
-            shown(directory)
-        );
-        error(file, &why)
+    let name = file.to_string_lossy();
+    if name.trim_end_matches('.').ends_with(is_separator) {
+        return Err(error(
+            file,
+            "it is the name of a directory; add a file name",
+        ));
+    }
+    // The first entry that has to be created, or else the file itself.
+    let missing = place.ancestors().take_while(|path| !path.exists());
+    let first = missing.last().unwrap_or(&place);
+    let cannot_create = |cause: &str| {
+        let directory = shown(directory_of(file));
+        error(
+            file,
+            &format!("the directory {directory} cannot be created: {cause}"),
+        )
+    };
+    if !directory_of(first).is_dir() {
+        return Err(cannot_create("a file is in the way"));
+    }
+    atomic_file::probe(first).map_err(|cause| match first == place {
+        true => error(file, &cause.to_string()),
+        false => cannot_create(&cause.kind().to_string()),
     })?;
-    atomic_file::probe(file).map_err(|cause| error(file, &cause.to_string()))
+    check_editable(file)
 }
 
-/// Refuses a read-only file that the user maintains. Replacing it would need only the right to write to its directory.
+/// Refuses a read-only file. Replacing it would need only the right to write to its directory.
 pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
     match fs::metadata(file).ok().filter(fs::Metadata::is_file) {
         Some(old) if old.permissions().readonly() => {
@@ -48,79 +62,18 @@ pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
     }
 }
 
-/// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
-///
-/// What a failed attempt can leave does not count: temporary files, and the command's `other_outputs`.
-pub(super) fn check_directory(directory: &Path, other_outputs: &[PathBuf]) -> Result<(), CliError> {
-    let is_ours = |entry: &fs::DirEntry| {
-        let entry_place = place(&entry.path());
-        let mut ways = other_outputs.iter().flat_map(|output| output.ancestors());
-        atomic_file::is_temporary(&entry.file_name()) || ways.any(|way| place(way) == entry_place)
-    };
-    let has_foreign_entry = match fs::read_dir(directory) {
-        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| is_ours(&entry))),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => false,
-        Err(cause) => return Err(error(directory, &cause.to_string())),
-    };
-    if has_foreign_entry && !has_report(directory) {
-        return Err(error(
-            directory,
-            "it is not empty and holds no fencepost report; name a new or an empty directory",
-        ));
-    }
-    Ok(())
-}
-
-/// The name of the list of a report's files.
-pub(super) const MANIFEST: &str = ".fencepost.json";
-
-/// After an error, only the list marks the directory.
-pub(super) fn has_report(directory: &Path) -> bool {
-    let report = fs::File::open(directory.join(REPORT)).map(io::BufReader::new);
-    // Streamed: reports can be large, and other files fail at the first invalid byte.
-    directory.join(MANIFEST).is_file()
-        || report.is_ok_and(|report| serde_json::from_reader::<_, ReportHeader>(report).is_ok())
-}
-
-/// The fields that identify a Fencepost report.
-#[derive(serde::Deserialize)]
-struct ReportHeader {
-    #[serde(rename = "fencepost")]
-    _version: String,
-    #[serde(rename = "runs")]
-    _runs: Vec<serde::de::IgnoredAny>,
-}
-
-/// For a directory that passed [`check_directory`] before the search. Other reports may be in it by now.
-///
-/// Each file is staged as soon as it is rendered, so only one is in memory.
+/// Each file is staged as soon as it is rendered, so only one file is in memory.
 pub(super) fn into_directory(
     directory: &Path,
     files: impl Iterator<Item = serde_json::Result<File>>,
 ) -> Result<(), CliError> {
-    let is_new = !directory.exists();
-    fs::create_dir_all(directory).map_err(|cause| error(directory, &cause.to_string()))?;
-    let files = files.map(|file| {
+    replace_each(files.map(|file| {
         let File { name, content } = file.map_err(CliError::internal)?;
         Ok((directory.join(name), content))
-    });
-    replace_each(files).inspect_err(|_| {
-        if is_new {
-            // Best effort: remove the directory that this call created.
-            let _ = fs::remove_dir(directory);
-        }
-    })
+    }))
 }
 
-/// A symbolic link stays, and its file becomes empty.
-pub(super) fn remove(file: &Path) -> Result<(), CliError> {
-    if file.is_symlink() {
-        return replace(&[(file.to_path_buf(), "")]);
-    }
-    fs::remove_file(file).map_err(|cause| error(file, &cause.to_string()))
-}
-
-/// Stages all files before replacing any.
+/// Creates the missing directories, and stages all files before it replaces any file.
 pub(super) fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), CliError> {
     replace_each(
         files
@@ -135,7 +88,8 @@ fn replace_each(
     let mut staged = Vec::new();
     for file in files {
         let (path, content) = file?;
-        let file = atomic_file::stage(&path, content.as_ref())
+        let file = fs::create_dir_all(directory_of(&path))
+            .and_then(|()| atomic_file::stage(&path, content.as_ref()))
             .map_err(|cause| error(&path, &cause.to_string()))?;
         staged.extend(file.map(|file| (file, path)));
     }

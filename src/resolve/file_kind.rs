@@ -9,6 +9,8 @@ use fencepost_document::node::{Entry, Node};
 use fencepost_document::{SourceText, read, toml};
 use fencepost_harness::is_expectations;
 
+use super::report_file::is_report;
+
 /// The top-level tables that only a model has. `client` is missing, because a schedule has it too.
 const MODEL_TABLES: [&str; 9] = [
     "service",
@@ -27,7 +29,7 @@ const EXPECTATIONS_HEADER: &str = "# The findings that `fencepost test --expect`
 
 pub(crate) const SCHEDULE: FileKind = FileKind::Other("schedule");
 pub(crate) const EXPECTATIONS: FileKind = FileKind::Other("expectations file");
-pub(crate) const HISTORY: FileKind = FileKind::Other("history");
+pub(crate) const TEST_HISTORY: FileKind = FileKind::Other("history that `test` has saved");
 
 /// What a file is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -82,14 +84,15 @@ impl FileKind {
 
     fn of_events(path: &Path, dialect: Option<&Dialect>) -> Option<FileKind> {
         let open = || File::open(path).map(BufReader::new).ok();
-        // `audit` would read the events that a JSON report quotes.
-        if serde_json::from_reader::<_, JsonReport>(open()?).is_ok() {
+        // `audit` would read the events that a report quotes.
+        if is_report(path) {
             return None;
         }
         let content = |dialect: &Dialect| Content::of(open()?, dialect);
         Some(
             match content(&Dialect::default()).or_else(|| content(dialect?))? {
-                Content::Events => HISTORY,
+                Content::Events if is_test_history(open()?) => TEST_HISTORY,
+                Content::Events => FileKind::Other("history"),
                 Content::Jepsen => FileKind::Other("Jepsen history"),
                 Content::Log => FileKind::Other("log"),
             },
@@ -150,11 +153,10 @@ impl FileKind {
     }
 }
 
-/// The field that the JSON reports of all commands have.
-#[derive(serde::Deserialize)]
-struct JsonReport {
-    #[serde(rename = "format")]
-    _format: u32,
+/// Whether `test --history` has written every event. The history of a real system cannot be recorded again.
+fn is_test_history(file: BufReader<File>) -> bool {
+    let mut events = serde_json::Deserializer::from_reader(file).into_iter::<serde_json::Value>();
+    events.all(|event| event.is_ok_and(|event| event["fencepost"] == "test"))
 }
 
 /// Whether the name, or that of the file to which it links, has the extension in any letter case.

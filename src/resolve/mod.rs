@@ -2,6 +2,7 @@
 
 mod directory;
 pub(crate) mod file_kind;
+pub(crate) mod report_file;
 
 use std::fs;
 use std::io::ErrorKind;

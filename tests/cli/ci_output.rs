@@ -52,20 +52,18 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
         ("locks/b.toml", MODEL),
         ("locks/c.TOML", "name = \n"),
     ]);
-    let output = run_in(&directory, &format!("check locks gone.toml {FOR_CI}"));
+    let output = run_in(&directory, &format!("check locks {FOR_CI}"));
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
         annotated_places(&output),
         [
             "::error file=locks/a.toml,line=5,col=1",
             "::error file=locks/c.TOML,line=1,col=8",
-            "::error file=gone.toml,line=1,col=1",
         ]
     );
     let expected = [
         ["locks/a", "load", "unknown key `tll` in `service.lock`"],
         ["locks/c", "load", "this is not TOML"],
-        ["gone", "load", "there is no model `gone.toml`"],
     ];
     assert_eq!(cases(&directory), expected);
     for [.., message] in expected {
@@ -74,7 +72,7 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
 }
 
 #[test]
-fn an_option_that_does_not_fit_is_reported_at_the_model() {
+fn a_usage_error_is_annotated_at_the_model_and_writes_no_file() {
     let directory = directory_with(&[("a.toml", MODEL)]);
     for option in ["--set lock.tll=3", "--variant x", "--property lost-update"] {
         let output = run_in(&directory, &format!("check a.toml {option} {FOR_CI}"));
@@ -83,10 +81,7 @@ fn an_option_that_does_not_fit_is_reported_at_the_model() {
             annotated_places(&output),
             ["::error file=a.toml,line=1,col=1"]
         );
-        let [[.., message]] = &cases(&directory)[..] else {
-            panic!("{option}: not one case");
-        };
-        assert!(stderr(&output).starts_with(&format!("error: {message}\n")));
+        assert!(!directory.path().join("junit.xml").exists(), "{option}");
     }
 }
 
@@ -97,7 +92,6 @@ fn the_report_of_a_load_error_replaces_no_model() {
     for (name, text) in files {
         let line = format!("check good.toml bad.toml --format junit --out {name}");
         let errors = stderr(&run_in(&directory, &line));
-        assert!(errors.contains("this is not TOML"), "{errors}");
         assert!(errors.contains("would overwrite a model"), "{errors}");
         let kept = fs::read_to_string(directory.path().join(name));
         assert_eq!(kept.unwrap(), text);

@@ -29,7 +29,7 @@ fn what_an_attempt_has_left_does_not_block_a_report() {
     for (left, options, code) in [
         ("r/.fencepost-a1B2c3", "", 1),
         ("r/ci/junit.xml", "--format junit --out r/ci/junit.xml", 1),
-        ("r/cex-lost-update.svg", "--trace-out r/cex.svg", 1),
+        ("r/cex.svg", "--trace-out r/cex.svg", 1),
         ("r/ci/junit.xml", "", 2),
     ] {
         let directory = directory_with(&[(left, "")]);

@@ -74,7 +74,6 @@ mod shared_locks;
 mod short_form_faults;
 mod short_report;
 mod shrinking;
-mod stale_outputs;
 mod stale_reads;
 mod stateright;
 mod storage;
@@ -96,6 +95,8 @@ mod try_faults;
 #[cfg(unix)]
 mod tutorials;
 mod unclear_work;
+mod unfinished_runs;
+mod usage_errors;
 mod user_properties;
 mod usual_repairs;
 mod warnings;

@@ -90,10 +90,8 @@ fn no_option_replaces_a_file_of_another_kind() {
         for (option, _) in OPTIONS.iter().filter(|(_, purpose)| *purpose != kind) {
             assert_refused(&directory, &format!("{option} {file}"), file, &cause);
         }
-        if kind != "a history" {
-            let line = format!("test --schedule short,short --history {file} -- worker");
-            assert_refused(&directory, &line, file, &cause);
-        }
+        let line = format!("test --schedule short,short --history {file} -- worker");
+        assert_refused(&directory, &line, file, &cause);
     }
 }
 
@@ -144,6 +142,11 @@ fn links_do_not_hide_a_file() {
     let line = "check m.toml --format json --out hard";
     assert_refused(&directory, line, "code", "an input of this command");
 
+    fs::write(path("first"), "mine").unwrap();
+    fs::hard_link(path("first"), path("second")).unwrap();
+    let line = "sweep pause=1..2 --csv first --svg second";
+    assert_refused(&directory, line, "first", "another output");
+
     run_in(&directory, "check m.toml --report report");
     for (line, link) in [
         ("sweep pause=1..2 --csv soft", "soft"),
@@ -193,6 +196,18 @@ fn a_report_cannot_take_the_name_of_an_input_or_of_another_output() {
             "a",
             "another output",
         ),
+        (
+            "check m.toml --trace-out a.html --format html --out a.html",
+            "a.html",
+            "another output",
+        ),
+        (
+            "check m.toml --report r --format junit --out r/index.html",
+            "r/index.html",
+            "another output",
+        ),
+        ("sweep pause=1..2 --csv a --svg a/b", "a", "another output"),
+        ("sweep pause=1..2 --csv a/", "a", "name of a directory"),
         ("new m", "m.toml", "already exists"),
     ] {
         assert_refused(&directory, line, file, cause);
@@ -249,10 +264,17 @@ fn a_report_that_quotes_a_log_is_no_log() {
 
 /// The error about the missing application or worker shows that the output was accepted.
 #[test]
-fn a_test_may_replace_expectations_and_a_history() {
+fn a_test_may_replace_expectations_and_its_own_history() {
     let directory = workspace();
     let conflict = "# The findings that `fencepost test --expect` accepts\n<<<<<<< HEAD\n";
     fs::write(directory.path().join("merged.toml"), conflict).unwrap();
+    let saved = HISTORY.replace("}\n", ",\"fencepost\":\"test\"}\n");
+    fs::write(directory.path().join("saved.jsonl"), saved).unwrap();
+    shows(
+        &run_in(&directory, "audit saved.jsonl"),
+        1,
+        &["lost-update"],
+    );
     for (line, error) in [
         (
             "test missing.toml --expect found.toml --save-expect found.toml",
@@ -263,11 +285,12 @@ fn a_test_may_replace_expectations_and_a_history() {
             "cannot be read",
         ),
         (
-            "test --schedule short,short --history run.jsonl --nodes 2 --server etcd -- worker",
+            "test --schedule short,short --history saved.jsonl --nodes 2 --server etcd -- worker",
             "--nodes",
         ),
     ] {
-        shows(&run_in(&directory, line), 2, &[error]);
+        let text = shows(&run_in(&directory, line), 2, &[error]);
+        assert!(!text.contains("cannot write"), "{line}: {text}");
     }
 }
 
@@ -301,4 +324,72 @@ fn a_log_that_only_the_commands_options_can_read_is_kept() {
             }
         }
     }
+}
+
+#[test]
+fn a_file_with_the_extension_of_an_input_is_replaced_only_if_it_is_a_report() {
+    let directory = directory_with(&[("h.log", HISTORY)]);
+    let path = directory.path().join("r.log");
+    for format in ["human", "markdown", "json", "junit", "html", "github"] {
+        let line = format!("audit --format {format} --out r.log h.log");
+        // The first run replaces an empty file, and the second run replaces a report.
+        fs::write(&path, "").unwrap();
+        for _ in 0..2 {
+            assert_eq!(outcome(&run_in(&directory, &line)).0, 1, "{line}");
+        }
+        let report = fs::read_to_string(&path).unwrap();
+        for note in [
+            format!("Notes on the incident\n\n{report}"),
+            format!("{report}\nI do not believe this report.\n"),
+            "FAILED  lost-update\nNext    fencepost explain lost-update\n".to_owned(),
+            "{\"name\": \"shop\", \"fencepost\": \"1.0\"}".to_owned(),
+        ] {
+            fs::write(&path, note).unwrap();
+            assert_refused(&directory, &line, "r.log", "cannot write r.log");
+        }
+    }
+}
+
+#[test]
+fn a_file_whose_name_only_resembles_a_counterexample_is_kept() {
+    let similar = [
+        "cex.svg",
+        "cex-belief-overlap-annotated.svg",
+        "cex-old-belief-overlap.svg",
+    ];
+    let directory = workspace();
+    let path = |name| directory.path().join(name);
+    for name in similar {
+        fs::write(path(name), "mine").unwrap();
+    }
+    for (limit, code, is_empty) in [("", 1, false), (" --max-states 1", 3, true)] {
+        let line = format!("check m.toml --trace-out cex.svg{limit}");
+        assert_eq!(outcome(&run_in(&directory, &line)).0, code, "{line}");
+        let own = fs::read(path("cex-belief-overlap.svg")).unwrap();
+        assert_eq!(own.is_empty(), is_empty, "{line}");
+        for name in similar {
+            assert_eq!(fs::read_to_string(path(name)).unwrap(), "mine", "{line}");
+        }
+    }
+}
+
+#[test]
+fn a_directory_option_does_not_replace_the_files_of_a_project() {
+    let directory = directory_with(&[("README.md", "# Shop\n"), ("index.html", "<p>Shop</p>")]);
+    assert_refused(
+        &directory,
+        "models --pages .",
+        "README.md",
+        "not a generated page",
+    );
+    run_in(
+        &directory,
+        "run study-guide --format json --out report.json",
+    );
+    assert_refused(
+        &directory,
+        "check --report .",
+        "index.html",
+        "no fencepost report",
+    );
 }

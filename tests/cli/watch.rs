@@ -117,6 +117,18 @@ fn a_directory_is_watched_for_models_and_not_for_reports() {
 }
 
 #[test]
+fn a_deleted_model_does_not_leave_its_pass_in_a_report() {
+    let here = project();
+    let formats = ["--format", "human", "--format", "json", "--out", "out.json"];
+    let watcher = Watcher::start(&here, &[&["model.toml"], &formats[..]].concat());
+    watcher.expect(&[PASSES]);
+    fs::remove_file(here.path().join("model.toml")).unwrap();
+    watcher.expect(&["there is no model"]);
+    let report = fs::read_to_string(here.path().join("out.json")).unwrap();
+    assert!(report.contains("there is no model"), "{report}");
+}
+
+#[test]
 fn a_save_behind_a_symbolic_link_is_noticed() {
     let here = project();
     save(&here, "real/model.toml", &with_code_file("first"));

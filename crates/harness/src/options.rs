@@ -341,8 +341,11 @@ impl Options {
         Err(file.error(&problem))
     }
 
-    /// Rejects combinations that clap cannot.
-    pub(crate) fn validate(&self) -> Result<()> {
+    /// Checks the combinations of options that clap cannot check.
+    ///
+    /// # Errors
+    /// If an option does not fit another option, the server or the application.
+    pub fn validate(&self) -> Result<()> {
         self.validate_subject()?;
         let fits = |it: &&Accepted| {
             matches!(it, Accepted::Defect(it) if it.is_of_application())

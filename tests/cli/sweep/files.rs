@@ -160,15 +160,14 @@ fn the_png_is_800_pixels_wide() {
 }
 
 #[test]
-fn an_earlier_table_is_replaced_or_removed() {
+fn an_earlier_table_is_replaced_only_if_the_arguments_are_valid() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("cells.csv");
     let file = path.to_str().unwrap();
     std::fs::write(&path, "earlier").unwrap();
     let wrong = fencepost(&["sweep", "pause=1..2", "--csv", file, "--formula", "pause >"]);
     assert_eq!(wrong.status.code(), Some(2));
-    assert!(!path.exists());
-    std::fs::write(&path, "earlier").unwrap();
+    assert_eq!(std::fs::read_to_string(&path).unwrap(), "earlier");
     let right = fencepost(&["sweep", "pause=1..2", "--csv", file]);
     assert_eq!(right.status.code(), Some(0));
     assert!(

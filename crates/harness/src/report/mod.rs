@@ -155,10 +155,16 @@ impl Report {
     }
 
     /// The history of a run of `--schedule`, in the JSON Lines format of `fencepost audit`.
+    ///
+    /// Each line also has the field `"fencepost":"test"`, which distinguishes the file from a history of a real system.
     pub fn history(&self) -> Option<String> {
         let events = self.findings.single_run.as_ref()?.history.iter();
         events
-            .map(|it| Some(serde_json::to_string(it).ok()? + "\n"))
+            .map(|event| {
+                let object = serde_json::to_string(event).ok()?;
+                let fields = object.strip_suffix('}')?;
+                Some(format!("{fields},\"fencepost\":\"test\"}}\n"))
+            })
             .collect()
     }
 

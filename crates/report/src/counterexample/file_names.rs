@@ -1,8 +1,9 @@
 //! Unique, path-safe names for counterexamples, used as file stems and HTML ids.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use fencepost_check::{CheckResult, PropertyResult};
+use fencepost_check::{CheckPlan, CheckResult, PropertyResult};
 use fencepost_document::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 
@@ -18,20 +19,35 @@ pub(crate) type Stems = BTreeMap<PropertyId, String>;
 pub(crate) fn stems(checks: &[CheckResult]) -> Vec<Stems> {
     let mut taken = RESERVED.map(str::to_owned).into_set();
     let of_check = |check: &CheckResult| {
-        let stem =
-            |row: &PropertyResult| (row.id, unique(&mut taken, &stem(row, checks.len() > 1)));
+        let stem = |row: &PropertyResult| {
+            let stem = stem(&row.plan, row.id, checks.len() > 1);
+            (row.id, unique(&mut taken, &stem))
+        };
         check.rows().map(stem).collect()
     };
     checks.iter().map(of_check).collect()
 }
 
-fn stem(row: &PropertyResult, several: bool) -> String {
+/// The stems that the counterexamples of these plans can get. They are known before any search.
+#[must_use]
+pub fn planned_stems(plans: &[Arc<CheckPlan>]) -> Vec<String> {
+    let mut taken = RESERVED.map(str::to_owned).into_set();
+    let mut stems = Vec::new();
+    for plan in plans {
+        for &id in &plan.properties {
+            stems.push(unique(&mut taken, &stem(plan, id, plans.len() > 1)));
+        }
+    }
+    stems
+}
+
+fn stem(plan: &CheckPlan, property: PropertyId, several: bool) -> String {
     let mut parts = Vec::new();
     if several {
-        parts.push(path_safe(&row.plan.name));
-        parts.extend(row.plan.variant.as_deref().map(path_safe));
+        parts.push(path_safe(&plan.name));
+        parts.extend(plan.variant.as_deref().map(path_safe));
     }
-    parts.push(row.name().to_string());
+    parts.push(property.name().to_string());
     parts.join("-")
 }
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use fencepost_check::{CheckResult, Conclusion};
 
 use super::json;
+pub use crate::counterexample::file_names::planned_stems;
 use crate::counterexample::file_names::stems;
 use crate::counterexample::trace_format;
 use crate::{Invocation, Replayed, TraceFormat, html};
