@@ -23,7 +23,7 @@ use super::unfinished::{Schema, Unfinished};
 use super::{CliError, CliResult, report_directory, write};
 use crate::atomic_file::is_stream;
 use crate::resolve::file_kind::{FileKind, TEST_HISTORY};
-use crate::resolve::report_file::with_checksum;
+use crate::resolve::report_file::{is_report, with_checksum};
 
 /// What an output file contains. This decides what the file contains while the command has no result.
 #[derive(Clone, Copy)]
@@ -108,6 +108,12 @@ impl OutputFiles {
         for name in [PAGE, REPORT] {
             self.add(directory.join(name), Content::Listed);
         }
+    }
+
+    /// Forgets the existing files that are not reports, so that an error does not replace them.
+    pub(super) fn spare_other_files(&mut self) {
+        let is_spared = |path: &Path| path.is_file() && !is_stream(path) && !is_report(path);
+        self.files.retain(|file| !is_spared(&file.path));
     }
 
     /// Runs a command. If it fails after its arguments were accepted, the outputs that have no result show the error.

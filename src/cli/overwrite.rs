@@ -117,11 +117,22 @@ impl Inputs {
         if !output.is_file() || is_stream(output) {
             return None;
         }
+        let is_audit = self.dialect.is_some();
         let input = self.paths.iter().find(|input| {
             let extension = input.extension().and_then(OsStr::to_str);
             extension.is_some_and(|extension| has_extension(output, extension))
+                || is_audit && is_sibling_log(input, output)
         })?;
         (!is_report(output)).then_some(input)
+    }
+}
+
+/// Logs often have no extension, and a rotated log has a second extension, as in `app.log.1` or `app.log.gz`.
+fn is_sibling_log(log: &Path, file: &Path) -> bool {
+    let name = log.file_name().unwrap_or_default().to_string_lossy();
+    match file.extension().and_then(OsStr::to_str) {
+        Some(extension) => name.contains(&format!(".{extension}.")),
+        None => log.extension().is_none(),
     }
 }
 
