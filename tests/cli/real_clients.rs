@@ -56,7 +56,7 @@ fn bad_options_are_refused_before_a_server_starts() {
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 #[test]
 fn a_missing_server_names_its_package() {
-    let output = command(&["test", "--", "worker"])
+    let output = command(&["test", "--", "/bin/sh"])
         .env("PATH", "")
         .output()
         .unwrap();

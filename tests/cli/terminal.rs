@@ -102,5 +102,7 @@ fn only_a_terminal_changes_the_width() {
             file.display()
         ),
     );
-    assert_eq!(std::fs::read_to_string(file).unwrap(), piped);
+    let written = std::fs::read_to_string(file).unwrap();
+    let (report, _checksum) = written.rsplit_once("\n<!-- ").unwrap();
+    assert_eq!(report, piped);
 }

@@ -3,8 +3,8 @@
 use crate::process::{command, stderr};
 
 const SERVER: &str = "test --server a.toml -- worker";
-const EXPECT: &str = "test --expect a.toml -- worker";
-const PROFILE: &str = "audit a.log --profile a.toml";
+const EXPECT: &str = "test --expect a.toml -- sh";
+const PROFILE: &str = "audit - --profile a.toml";
 
 fn error(arguments: &str, content: impl AsRef<[u8]>) -> String {
     let directory = tempfile::tempdir().unwrap();

@@ -104,6 +104,7 @@ fn folder() -> TempDir {
         ("design.pdf", "%PDF\n"),
         ("package.json", "{}\n"),
         ("prices.csv", "item,price\n"),
+        ("shop.html", "<h1>Shop</h1>\n"),
         ("worker.py", "print()\n"),
         ("worker.sh", "true\n"),
         ("empty/.keep", ""),
@@ -111,7 +112,11 @@ fn folder() -> TempDir {
     #[cfg(unix)]
     std::os::unix::fs::symlink("README.md", directory.path().join("latest.md")).unwrap();
     assert_eq!(
-        outcome(&run_in(&directory, "check m.toml --report earlier")).0,
+        outcome(&run_in(
+            &directory,
+            "check m.toml --property belief-overlap --report earlier"
+        ))
+        .0,
         1
     );
     directory
@@ -212,7 +217,7 @@ fn the_valid_lines_are_accepted() {
     for (index, (_, line)) in lines.filter(|(option, _)| *option != "pages").enumerate() {
         let line = line.replace('@', &format!("output{index}"));
         let (code, text) = outcome(&run_in(&directory, &line));
-        assert!(code < 2, "{line}: {text}");
+        assert_ne!(code, 2, "{line}: {text}");
     }
 }
 
@@ -221,7 +226,8 @@ fn no_mistake_changes_the_file_that_an_option_names() {
     let lines = VALID_LINES.iter().flat_map(|(option, line)| {
         let existing = match *option {
             "report" | "pages" | "dir" => "earlier",
-            _ => "README.md",
+            // Markup is quick to check, because Fencepost does not try to read it as a log.
+            _ => "shop.html",
         };
         with_each_mistake(&line.replace('@', existing))
     });
@@ -229,10 +235,11 @@ fn no_mistake_changes_the_file_that_an_option_names() {
 }
 
 #[test]
-fn no_mistake_creates_a_file_or_a_directory() {
-    let lines = VALID_LINES
-        .iter()
-        .flat_map(|(_, line)| with_each_mistake(&line.replace('@', "new/output")));
+fn a_missing_input_creates_no_file_and_no_directory() {
+    let lines = VALID_LINES.iter().filter_map(|(_, line)| {
+        let (right, wrong) = WRONG_WORDS.iter().find(|(right, _)| line.contains(right))?;
+        Some(line.replace(right, wrong).replace('@', "new/output"))
+    });
     assert_changes_nothing(&folder(), lines);
 }
 

@@ -302,7 +302,8 @@ fn one_check_writes_several_reports() {
     );
     let (human, _) = screen.split_once("::error ").unwrap();
     let size = |text: &str| text.lines().count();
-    assert_eq!(size(&workspace.read("report.txt")), size(human));
+    // The file ends with an empty line and the checksum.
+    assert_eq!(size(&workspace.read("report.txt")), size(human) + 2);
     assert!(workspace.read("junit.xml").starts_with("<?xml"));
     let json: serde_json::Value = serde_json::from_str(&workspace.read("report.json")).unwrap();
     assert_eq!(json["exit_code"], 1);
