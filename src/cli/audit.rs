@@ -139,6 +139,8 @@ impl Audit {
         let mut files = OutputFiles::beside(Inputs::in_dialect(&dialect));
         files.inputs.add(self.files.iter().chain(&self.profile));
         self.outputs.add_to(&mut files, Schema::Audit);
+        // Only the logs show some usage errors, such as a missing `--skew`, and reading the logs is the work.
+        files.spare_other_files();
         files.during(|files| self.audit(files, dialect, profile.and_then(Result::err)))
     }
 

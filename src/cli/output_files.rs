@@ -55,6 +55,8 @@ struct OutputFile {
     path: PathBuf,
     content: Content,
     has_result: bool,
+    /// See [`OutputFiles::spare_other_files`].
+    is_spared: bool,
 }
 
 #[derive(Default)]
@@ -82,6 +84,7 @@ impl OutputFiles {
             path: path.into(),
             content,
             has_result: false,
+            is_spared: false,
         });
     }
 
@@ -110,10 +113,15 @@ impl OutputFiles {
         }
     }
 
-    /// Forgets the existing files that are not reports, so that an error does not replace them.
+    /// Lets only a result replace an existing file that is not a report. A command calls this if it cannot distinguish
+    /// a usage error from an error in an input.
     pub(super) fn spare_other_files(&mut self) {
-        let is_spared = |path: &Path| path.is_file() && !is_stream(path) && !is_report(path);
-        self.files.retain(|file| !is_spared(&file.path));
+        for OutputFile {
+            path, is_spared, ..
+        } in &mut self.files
+        {
+            *is_spared = path.is_file() && !is_stream(path) && !is_report(path);
+        }
     }
 
     /// Runs a command. If it fails after its arguments were accepted, the outputs that have no result show the error.
@@ -246,7 +254,9 @@ impl OutputFiles {
     }
 
     fn without_result(&self) -> impl Iterator<Item = &OutputFile> {
-        self.files.iter().filter(|file| !file.has_result)
+        self.files
+            .iter()
+            .filter(|file| !file.has_result && !file.is_spared)
     }
 }
 

@@ -25,7 +25,8 @@ fn read(directory: &TempDir, name: &str) -> String {
 }
 
 fn json_after_error(command: &str) -> String {
-    let directory = directory_with(&[("broken.toml", "name = "), ("r.json", "earlier")]);
+    let earlier = r#"{"format": 1, "fencepost": "0.13.0", "exit_code": 0}"#;
+    let directory = directory_with(&[("broken.toml", "name = "), ("r.json", earlier)]);
     let line = format!("{command} --format json --out r.json");
     assert_eq!(outcome(&run_in(&directory, &line)).0, 2, "{line}");
     read(&directory, "r.json")
@@ -147,13 +148,16 @@ mod unix {
             "audit -",
             "check --fencing reads --clients 6 --no-reductions --threads 1",
         ] {
-            let directory = directory_with(&formats.map(|name| (name, "PASSED")));
+            let directory = directory_with(&[("m.toml", MODEL)]);
+            let earlier = run_in(&directory, &format!("check m.toml {}", outputs.join(" ")));
+            assert_eq!(outcome(&earlier).0, 0);
             let line = format!("{work} {}", outputs.join(" "));
             let mut process = command(&words(&line));
             process.current_dir(&directory).stdin(Stdio::piped());
             let mut child = process.stdout(Stdio::null()).spawn().unwrap();
             let deadline = Instant::now() + WATCHDOG;
-            while read(&directory, "junit") == "PASSED" && Instant::now() < deadline {
+            while !read(&directory, "junit").contains("did not finish") && Instant::now() < deadline
+            {
                 std::thread::sleep(Duration::from_millis(10));
             }
             child.kill().unwrap();

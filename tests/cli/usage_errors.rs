@@ -271,6 +271,8 @@ fn common_typing_mistakes_change_no_file() {
         "margin --out README.md",
         "audit --out NOTES.md prod.jsonl",
         "audit --format human --out NOTES.md README.md TODO.md",
+        "audit --format markdown --out NOTES.md --map client=missing-field prod.jsonl",
+        "audit --format markdown --out NOTES.md worker.py",
         "audit --format json --out app.log app.log.1",
         "audit --format json --out pod-a pod-b",
         "fmt m.toml missing.toml",
