@@ -1,9 +1,9 @@
 name: Set up
-description: Adds what .ci/run needs to a Rust container, and caches the tools and the built dependencies
+description: Adds what .ci/run needs to a Rust container, and caches the tools and the builds
 
 inputs:
   part:
-    description: The part of .ci/full that the job runs, or `run` for the one job that saves the caches
+    description: The part of .ci/full that the job runs, or `run` for the job of .ci/run, which saves the tools and its own build
     required: true
 
 runs:
@@ -17,10 +17,19 @@ runs:
       shell: bash
     - run: git config --global --add safe.directory '*'
       shell: bash
+    # .ci/run builds in a copy of the checkout, and updates only the files that differ from the last commit's.
+    - uses: actions/cache@v6
+      if: inputs.part == 'run'
+      with:
+        path: /var/cache/fencepost-ci/build
+        key: build-${{ hashFiles('Cargo.lock') }}-${{ github.sha }}
+        restore-keys: build-${{ hashFiles('Cargo.lock') }}-
+    # The parts of .ci/full build in the checkout. They share the dependencies of `playground`, which runs for every change.
     - uses: Swatinem/rust-cache@v2
+      if: inputs.part != 'run'
       with:
         shared-key: linux
-        save-if: ${{ inputs.part == 'run' }}
+        save-if: ${{ inputs.part == 'playground' }}
     - id: tools
       run: echo "key=tools-$({ node --version; python3 -VV; cat .ci/lib/tools editors/vscode/package*.json; } | sha256sum | cut -c 1-20)" >>"$GITHUB_OUTPUT"
       shell: bash
