@@ -2,7 +2,6 @@
 
 use std::cell::Cell;
 use std::collections::HashSet;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -36,7 +35,7 @@ use super::unfinished::Schema;
 use super::watch::{self, Revision};
 use super::{CliError, CliResult, progress, save_expect};
 use crate::LoadError;
-use crate::resolve::file_kind::has_extension;
+use crate::resolve::file_kind::FileKind;
 use crate::resolve::{self, Input, Skipped};
 
 /// Check a model's properties over all schedules
@@ -173,7 +172,7 @@ impl Check {
             true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
-        let (files, skipped) = self.load(output_files, Input::load)?;
+        let (files, skipped) = self.load(Input::load)?;
         let files = Vec::from_iter(&files);
         let fixes = outputs.wanted_fixes(destinations.has_page());
         let options = Options {
@@ -256,8 +255,7 @@ impl Check {
     fn save(&self) -> Outcome {
         let begin = Instant::now();
         let cluster = self.search.validate()?;
-        let (mut recordings, skipped) =
-            self.load(&mut OutputFiles::default(), save_expect::open)?;
+        let (mut recordings, skipped) = self.load(save_expect::open)?;
         let mut seen = HashSet::new();
         recordings.retain(|it| seen.insert(place(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
@@ -302,7 +300,6 @@ impl Check {
 
     fn load<T>(
         &self,
-        output_files: &mut OutputFiles,
         open: fn(Input) -> Result<T, LoadError>,
     ) -> Result<(Vec<T>, Skipped), Failure> {
         let default = [self.jobs.default_model().to_owned()];
@@ -323,15 +320,11 @@ impl Check {
                 Err(failure) => failures.push(failure),
             }
         }
-        // Such a file may not be a model at all. In `--out *`, the shell supplies both that file and the output.
-        if failures
-            .iter()
-            .any(|failure| !has_extension(Path::new(&failure.origin), "toml"))
-        {
-            output_files.spare_other_files();
-        }
         if !failures.is_empty() {
-            return Err(Failure::of_models(&failures).in_input_if(all_exist));
+            let failure = Failure::of_models(&failures).in_input_if(all_exist);
+            return Err(failures.iter().fold(failure, |failure, model| {
+                failure.after_reading(&model.origin, FileKind::Model)
+            }));
         }
         Ok((files, skipped))
     }

@@ -1,5 +1,7 @@
 //! [`Failure`]: the error of a command that has output files, with what the reports need to know about the error.
 
+use std::path::Path;
+
 use fencepost_check::LoadError;
 use fencepost_report::formats::{github, junit};
 use fencepost_report::output::test_suite::Suite;
@@ -7,11 +9,14 @@ use fencepost_report::output::test_suite::Suite;
 use super::CliError;
 use super::errors::spec_errors;
 use super::format::base;
+use crate::resolve::file_kind::{FileKind, has_extension};
 
 pub(super) struct Failure {
     pub(super) error: CliError,
     /// Whether the mistake is in the text of an input file. Any other error before the work starts is a usage error.
     pub(super) is_in_input: bool,
+    /// Whether that input may be another kind of file, as when an input and an output have changed places.
+    pub(super) may_be_wrong_file: bool,
     pub(super) details: Option<Details>,
 }
 
@@ -27,6 +32,7 @@ impl From<CliError> for Failure {
         Failure {
             error,
             is_in_input: false,
+            may_be_wrong_file: false,
             details: None,
         }
     }
@@ -62,6 +68,14 @@ impl Failure {
             junit::load_suites(models),
             github::load_errors(models, &base()),
         )
+    }
+
+    /// Notes that a file could not be read as an input of this kind.
+    pub(super) fn after_reading(mut self, file: impl AsRef<Path>, expected: FileKind) -> Failure {
+        let file = file.as_ref();
+        self.may_be_wrong_file |=
+            !has_extension(file, "toml") || FileKind::of_content(file) != expected;
+        self
     }
 
     /// Blames the text of an input file, and not the arguments, if the condition holds.

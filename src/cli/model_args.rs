@@ -15,6 +15,7 @@ use super::CliError;
 use super::errors::{spec_error, spec_errors};
 use super::failure::Failure;
 use super::output::emit_stderr;
+use crate::resolve::file_kind::FileKind;
 use crate::resolve::{self, Skipped};
 
 #[derive(Args)]
@@ -172,8 +173,10 @@ pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, F
     match <[_; 1]>::try_from(inputs) {
         Ok([input]) => {
             let input = input.map_err(|missing| spec_errors(missing.errors))?;
-            let in_text = |errors| Failure::from(spec_errors(errors)).in_input_if(true);
-            input.load().map_err(|broken| in_text(broken.errors))
+            input.load().map_err(|broken| {
+                let failure = Failure::from(spec_errors(broken.errors)).in_input_if(true);
+                failure.after_reading(&broken.origin, FileKind::Model)
+            })
         }
         Err(inputs) => Err(CliError::invalid(format!(
             "`{subcommand}` takes one model at a time, and {} has {}; name one of its files",

@@ -113,8 +113,8 @@ impl OutputFiles {
         }
     }
 
-    /// Lets only a result replace an existing file that is not a report. A command calls this if it cannot distinguish
-    /// a usage error from an error in an input.
+    /// Lets only a result replace an existing file that is not a report. This is for errors that can be either
+    /// a usage error or an error in an input.
     pub(super) fn spare_other_files(&mut self) {
         for OutputFile {
             path, is_spared, ..
@@ -209,7 +209,7 @@ impl OutputFiles {
             .check_outputs(files.map(|file| (&file.path, file.content.purpose())))
     }
 
-    fn show(&self, failure: &Failure) -> Result<(), CliError> {
+    fn show(&mut self, failure: &Failure) -> Result<(), CliError> {
         let report = Unfinished::after(failure);
         if failure.details.is_some() {
             for &(format, schema) in &self.printed {
@@ -225,6 +225,9 @@ impl OutputFiles {
                 return Ok(());
             }
             self.check()?;
+            if failure.may_be_wrong_file {
+                self.spare_other_files();
+            }
         }
         self.replace(&report)?;
         // The reader of a pipe gets only one report, so the pipe has received nothing at the start.

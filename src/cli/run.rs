@@ -22,6 +22,7 @@ use super::property_arg::PropertyName;
 use super::unfinished::Schema;
 use super::{CliError, CliResult};
 use crate::PropertyId;
+use crate::resolve::file_kind::SCHEDULE;
 
 /// Execute one schedule and report its violations
 ///
@@ -118,7 +119,8 @@ impl Run {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(|errors| {
             let path = Path::new(&self.schedule);
-            Failure::from(spec_errors(errors)).in_input_if(path.exists() && !path.is_dir())
+            let failure = Failure::from(spec_errors(errors)).after_reading(path, SCHEDULE);
+            failure.in_input_if(path.exists() && !path.is_dir())
         })?;
         files.inputs.add_model(&file.model.origin, &overrides);
         self.check_options(&file, &overrides)?;

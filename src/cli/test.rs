@@ -19,7 +19,7 @@ use super::outputs::Outputs;
 use super::test_progress::Progress;
 use super::unfinished::Schema;
 use super::{CliError, CliResult, ctrl_c, invocation, worker_command, write};
-use crate::resolve::file_kind::EXPECTATIONS;
+use crate::resolve::file_kind::{APPLICATION, EXPECTATIONS};
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
@@ -199,8 +199,11 @@ impl Test {
             text.map_err(|error| invalid(&fencepost_harness::Error::from(error)))?;
         }
         let options = match &self.application {
-            Some(file) => (self.options.with_application(file))
-                .map_err(|error| invalid(&error).in_input_if(!is_missing(file)))?,
+            Some(file) => (self.options.with_application(file)).map_err(|error| {
+                invalid(&error)
+                    .after_reading(file, APPLICATION)
+                    .in_input_if(!is_missing(file))
+            })?,
             None => self.options.clone(),
         };
         options.validate().map_err(|error| invalid(&error))?;

@@ -28,6 +28,7 @@ const MODEL_TABLES: [&str; 9] = [
 const EXPECTATIONS_HEADER: &str = "# The findings that `fencepost test --expect` accepts";
 
 pub(crate) const SCHEDULE: FileKind = FileKind::Other("schedule");
+pub(crate) const APPLICATION: FileKind = FileKind::Other("application file");
 pub(crate) const EXPECTATIONS: FileKind = FileKind::Other("expectations file");
 pub(crate) const TEST_HISTORY: FileKind = FileKind::Other("history that `test` has saved");
 
@@ -51,7 +52,7 @@ impl FileKind {
     }
 
     /// For a `.toml` file.
-    pub(super) fn of_content(path: &Path) -> FileKind {
+    pub(crate) fn of_content(path: &Path) -> FileKind {
         // Reading a pipe would drain it.
         let text = path.is_file().then(|| read::long_text(path, "the file"));
         let text = text.and_then(Result::ok).unwrap_or_default();
@@ -137,7 +138,7 @@ impl FileKind {
         {
             FileKind::Other("log profile")
         } else if has_text("run") {
-            FileKind::Other("application file")
+            APPLICATION
         } else if has_text("start") {
             FileKind::Other("server file")
         } else if resembles_expectations(root) && !has_any(&["require", "bound"]) {

@@ -203,17 +203,21 @@ fn both_explorer_pages_open_a_long_counterexample() {
 
 #[test]
 fn commands_that_need_ticks_refuse_a_timed_model() {
+    let directory = crate::process::directory_with(&[("hosts", "127.0.0.1:1\n127.0.0.1:2\n")]);
+    let hosts = directory.path().join("hosts").display().to_string();
     for line in [
         "check MODEL --engine plain",
         "check MODEL --engine stateright",
-        "check MODEL --hosts unread --process 0",
+        "check MODEL --hosts HOSTS --process 0",
         "explore MODEL --engine plain --addr 127.0.0.1:0",
         "margin MODEL ttl --engine plain",
         "sweep MODEL ttl=1s..2s..1s --engine plain",
         "export MODEL --format promela",
     ] {
         shows(
-            &run(&line.replace("MODEL", "tests/timed/single.toml")),
+            &run(&line
+                .replace("MODEL", "tests/timed/single.toml")
+                .replace("HOSTS", &hosts)),
             2,
             &["is timed", "without `time.step`"],
         );

@@ -275,6 +275,12 @@ fn common_typing_mistakes_change_no_file() {
         "audit --format markdown --out NOTES.md worker.py",
         "audit --format json --out app.log app.log.1",
         "audit --format json --out pod-a pod-b",
+        "run --out NOTES.md m.toml",
+        "run TODO.md --out package.json",
+        "test m.toml --format json --out NOTES.md",
+        "margin worker.py ttl --format json --out NOTES.md",
+        "export --format promela --out NOTES.md worker.py",
+        "sweep ttl=1..2 worker.py --csv prices.csv",
         "fmt m.toml missing.toml",
         "new m",
     ];
