@@ -220,7 +220,11 @@ mod tests {
                 ..Limits::default()
             };
             let deadline = Deadline::new(&limits, Instant::now()).for_counterexamples();
-            let rebuilt = deadline.run(|| (0..).for_each(|_: u64| checkpoint()));
+            let rebuilt: Result<(), _> = deadline.run(|| {
+                loop {
+                    checkpoint();
+                }
+            });
             assert_eq!(rebuilt, Err(Limit::Interrupted));
         }
     }
