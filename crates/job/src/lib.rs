@@ -36,7 +36,7 @@ pub use need::Need;
 pub use operation::Operation;
 pub use parse::{LineError, omissions, parse};
 pub use restatement::Restatement;
-pub use search::{Decision, Search, Visited};
+pub use search::{Decision, Reductions, Search, Visited};
 pub use story::{
     Counterpart, Executor, Fact, Finding, Frame, Line, LineKind, Playback, Snapshot, Story, Thing,
     Transition,

@@ -28,7 +28,8 @@ use crate::harm::Harm;
 use access::Accesses;
 use goal::Goal;
 use program::Program;
-use reductions::{Conditions, Reductions};
+use reductions::Conditions;
+pub use reductions::Reductions;
 use system::System;
 use team::Team;
 
@@ -63,10 +64,14 @@ pub struct Visited {
 
 impl Search {
     pub fn new(design: &Design) -> Search {
+        Search::with_reductions(design, Reductions::ALL)
+    }
+
+    pub fn with_reductions(design: &Design, reductions: Reductions) -> Search {
         Search {
             accesses: Accesses::of(design),
             design: design.clone(),
-            reductions: Reductions::ALL,
+            reductions,
         }
     }
 

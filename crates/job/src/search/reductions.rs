@@ -6,7 +6,7 @@ use crate::design::{Design, Fault};
 
 /// Only tests turn one off.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Reductions {
+pub struct Reductions {
     /// An attempt forgets what no later step needs.
     pub forgets: bool,
     /// A step without an instruction or a condition is only a place to fail, which the next step is too.
@@ -24,7 +24,7 @@ pub(super) struct Reductions {
 }
 
 impl Reductions {
-    pub(super) const ALL: Reductions = Reductions {
+    pub const ALL: Reductions = Reductions {
         forgets: true,
         merges_steps: true,
         frees_keys: true,
