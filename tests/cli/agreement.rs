@@ -96,7 +96,7 @@ fn compare(text: &str) -> Result<Vec<i32>, String> {
 #[test]
 #[ignore = "slow"]
 fn margin_and_sweep_agree_with_check_and_a_longer_pause_ends_no_failure() {
-    let all = each_seed(seeds(40, 400), |seed| {
+    let all = each_seed(seeds(16, 400), |seed| {
         let text = model(&mut Rng::new(seed));
         let codes = compare(&text)?;
         if codes

@@ -4,7 +4,9 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::process::{check_text, directory_with, run, run_in, shows, stdout, unwrapped};
+use crate::process::{
+    check_text, directory_with, in_formats, run, run_in, shows, stdout, unwrapped,
+};
 
 const LABELS: [&str; 7] = [
     "No fault",
@@ -272,8 +274,10 @@ fn a_lost_answer_changes_no_signature() {
 fn a_harmful_cell_fails_the_check_unless_its_row_is_left_out() {
     let line = "check redis-single --storage sql --fencing reads";
     let harm = "loses an update if the lock service restarts";
-    for format in ["human", "github", "junit"] {
-        shows(&run(&format!("{line} --format {format}")), 1, &[harm]);
+    let formats = ["human", "github", "junit"];
+    for (code, report) in in_formats(&formats, |options| run(&format!("{line} {options}"))) {
+        let report = Vec::from_iter(report.split_whitespace()).join(" ");
+        assert!(code == 1 && report.contains(harm), "{report}");
     }
     let with_rows = |rows| run(&format!("{line} --set only-fault={rows}"));
     shows(&with_rows("pause,crash"), 0, &[]);

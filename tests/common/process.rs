@@ -142,6 +142,16 @@ pub(crate) fn signal(child: &Child, signal: &str) {
     assert!(sent.expect("there is kill").success());
 }
 
+/// The exit code and the report in each format, from a single search. `run` gets the options that ask for the reports.
+pub(crate) fn in_formats(formats: &[&str], run: impl FnOnce(&str) -> Output) -> Vec<(i32, String)> {
+    let directory = tempfile::tempdir().unwrap();
+    let file = |format| directory.path().join(format);
+    let option = |format| format!("--format {format} --out {}", file(format).display());
+    let (code, _) = outcome(&run(&Vec::from_iter(formats.iter().map(option)).join(" ")));
+    let report = |format| (code, std::fs::read_to_string(file(format)).unwrap());
+    formats.iter().map(report).collect()
+}
+
 pub(crate) fn stdout(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).expect("the output is UTF-8")
 }

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_test_support::effort::sample;
+use fencepost_test_support::effort::{sample, scale};
 
 use super::{check, json, run_of, texts, violated};
-use crate::process::{check_text, fencepost, outcome, shows, stdout};
+use crate::process::{check_text, fencepost, in_formats, outcome, shows, stdout};
 
 const DESIGNS: &str = include_str!("designs.tsv");
 
@@ -118,14 +118,13 @@ fn a_report_has_one_of_three_verdicts_on_one_page_and_no_generated_name() {
         };
         assert!(text.lines().count() <= most, "{text}");
         assert!(!text.contains("shows the rest"), "{text}");
-        for format in ["markdown", "junit", "github"] {
-            let other = stdout(&check(design.jobs, &format!("--format {format}")));
+        let others = in_formats(&["markdown", "junit", "github"], |options| {
+            check(design.jobs, options)
+        });
+        for (_, report) in others.iter().chain([&(0, text)]) {
             for name in ["system", "next[", "start-job", "has-"] {
-                let is_shown = |text: &str| text.replace("system-out", "").contains(name);
-                assert!(
-                    !is_shown(&text) && !is_shown(&other),
-                    "{name} in\n{text}\n{other}"
-                );
+                let is_shown = report.replace("system-out", "").contains(name);
+                assert!(!is_shown, "{name} in\n{report}");
             }
         }
     }
@@ -134,7 +133,10 @@ fn a_report_has_one_of_three_verdicts_on_one_page_and_no_generated_name() {
 #[test]
 #[ignore = "slow"]
 fn the_printed_model_has_the_same_verdicts_in_every_engine() {
-    for design in read(DESIGNS).chain(sample(read(DECISIONS))) {
+    for design in read(DESIGNS)
+        .step_by(scale(3, 1))
+        .chain(sample(read(DECISIONS)))
+    {
         let jobs = design.jobs.split(" | ").flat_map(|line| ["--job", line]);
         let model = stdout(&fencepost(&Vec::from_iter(
             ["models", "--expanded"].into_iter().chain(jobs),

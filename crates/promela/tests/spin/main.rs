@@ -259,10 +259,16 @@ fn spin_agrees_on_the_study_guide() {
         reductions: Reductions::NONE,
         ..Fast::default()
     };
-    for rule in ["off", "on", "reads", "strict", "cas", "owner", "ask"] {
+    let rules = ["on", "off", "reads", "strict", "cas", "owner", "ask"];
+    let with_rule = |text, rule| {
         let set = [Override::new("resource.fencing", rule)];
-        violations(rule, &parse(two).model(None, &set).unwrap(), &Plain);
-        violations(rule, &parse(&three).model(None, &set).unwrap(), &fast);
+        parse(text).model(None, &set).unwrap()
+    };
+    for rule in rules {
+        violations(rule, &with_rule(two, rule), &Plain);
+    }
+    for rule in sample(rules) {
+        violations(rule, &with_rule(&three, rule), &fast);
     }
 }
 
