@@ -19,7 +19,7 @@ pub struct Reductions {
     pub sorts_workers: bool,
     /// Pieces of work that share nothing are searched one by one.
     pub separates_pieces: bool,
-    /// A proof is first tried with fewer [`Conditions`].
+    /// A proof is first tried with fewer conditions that can keep an attempt from a step.
     pub omits_conditions: bool,
 }
 
