@@ -66,13 +66,18 @@ mod tests {
     use super::*;
     use crate::Verdict;
 
+    /// Two properties, in the order in which their counterexamples are confirmed.
+    const FIRST: Property = Property::GrantOverlap;
+    const SECOND: Property = Property::LostUpdate;
+
     #[test]
     fn a_timeout_drops_only_the_counterexample_whose_replay_is_endless() {
         let limits = Limits {
             time: Some(Duration::ZERO),
             ..Limits::default()
         };
-        assert_drops_endless_replay(&limits, Limit::Time(Duration::ZERO));
+        // The endless replay comes first, and the next counterexample is still confirmed.
+        assert_drops_endless_replay(&limits, Limit::Time(Duration::ZERO), [FIRST, SECOND]);
     }
 
     #[test]
@@ -81,17 +86,12 @@ mod tests {
             interrupt: Some(std::sync::Arc::new(true.into())),
             ..Limits::default()
         };
-        assert_drops_endless_replay(&limits, Limit::Interrupted);
+        assert_drops_endless_replay(&limits, Limit::Interrupted, [SECOND, FIRST]);
     }
 
-    fn assert_drops_endless_replay(limits: &Limits, expected: Limit) {
-        let all = [
-            Property::GrantOverlap,
-            Property::LostUpdate,
-            Property::DoubleGrant,
-        ]
-        .map(CheckId::from);
-        let [short, long, safe] = all;
+    fn assert_drops_endless_replay(limits: &Limits, expected: Limit, [long, short]: [Property; 2]) {
+        let all = [long, short, Property::DoubleGrant].map(CheckId::from);
+        let [long, short, safe] = all;
         let path = Counterexample {
             choices: vec![0],
             loop_from: None,
@@ -116,8 +116,8 @@ mod tests {
         assert_eq!(
             all.map(|it| findings.verdict(it, &[])),
             [
-                Verdict::Violated(Some(path)),
                 Verdict::Unknown(Undecided::NotRebuilt),
+                Verdict::Violated(Some(path)),
                 Verdict::Proved
             ]
         );
