@@ -5,7 +5,7 @@
 use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Seek, Write};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use same_file::Handle;
 use tempfile::NamedTempFile;
@@ -65,19 +65,6 @@ pub(crate) fn is_stream(path: &Path) -> bool {
     };
     fs::metadata(path).is_ok_and(|file| !file.is_file() && !file.is_dir())
         || links.take(MAX_LINKS).any(is_descriptor)
-}
-
-/// The absolute path without links, as it will be when the missing directories have been created.
-pub(crate) fn resolved(path: &Path) -> PathBuf {
-    let mut result = fs::canonicalize(".").unwrap_or_default();
-    for component in path.components() {
-        match component {
-            Component::ParentDir => drop(result.pop()),
-            name => result.push(name),
-        }
-        result = fs::canonicalize(&result).unwrap_or(result);
-    }
-    result
 }
 
 /// Checks that a file can be staged. It does not open a pipe, because closing that would end its reader's input.

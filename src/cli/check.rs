@@ -12,7 +12,7 @@ use fencepost_check::{
 use fencepost_loader::{ModelFile, Override};
 use fencepost_memory::Exhausted;
 use fencepost_pipeline::{Error, Stage};
-use fencepost_report::formats::files::place;
+use fencepost_report::formats::files::resolved;
 use fencepost_report::formats::text;
 use fencepost_search::parallel::cluster::Cluster;
 use fencepost_semantics::property::PropertyId;
@@ -257,7 +257,7 @@ impl Check {
         let cluster = self.search.validate()?;
         let (mut recordings, skipped) = self.load(save_expect::open)?;
         let mut seen = HashSet::new();
-        recordings.retain(|it| seen.insert(place(&it.path)));
+        recordings.retain(|it| seen.insert(resolved(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
         let options = self.options(Mode::Expectations, Vec::new(), WantedFixes::None);
         let start = |plans: &[_]| {

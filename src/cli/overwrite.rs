@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use fencepost_audit::Dialect;
 use fencepost_loader::Override;
+use fencepost_report::formats::files::resolved;
 use same_file::is_same_file;
 
 use super::{CliError, write};
-use crate::atomic_file::{is_stream, resolved};
+use crate::atomic_file::is_stream;
 use crate::resolve;
 use crate::resolve::file_kind::{EXPECTATIONS, FileKind, SCHEDULE, has_extension};
 use crate::resolve::report_file::is_report;

@@ -8,10 +8,10 @@ use std::hash::{DefaultHasher, Hasher};
 use std::path::Path;
 use std::{fs, io};
 
-use fencepost_report::formats::files::{File, PAGE, REPORT};
+use fencepost_report::formats::files::{File, PAGE, REPORT, resolved};
 
 use super::{CliError, write};
-use crate::atomic_file::{is_temporary, resolved};
+use crate::atomic_file::is_temporary;
 use crate::resolve::report_file::is_report;
 
 /// The name of the list of a report's files.

@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf, is_separator};
 
-use fencepost_report::formats::files::File;
+use fencepost_report::formats::files::{File, resolved};
 use fencepost_trace::escape::printable;
 
 use super::CliError;
-use crate::atomic_file::{self, directory_of, resolved};
+use crate::atomic_file::{self, directory_of};
 
 /// The file that an option names. `None` for `-`, which is standard output.
 pub(super) fn file_named(word: &str) -> Option<&Path> {

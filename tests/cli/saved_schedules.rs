@@ -234,3 +234,14 @@ fn a_saved_job_still_fails_if_its_violated_property_is_selected() {
     let output = crate::process::fencepost_in(crate::REPOSITORY, &run);
     assert_eq!(output.status.code(), Some(1), "{}", stdout(&output));
 }
+
+#[test]
+fn a_schedule_in_new_directories_names_its_model_by_a_relative_path() {
+    let model = super::fixtures::model("soundness/deadline-beside-urgent-rule");
+    let directory = crate::process::directory_with(&[("m.toml", &model)]);
+    let line = "check m.toml --property duplicate-effect --trace-out new/deeper/saved.toml";
+    let output = crate::process::run_in(&directory, line);
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    let saved = fs::read_to_string(directory.path().join("new/deeper/saved.toml")).unwrap();
+    assert!(saved.contains("\"../../m.toml\""), "{saved}");
+}

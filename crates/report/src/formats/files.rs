@@ -1,7 +1,8 @@
 //! Renders reports and counterexamples as named in-memory files. The caller writes them.
 
+use std::fs;
 use std::iter::once_with;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use fencepost_check::{CheckResult, Conclusion};
 
@@ -16,20 +17,18 @@ pub const PAGE: &str = "index.html";
 /// File name of the JSON report.
 pub const REPORT: &str = "report.json";
 
-/// Canonicalises a path whose file may not exist yet, to detect paths that name the same file.
+/// The absolute path without links, as it will be when the missing directories have been created.
 #[must_use]
-pub fn place(path: &Path) -> PathBuf {
-    if let Ok(there) = path.canonicalize() {
-        return there;
+pub fn resolved(path: &Path) -> PathBuf {
+    let mut result = fs::canonicalize(".").unwrap_or_default();
+    for component in path.components() {
+        match component {
+            Component::ParentDir => drop(result.pop()),
+            name => result.push(name),
+        }
+        result = fs::canonicalize(&result).unwrap_or(result);
     }
-    let parent = path
-        .parent()
-        .filter(|parent| !parent.as_os_str().is_empty());
-    let parent = parent.unwrap_or(Path::new(".")).canonicalize();
-    match (parent, path.file_name()) {
-        (Ok(parent), Some(name)) => parent.join(name),
-        _ => path.to_path_buf(),
-    }
+    result
 }
 
 /// A file to be written.

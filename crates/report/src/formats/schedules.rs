@@ -5,7 +5,7 @@ use std::path::{Component, Path, PathBuf};
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_schedule::save;
 
-use super::files::{File, place};
+use super::files::{File, resolved};
 use crate::Replayed;
 use crate::counterexample::file_names::stems;
 use crate::counterexample::finding;
@@ -45,7 +45,7 @@ fn model(plan: &CheckPlan, directory: &Path) -> String {
     if plan.argument != plan.origin {
         return plan.argument.clone();
     }
-    let (file, directory) = (place(Path::new(&plan.origin)), place(directory));
+    let (file, directory) = (resolved(Path::new(&plan.origin)), resolved(directory));
     let common = file
         .components()
         .zip(directory.components())
