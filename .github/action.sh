@@ -135,12 +135,12 @@ read_inputs() {
 
 # Succeeds if $1 is the model file of a lock, and the jobs can run under that lock.
 is_lock_for_jobs() {
-    local status=0
+    local report status=0
     [ -f "$1" ] || return 1
-    # Only a file of jobs can be expanded with `--job`.
-    if "$fencepost" models --expanded "${jobs[@]}" -- "$1" >/dev/null 2>&1; then return 1; fi
-    "$fencepost" check --max-states 1 "${jobs[@]}" -- "$1" >/dev/null 2>&1 || status=$?
-    [ "$status" != 2 ]
+    report=$("$fencepost" check --max-states 1 --format json "${jobs[@]}" -- "$1" 2>/dev/null) || status=$?
+    # If the file is a lock's model, `--job` changes the built-in file of jobs, which is then the report's origin.
+    # A file of jobs is the origin itself, even if it names a lock.
+    [[ $status != 2 && $report = *'"origin": "ideal-lock (built in)"'* ]]
 }
 
 # Puts `jobs-` before the name of each output in `options`, so that the second check keeps the reports of the first.

@@ -6,14 +6,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost_check::{
-    Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
-};
+use fencepost_check::{Backend, CheckPlan, Conclusion, Mode, Options, Plans, Session, WantedFixes};
 use fencepost_loader::{ModelFile, Override};
 use fencepost_memory::Exhausted;
 use fencepost_pipeline::{Error, Stage};
+use fencepost_report::Results;
 use fencepost_report::formats::files::resolved;
-use fencepost_report::formats::text;
 use fencepost_search::parallel::cluster::Cluster;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
@@ -185,17 +183,21 @@ impl Check {
         }
 
         let is_one = |configurations| configurations == 1 && self.property.len() == 1;
-        let start = |plans: &[_]| {
-            self.check_engine(plans)?;
+        let start = |plans: &Plans| {
+            self.check_engine(&plans.all)?;
             if !self.search.is_worker() {
-                destinations.add_counterexamples(output_files, plans, is_one(plans.len()))?;
+                destinations.add_counterexamples(
+                    output_files,
+                    plans,
+                    is_one(plans.all.len() + plans.jobs.len()),
+                )?;
             }
             output_files.start()?;
-            self.session(plans, cluster, begin, revision)
+            self.session(&plans.all, cluster, begin, revision)
         };
         let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
-        let show = |stage, model: &[CheckResult]| {
+        let show = |stage: Stage, results: Results<'_>| {
             progress::clear_notice();
             if is_outdated() {
                 // Ends the check. Nothing is printed, and `--watch` starts it again.
@@ -204,14 +206,14 @@ impl Check {
             if !outputs.streams_text() {
                 return Ok(());
             }
-            let gap = std::mem::replace(&mut gap, "\n");
+            let gap = if stage == Stage::Verdicts {
+                std::mem::replace(&mut gap, "\n")
+            } else {
+                ""
+            };
             emit_report(|| {
-                painted(|style| match stage {
-                    Stage::Verdicts => {
-                        gap.to_owned()
-                            + &text::verdicts(model, files.len() == 1, style, self.verbose)
-                    }
-                    Stage::Advice => text::advice(model, style, self.verbose),
+                painted(|style| {
+                    gap.to_owned() + &stage.text(results, files.len() == 1, style, self.verbose)
                 })
             })
         };
@@ -227,8 +229,8 @@ impl Check {
         let (checks, conclusion) = (&reports.checks, reports.conclusion());
         let mut write = || {
             outputs.write(output_files, &reports, self.verbose)?;
-            let is_one = is_one(checks.len());
-            destinations.write(output_files, checks, is_one, conclusion, &invocation())
+            let is_one = is_one(checks.len() + reports.jobs.len());
+            destinations.write(output_files, reports.results(), is_one, &invocation())
         };
         if outputs.is_plain_text() && destinations.is_empty() {
             // The text is the verdict itself, and needs no more than the check has.
@@ -242,7 +244,6 @@ impl Check {
             .iter()
             .find_map(|it| Some((&it.plan, it.stopped_search()?)));
         if let Some((plan, search)) = stopped
-            && plan.model.jobs.is_none()
             && let Some(file) = files.iter().find(|file| file.origin == plan.origin)
             && let Some(note) = super::shrink::note(file, plan, search)
         {
@@ -260,16 +261,16 @@ impl Check {
         recordings.retain(|it| seen.insert(resolved(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
         let options = self.options(Mode::Expectations, Vec::new(), WantedFixes::None);
-        let start = |plans: &[_]| {
-            self.check_engine(plans)?;
-            self.session(plans, cluster, begin, None)
+        let start = |plans: &Plans| {
+            self.check_engine(&plans.all)?;
+            self.session(&plans.all, cluster, begin, None)
         };
         let (reports, session) = fencepost_pipeline::check(&files, &options, start, |_, _| Ok(()))
             .map_err(|error| failure(error, &files))?;
         if session.is_worker() {
             return Ok(finish(session, Conclusion::Unknown)?);
         }
-        let conclusion = save_expect::save(&recordings, &reports.checks)?;
+        let conclusion = save_expect::save(&recordings, reports.results())?;
         emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
         Ok(finish(session, conclusion)?)
     }

@@ -10,17 +10,18 @@ use std::{path, slice, thread};
 
 use anstream::adapter::strip_str;
 use clap::Args;
-use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options, Session};
+use fencepost_check::{Conclusion, Mode, Options, Plans, Session};
 use fencepost_explore::{Address, CheckRequest, Checker, Reloadable, Server, Stateright};
 use fencepost_loader::ModelFile;
+use fencepost_pipeline::Reports;
 use fencepost_report::ReportOptions;
-use fencepost_report::formats::{links, text};
+use fencepost_report::formats::links;
 use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
 use super::invocation::{default_address, invocation};
 use super::job_args::JobArgs;
-use super::model_args::{ModelArgs, one_model, print_problems};
+use super::model_args::{ModelArgs, one_model, print_omissions, print_problems};
 use super::output::{emit_report, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -100,16 +101,15 @@ impl Explore {
                 break (server, file, check);
             }
         };
-        if check.was_interrupted() {
+        if check.results().was_interrupted() {
             // After Ctrl-C, report partial results and do not serve.
-            let options = ReportOptions::plain(invocation());
-            emit_report(|| text::models(&[check], &options, false).as_str().into())?;
+            emit_report(|| check.text(&invocation(), false))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let path = path::absolute(&name).ok().filter(|it| is_on_disk(it));
         let path = path.map(|it| it.to_string_lossy().into_owned());
         let _directory = enter_empty_directory()?;
-        let stateright = start_stateright(&check)?;
+        let stateright = start_stateright(check)?;
         let addr = server.addr();
         if !addr.ip().is_loopback() {
             emit_stderr(&format!(
@@ -152,7 +152,7 @@ impl Explore {
             if revision.interrupt.load(Ordering::Relaxed) {
                 continue;
             }
-            match check.and_then(|it| start_stateright(&it)) {
+            match check.and_then(start_stateright) {
                 Ok(stateright) => {
                     model.replace(stateright.clone());
                     print_links(&stateright, addr, self.verbose);
@@ -173,7 +173,7 @@ impl Explore {
         file: &ModelFile,
         revision: &Revision,
         prepare: impl FnOnce() -> Result<(), CliError>,
-    ) -> Result<CheckResult, CliError> {
+    ) -> Result<Reports, CliError> {
         let options = Options {
             mode: Mode::FixedClients,
             variant: self.model_args.variant.clone(),
@@ -183,14 +183,20 @@ impl Explore {
             compare: self.compare.clone(),
             ..Options::default()
         };
-        check_one(file, &options, |plan| {
+        check_one(file, &options, |plans| {
             prepare()?;
             self.search.reject_hosts("explore")?;
             let session =
                 self.search
                     .session(self.search.validate()?, Instant::now(), Some(revision))?;
-            self.search.check_plan(plan)?;
-            print_problems(&plan.model);
+            for plan in &plans.all {
+                self.search.check_plan(plan)?;
+                print_problems(&plan.model);
+            }
+            plans
+                .jobs
+                .iter()
+                .for_each(|plan| print_omissions(&plan.jobs.omissions));
             Ok(session)
         })
     }
@@ -211,13 +217,16 @@ impl Explore {
                 accept: request.selection.accept.clone(),
                 ..Options::default()
             };
-            let check = check_one(saved.as_ref().unwrap_or(&file), &options, |plan| {
-                search.check_plan(plan)?;
+            let check = check_one(saved.as_ref().unwrap_or(&file), &options, |plans| {
+                plans
+                    .all
+                    .iter()
+                    .try_for_each(|plan| search.check_plan(plan))?;
                 search.session_for(request)
             })?;
-            match check.was_interrupted() {
+            match check.results().was_interrupted() {
                 true => Err(CliError::invalid("the check was stopped")),
-                false => start_stateright(&check),
+                false => start_stateright(check),
             }
         };
         Arc::new(move |request| serve(request).map_err(|it| plain_text(&it)))
@@ -227,14 +236,12 @@ impl Explore {
 fn check_one(
     file: &ModelFile,
     options: &Options,
-    start: impl FnOnce(&CheckPlan) -> Result<Session, CliError>,
-) -> Result<CheckResult, CliError> {
-    let (mut reports, _) =
-        fencepost_pipeline::check(&[file], options, |plans| start(&plans[0]), |_, _| Ok(()))?;
-    let check = reports.checks.remove(0);
-    match check.model_error() {
+    start: impl FnOnce(&Plans) -> Result<Session, CliError>,
+) -> Result<Reports, CliError> {
+    let (reports, _) = fencepost_pipeline::check(&[file], options, start, |_, _| Ok(()))?;
+    match reports.checks.iter().find_map(|check| check.model_error()) {
         Some(error) => Err(CliError::InvalidInput(error.render(false))),
-        None => Ok(check),
+        None => Ok(reports),
     }
 }
 
@@ -242,8 +249,13 @@ fn plain_text(error: &CliError) -> String {
     strip_str(error.message().as_str()).to_string()
 }
 
-fn start_stateright(check: &CheckResult) -> Result<Stateright, CliError> {
-    Stateright::serve(check).map_err(|error| match error.kind() {
+/// `reports` has one check.
+fn start_stateright(mut reports: Reports) -> Result<Stateright, CliError> {
+    let served = match reports.jobs.pop() {
+        Some(check) => Stateright::serve_jobs(check),
+        None => Stateright::serve(&reports.checks[0]),
+    };
+    served.map_err(|error| match error.kind() {
         ErrorKind::InvalidInput => CliError::invalid(error),
         _ => CliError::internal(format!(
             "cannot start stateright's Explorer on 127.0.0.1: {error}"

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use fencepost_report::formats::markdown;
+use fencepost_report::formats::parts::markdown;
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::output::test_suite::{self, Suite};
 

@@ -7,12 +7,15 @@ use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
 pub(super) struct JobArgs {
     /// A job as its trigger and steps, such as 'on request: lock; read row; write row; unlock' (repeatable)
     ///
-    /// The triggers are `on request`, `on message` and `on schedule`. The steps are
+    /// The triggers are `on request`, `on message` and `on schedule [with retry]`. The steps are
     /// [try] lock [KEY | per message | per request] [in database], unlock [KEY],
     /// read [pending] ROWS [from replica | with token], write ROWS [if unchanged | with token],
-    /// insert ROWS, increment ROWS, decrement ROWS, delete ROWS, ensure ROWS, skip if done,
-    /// mark done, claim, call NAME [with key], fill cache and delete cache.
-    /// `and` joins steps into one transaction.
+    /// set ROWS, insert ROWS, increment ROWS, decrement ROWS, delete ROWS, ensure ROWS, commit,
+    /// skip if done, mark done, claim, call NAME [with key | at least once | at most once],
+    /// fill cache [with ttl] and delete cache. ROWS can end with `per message`, `per request` or
+    /// `in STORE`. `and` joins steps into one transaction.
+    ///
+    /// A job passes if every execution ends as if each request, message or scheduled run had run exactly once, one after another.
     ///
     /// The jobs run under an ideal lock. If MODEL names a real one, the report adds which faults lose it.
     #[arg(long, value_name = "LINE", conflicts_with_all = ["storage", "fencing"])]

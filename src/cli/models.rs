@@ -24,13 +24,13 @@ use super::{CliError, CliResult, write};
 /// prints that model's source, which you can copy as a starting point.
 #[derive(Args)]
 #[command(group(ArgGroup::new("model").args(["name", "job"]).multiple(true)))]
-#[command(mut_arg("job", |job| job.requires("expanded")))]
+// `--job` only gets the error that says why jobs cannot be expanded.
+#[command(mut_arg("job", |job| job.requires("expanded").hide(true)))]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
   fencepost models study-guide --verbose      its variants and expected verdicts
   fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
-  fencepost models --expanded --job 'on request: lock; write row; unlock'
   fencepost models --format json
   fencepost models --pages catalogue          write it as Markdown pages")]
 pub(super) struct Models {
@@ -42,7 +42,7 @@ pub(super) struct Models {
     #[arg(long, conflicts_with = "name")]
     all: bool,
 
-    /// Expand a short-form model or jobs into a complete long-form file
+    /// Expand a short-form model into a complete long-form file
     #[arg(long, requires = "model", conflicts_with_all = ["format", "slots"])]
     expanded: bool,
 
@@ -120,7 +120,7 @@ impl Models {
             if is_changed && !file.is_short() && !file.has_jobs() {
                 return Err(CliError::invalid(format!(
                     "{name} is already in the long form, so it can only be printed unchanged\n\n\
-                     Leave out --variant, --fencing and --set; `check` takes them with the model. --job needs no model."
+                     Leave out --variant, --fencing and --set; `check` takes them with the model."
                 )));
             }
             return file.expanded(variant, &overrides).map_err(spec_errors);

@@ -185,7 +185,7 @@ impl Outputs {
             Ok(match format {
                 Format::Human if to_file => reports.text(invocation, verbose),
                 Format::Human => {
-                    painted(|options| text::summary(&reports.checks, options, verbose))
+                    painted(|options| text::summary(reports.results(), options, verbose))
                 }
                 Format::Json => reports.json(invocation).map_err(CliError::internal)?,
                 Format::Junit => reports.junit(invocation).map_err(CliError::internal)?,

@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 
 use clap::builder::{NonEmptyStringValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Command};
-use fencepost_job::Harm;
+use fencepost_job_line::Harm;
 use indexmap::IndexSet;
 
 use crate::PropertyId;

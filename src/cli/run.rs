@@ -7,15 +7,17 @@ use fencepost_check::Conclusion;
 use fencepost_check::plan::arguments::all_arguments;
 use fencepost_document::SpecError;
 use fencepost_document::wording::for_a_shell;
-use fencepost_loader::Override;
+use fencepost_loader::jobs::harms;
 use fencepost_loader::origin::is_built_in;
+use fencepost_loader::{Override, Properties};
 use fencepost_report::formats::run as report;
+use fencepost_report::job::run::JobRun;
 use fencepost_schedule::{ScheduleFile, catalogue};
 
 use super::errors::{spec_error, spec_errors};
 use super::failure::{Failure, Outcome};
 use super::invocation::{invocation, report_options};
-use super::model_args::{OverrideArgs, print_problems};
+use super::model_args::{OverrideArgs, print_omissions, print_problems};
 use super::output_files::OutputFiles;
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
@@ -100,19 +102,53 @@ impl Run {
             .help([format!("save it again: fencepost {}", words.join(" "))])
     }
 
-    /// Checks that the overrides and the properties fit the model of the schedule.
-    fn check_options(&self, file: &ScheduleFile, overrides: &[Override]) -> Result<(), CliError> {
-        let model = file.in_model(overrides).map_err(spec_errors)?;
+    /// Checks that the named properties fit the model or the jobs of the schedule.
+    fn check_properties(
+        &self,
+        file: &ScheduleFile,
+        subject: &dyn Properties,
+    ) -> Result<(), CliError> {
         for &id in &self.property {
             let error = |title: String| SpecError::new(title).in_file(&file.model.origin);
-            model.check_name(id, error).map_err(spec_error)?;
-            if let Some(reason) = model.why_inapplicable(id) {
+            subject.check_known(id, &error).map_err(spec_error)?;
+            if let Some(reason) = subject.reason_to_skip(id) {
                 return Err(spec_error(error(format!(
                     "`{id}` does not apply: {reason}"
                 ))));
             }
         }
         Ok(())
+    }
+
+    fn execute_jobs(
+        &self,
+        file: &ScheduleFile,
+        overrides: &[Override],
+        files: &mut OutputFiles,
+    ) -> Outcome {
+        let jobs = &file.job_set(overrides).map_err(spec_errors)?;
+        self.check_properties(file, &jobs.design)?;
+        files.start()?;
+        let execution = file.run_jobs(jobs).map_err(spec_errors)?;
+        print_omissions(&jobs.omissions);
+        let required = if self.property.is_empty() {
+            jobs.required - jobs.accepted
+        } else {
+            harms(&self.property)
+        };
+        let run = JobRun {
+            file,
+            jobs,
+            execution,
+            required,
+        };
+        let search = run.search(overrides, &invocation()).map_err(spec_error)?;
+        self.output.write(
+            files,
+            |color| run.text(&self.schedule, &search, &report_options(color)),
+            || run.json(),
+        )?;
+        Ok(run.conclusion().exit_code())
     }
 
     fn execute(&self, files: &mut OutputFiles) -> Outcome {
@@ -123,7 +159,10 @@ impl Run {
             failure.in_input_if(path.exists() && !path.is_dir())
         })?;
         files.inputs.add_model(&file.model.origin, &overrides);
-        self.check_options(&file, &overrides)?;
+        if file.model.has_jobs() {
+            return self.execute_jobs(&file, &overrides, files);
+        }
+        self.check_properties(&file, &file.in_model(&overrides).map_err(spec_errors)?)?;
         files.start()?;
 
         let mut execution = file.run(&overrides).map_err(|errors| {

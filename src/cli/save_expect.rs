@@ -2,13 +2,15 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::expectations::{Change, Recording, Update};
-use fencepost_check::{CheckResult, Conclusion, PropertyResult};
+use fencepost_check::expectations::{Change, Recording, Update, Verdicts};
+use fencepost_check::job::{JobCheck, JobVerdict};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
 use fencepost_report::closing::{omissions, verdict, warning};
 use fencepost_report::output::block::Block;
+use fencepost_report::{Results, job};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
@@ -42,27 +44,27 @@ pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
 }
 
 /// Saves the verdicts, and returns what a check of them would conclude. After an error, no file has changed.
-pub(super) fn save(
-    recordings: &[Recording],
-    checks: &[CheckResult],
-) -> Result<Conclusion, CliError> {
+pub(super) fn save(recordings: &[Recording], results: Results<'_>) -> Result<Conclusion, CliError> {
+    let checks = results.models;
     if let Some(error) = checks.iter().find_map(CheckResult::model_error) {
         let message = error.render(false) + "\n\nNothing was saved.";
         return Err(CliError::InvalidInput(message));
     }
-    if let Some((_, omission)) = omissions::distinct(checks).first() {
+    if let Some((_, omission)) = omissions::distinct(results).first() {
         let message = omission.render(false) + "\n\nNothing was saved.";
         return Err(CliError::InvalidInput(message));
     }
-    if checks.iter().any(CheckResult::was_interrupted) {
+    if results.was_interrupted() {
         let block = Block::new(Conclusion::Unknown, "Interrupted. Nothing was saved.");
         emit_report(|| painted(|it| block.text(it.color, true)))?;
         return Ok(Conclusion::Unknown);
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
-    for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
-        let origin = &model[0].plan.origin;
-        let Some(recording) = recordings.iter().find(|it| it.file.origin == *origin) else {
+    let of_jobs = results.jobs.iter().filter_map(Verdicts::of_jobs);
+    let verdicts = Vec::from_iter(of_jobs.chain(checks.iter().filter_map(Verdicts::of_model)));
+    for model in verdicts.chunk_by(|one, next| one.origin == next.origin) {
+        let origin = model[0].origin;
+        let Some(recording) = recordings.iter().find(|it| it.file.origin == origin) else {
             continue;
         };
         let Some(update) = recording.update(model).map_err(not_saved)? else {
@@ -84,7 +86,7 @@ pub(super) fn save(
         .map(|(it, update)| (it.path.clone(), &update.content));
     write::replace(&Vec::from_iter(files))?;
     let count = updates.iter().map(|(_, it)| it.changes.len()).sum();
-    let block = block(checks, count, updates.len());
+    let block = block(results, count, updates.len());
     emit_report(|| {
         painted(|options| {
             let warnings = warning::about_code(&Vec::from_iter(checks), options);
@@ -126,18 +128,57 @@ fn described(origin: &str, update: &Update) -> String {
     text + "\n"
 }
 
-fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
+/// What no expectation can record of a check of jobs: the name of the configuration, its conclusion and the reason.
+fn left_of_jobs(check: &JobCheck) -> Vec<(String, Conclusion, String)> {
+    let is_recorded = |verdict: &JobVerdict<'_>| {
+        verdict.status != Status::Unknown && Verdicts::of_jobs(check).is_some()
+    };
+    let left = check.verdicts().into_iter().filter(|verdict| {
+        verdict.status.conclusion() != Conclusion::Holds && !is_recorded(verdict)
+    });
+    let left = left.map(|verdict| {
+        (
+            verdict.status.conclusion(),
+            job::verdicts::sentence(check, &verdict),
+        )
+    });
+    let empty =
+        job::verdicts::empty_check(check).map(|message| (Conclusion::Unknown, message.to_owned()));
+    left.chain(empty)
+        .map(|(conclusion, why)| (check.plan.configuration_name(), conclusion, why))
+        .collect()
+}
+
+fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
+    let checks = results.models;
     let rows = || checks.iter().flat_map(CheckResult::rows);
     let is_left = |row: &&PropertyResult| {
         row.status.conclusion() != Conclusion::Holds
             && (row.word_to_expect().is_none() || row.plan.is_beside_variants())
     };
-    let empty = checks
-        .iter()
-        .filter_map(|it| Some((&*it.plan, Conclusion::Unknown, it.empty_check()?.to_owned())));
+    let empty = checks.iter().filter_map(|it| {
+        Some((
+            it.plan.configuration_name(),
+            Conclusion::Unknown,
+            it.empty_check()?.to_owned(),
+        ))
+    });
     let unknown = rows().filter(is_left);
-    let unknown = unknown.map(|it| (&*it.plan, it.status.conclusion(), verdict::sentence(it)));
-    let left = Vec::from_iter(empty.chain(unknown));
+    let unknown = unknown.map(|it| {
+        (
+            it.plan.configuration_name(),
+            it.status.conclusion(),
+            verdict::sentence(it),
+        )
+    });
+    let left = Vec::from_iter(
+        results
+            .jobs
+            .iter()
+            .flat_map(left_of_jobs)
+            .chain(empty)
+            .chain(unknown),
+    );
     let conclusion = left.iter().map(|it| it.1).fold(Conclusion::Holds, Ord::max);
     let result = match changes {
         0 => "No expectation changed.".to_owned(),
@@ -151,12 +192,10 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     if conclusion == Conclusion::Holds && changes > 0 {
         block.label = "SAVED";
     }
-    for (plan, _, why) in left {
-        block.cause.push(format!(
-            "Not recorded for {}: {why}.",
-            plan.configuration_name()
-        ));
-    }
+    block.cause.extend(
+        left.iter()
+            .map(|(name, _, why)| format!("Not recorded for {name}: {why}.")),
+    );
     let is_new_violation = |it: &&PropertyResult| {
         it.status.is_failure() && !is_left(it) && matches!(it.verdict, Verdict::Violated(_))
     };
@@ -164,11 +203,21 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
         .iter()
         .flat_map(CheckResult::rows_by_weight)
         .find(is_new_violation);
-    if let Some(row) = violation {
+    let mut of_jobs = results
+        .jobs
+        .iter()
+        .filter(|check| Verdicts::of_jobs(check).is_some());
+    let of_jobs = of_jobs.find_map(|check| {
+        Some(invocation().of_jobs("check", &check.plan, check.failures().first()?.harm.into()))
+    });
+    if let Some(command) = violation
+        .map(|row| invocation().recheck(&row.plan, row.id))
+        .or(of_jobs)
+    {
         block.warnings.push(
             "A violation is now expected. Read its counterexample before you commit.".to_owned(),
         );
-        block.next.push(invocation().recheck(&row.plan, row.id));
+        block.next.push(command);
     }
     block
 }

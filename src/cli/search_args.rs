@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost_check::{Backend, CheckPlan, Session};
+use fencepost_check::{Backend, CheckPlan, JobEngine, Session};
 use fencepost_document::{duration, read};
 use fencepost_explore::CheckRequest;
 use fencepost_search::fast::{Fast, Reductions};
@@ -106,7 +106,7 @@ impl SearchArgs {
         }
         Ok(Session {
             show_progress: |limits| Box::new(Progress::show(limits)),
-            ..Session::new(backend, &limits)
+            ..self.new_session(backend, &limits)
         })
     }
 
@@ -114,7 +114,19 @@ impl SearchArgs {
     pub(super) fn session_for(&self, request: &CheckRequest) -> Result<Session, CliError> {
         let mut limits = self.limits(&request.interrupt);
         limits.watch = Some(Arc::clone(&request.progress));
-        Ok(Session::new(self.backend(None, &limits)?, &limits))
+        Ok(self.new_session(self.backend(None, &limits)?, &limits))
+    }
+
+    fn new_session(&self, backend: Backend, limits: &Limits) -> Session {
+        let job_engine = match self.engine {
+            EngineKind::Fast if !self.no_reductions => JobEngine::Reduced,
+            EngineKind::Fast | EngineKind::Plain => JobEngine::Plain,
+            EngineKind::Stateright => JobEngine::Stateright(self.threads()),
+        };
+        Session {
+            job_engine,
+            ..Session::new(backend, limits)
+        }
     }
 
     fn backend(&self, cluster: Option<Cluster>, limits: &Limits) -> Result<Backend, CliError> {

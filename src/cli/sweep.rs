@@ -201,6 +201,9 @@ impl Sweep {
                 .into());
             }
         };
+        if file.has_jobs() {
+            return Err(spec_error(fencepost_loader::jobs::not_a_model()).into());
+        }
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.obeyed_overrides(&file)?;

@@ -1,14 +1,13 @@
 //! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes counterexamples.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost_check::{CheckPlan, CheckResult, Conclusion};
+use fencepost_check::Plans;
 use fencepost_report::formats::{files, schedules};
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::{Invocation, TraceFormat};
+use fencepost_report::{Invocation, Results, TraceFormat};
 
 use super::output::{emit, emit_stderr};
 use super::output_files::{Content, OutputFiles};
@@ -159,7 +158,7 @@ impl Destinations {
     pub(super) fn add_counterexamples(
         &self,
         files: &mut OutputFiles,
-        plans: &[Arc<CheckPlan>],
+        plans: &Plans,
         is_one: bool,
     ) -> Result<(), CliError> {
         let stems = files::planned_stems(plans);
@@ -205,35 +204,34 @@ impl Destinations {
     pub(super) fn write(
         &self,
         outputs: &mut OutputFiles,
-        checks: &[CheckResult],
+        results: Results<'_>,
         is_one: bool,
-        conclusion: Conclusion,
         invocation: &Invocation,
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
             let directory = target.as_deref().map_or(Path::new("."), directory_of);
             let drawn = match *format {
                 Format::Trace(format) => {
-                    files::in_form(format, checks, invocation).map_err(CliError::internal)?
+                    files::in_form(format, results, invocation).map_err(CliError::internal)?
                 }
                 Format::Schedule => {
-                    schedules::files(checks, directory).map_err(CliError::internal)?
+                    schedules::files(results, directory).map_err(CliError::internal)?
                 }
             };
             let drawn = Vec::from_iter(drawn.into_iter().map(|file| self.itf_dialect.apply(file)));
             match target {
                 None => print(*format, &drawn)?,
                 Some(file) => {
-                    let results = named(*format, file, is_one, drawn);
+                    let named = named(*format, file, is_one, drawn);
                     // A further check can report a property that no plan has, such as progress without faults.
-                    for (path, _) in &results {
+                    for (path, _) in &named {
                         outputs.add_late(path, format.content())?;
                     }
-                    outputs.write(results)?;
+                    outputs.write(named)?;
                 }
             }
         }
-        let files = files::everything(checks, conclusion, invocation);
+        let files = files::everything(results, invocation);
         outputs.write_directory(files.map(|file| Ok(self.itf_dialect.apply(file?))))
     }
 }

@@ -230,13 +230,24 @@ fn small_released_models_pass_without_warnings() {
 }
 
 #[test]
-fn released_schedules_of_jobs_show_their_harm() {
+fn released_schedules_of_jobs_show_their_violation() {
     // A violation is tolerated if the schedule's model accepts it.
     for (release, name, harm, word) in [
         ("0.12.0", "job-line", "lost-update", "violated"),
         ("0.12.0", "mailer", "duplicate-effect", "tolerated"),
         ("0.13.0", "booking", "stale-decision", "tolerated"),
         ("0.13.0", "deleted-parent", "stale-decision", "violated"),
+        ("0.13.0", "expired-key", "duplicate-effect", "violated"),
+        ("0.13.0", "freed-key", "duplicate-effect", "violated"),
+        ("0.13.0", "late-write", "lost-update", "violated"),
+        ("0.13.0", "old-replica", "lost-update", "violated"),
+        ("0.13.0", "repeated-run", "lost-work", "violated"),
+        (
+            "0.13.0",
+            "retry-after-crash",
+            "duplicate-effect",
+            "violated",
+        ),
         ("0.13.0", "orders", "duplicate-effect", "tolerated"),
         ("0.13.0", "pending-rows", "duplicate-effect", "violated"),
         ("0.13.0", "skipped-message", "lost-work", "violated"),

@@ -5,8 +5,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_check::{Backend, Cell, Conclusion, Options, Session};
 use fencepost_loader::{ModelFile, Override};
-use fencepost_pipeline::Stage;
-use fencepost_report::formats::text;
 use fencepost_report::{Invocation, ReportOptions};
 use fencepost_search::meter::Purpose;
 use fencepost_search::{Fast, Limits};
@@ -29,7 +27,8 @@ fn with_sql(settings: &[&str]) -> Options {
 /// Why each search of a check with an SQL database was made, in order.
 fn purposes(settings: &[&str], limits: &Limits) -> Vec<Vec<Purpose>> {
     let file = fencepost_catalogue::get("lease").unwrap();
-    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), limits));
+    let start =
+        |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), limits));
     let result =
         fencepost_pipeline::check::<()>(&[&file], &with_sql(settings), start, |_, _| Ok(()));
     let (reports, _) = result.unwrap();
@@ -73,11 +72,19 @@ fn advice_changes_no_conclusion() {
             states,
             ..Limits::default()
         };
-        let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+        let start =
+            |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
         let mut stages = Vec::new();
         let result = fencepost_pipeline::check::<()>(&[file], &options, start, |_, checks| {
-            let has_table = checks[0].storage_answer.is_some() || checks[0].job_answer.is_some();
-            stages.push((checks[0].conclusion(), has_table));
+            let has_storage_table = checks
+                .models
+                .iter()
+                .any(|check| check.storage_answer.is_some());
+            let has_job_table = checks
+                .jobs
+                .iter()
+                .any(|check| !check.assessment.rows.is_empty());
+            stages.push((checks.conclusion(), has_storage_table || has_job_table));
             Ok(())
         });
         result.unwrap();
@@ -93,7 +100,8 @@ fn a_failure_is_shown_before_its_table_and_outlasts_an_interruption() {
         interrupt: Some(Arc::clone(&stop)),
         ..Limits::default()
     };
-    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+    let start =
+        |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
     let invocation = Invocation {
         program: "fencepost".to_owned(),
         explorer: ([127, 0, 0, 1], 3000).into(),
@@ -102,10 +110,7 @@ fn a_failure_is_shown_before_its_table_and_outlasts_an_interruption() {
     let result =
         fencepost_pipeline::check::<()>(&[&file], &with_sql(&[]), start, |stage, checks| {
             stop.store(true, Ordering::Relaxed);
-            parts.push(match stage {
-                Stage::Verdicts => text::verdicts(checks, true, &style, false),
-                Stage::Advice => text::advice(checks, &style, false),
-            });
+            parts.push(stage.text(checks, true, &style, false));
             Ok(())
         });
     let (reports, _) = result.unwrap();

@@ -342,11 +342,12 @@ fn the_verdicts_come_before_the_search_for_a_fix_and_outlast_its_interruption() 
         interrupt: Some(Arc::clone(&stop)),
         ..Limits::default()
     };
-    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+    let start =
+        |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
     let mut stages = Vec::new();
     let result = fencepost_pipeline::check::<()>(&[&file], &options, start, |stage, checks| {
         stop.store(true, Ordering::Relaxed);
-        stages.push((stage, checks[0].conclusion()));
+        stages.push((stage, checks.conclusion()));
         Ok(())
     });
     assert_eq!(

@@ -7,6 +7,7 @@ use fencepost_check::{
     Backend, CheckResult, Mode, Options, Request, Search, Session, Status, WantedFixes,
 };
 use fencepost_loader::{ModelFile, Override};
+use fencepost_report::Results;
 use fencepost_report::formats::files;
 use fencepost_report::{Invocation, TraceFormat};
 use fencepost_search::{Counterexample, Fast, Limits, Verdict};
@@ -114,6 +115,7 @@ fn varied_path(model: &Product, steps: usize) -> Counterexample {
 
 /// The first counterexample in this format.
 pub(crate) fn first(trace_format: TraceFormat, run: CheckResult) -> String {
-    let files = files::in_form(trace_format, &[run], &invocation()).expect("a form");
+    let files =
+        files::in_form(trace_format, Results::of_models(&[run]), &invocation()).expect("a form");
     files.into_iter().next().expect("a counterexample").content
 }

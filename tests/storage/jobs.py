@@ -52,7 +52,7 @@ WITHDRAWAL_ROWS = {
     "lost-lock": {LOST_UPDATE, OVERDRAFT},
     "crash": {UNBALANCED},
     "lost-answer": {UNBALANCED},
-    "late-request": {LOST_UPDATE, OVERDRAFT},
+    "late-request": {UNBALANCED},
 }
 BOOKING_ROWS = ["lost-lock", "late-request"]
 # What the field `Needs` names for the booking's fix, and the harms with each.

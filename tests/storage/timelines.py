@@ -149,7 +149,8 @@ class Worker:
         self.server, self.application, self.name, self.piece = server, application, name, piece
         trigger, steps = line.split(": ")
         self.turns = [turn for step in steps.split("; ") for turn in turns(step)]
-        self.retries, self.locks_in_database = trigger != "on request", " in database" in steps
+        self.retries = trigger in ("on message", "on schedule with retry")
+        self.locks_in_database = " in database" in steps
         self.thread = ThreadPoolExecutor(1)
         self.pending: list[Future[None]] = []
         self.late: list[tuple[Attempt, Turn]] = []
@@ -209,17 +210,22 @@ class Worker:
         def if_running(action: Callable[[], None]) -> None:
             self.submit(lambda: action() if self.is_running else None)
 
+        # PostgreSQL decides the result of the step, and the worker's own trigger decides whether it starts again.
+        text = re.sub(r"(: (skips|taken|refused))?(, starts again)?$", "", text)
         if shared := re.fullmatch(r"gets (\w)'s message too", text):
             self.piece = self.attempt.piece = shared[1]
         elif lost := re.fullmatch(r"loses (?:the lock|lock (\w+))", text):
             if_running(lambda: self.attempt.lose_lock(lost[1] or ""))
         elif text in ("crashes", "gets no answer"):
             if_running(lambda: self.end(has_failed=True))
-        elif text.endswith(": times out"):
+        elif text.endswith(" arrives, but times out"):
             if_running(self.time_out)
-        elif text.startswith("late: "):
             self.submit(self.deliver)
-        elif text != "starts again":
+        elif text.endswith(" times out"):
+            if_running(self.time_out)
+        elif text.endswith(" arrives late"):
+            self.submit(self.deliver)
+        else:
             if_running(self.step)
 
 
@@ -260,7 +266,7 @@ def harms(server: Server, application: Application, lines: list[str], timeline: 
         workers = [Worker(server, application, name, line, piece=name) for name, line in jobs.items()]
         run(connection, workers, [(cell["worker"], cell["step"]) for cell in timeline])
         for line in lines:
-            if line.startswith("on schedule:") and line not in jobs.values():
+            if line.startswith("on schedule") and line not in jobs.values():
                 for piece in application.scheduled_runs(connection):
                     pair = [Worker(server, application, name, line, piece) for name in ("first", "second")]
                     run(connection, pair, [(worker.name, "step") for _ in pair[0].turns for worker in pair])

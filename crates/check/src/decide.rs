@@ -6,8 +6,6 @@ use crate::acceptance::examine_acceptance;
 use crate::derived::limits;
 use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::session::{SearchError, Session};
-use crate::table::job::decide_jobs;
-use crate::table::job::named_lock::require_lost_lock;
 use crate::table::storage::progress::require_progress;
 use crate::table::storage::table::decide_storage;
 use crate::verdict::result::CheckResult;
@@ -24,13 +22,11 @@ impl Session {
         max_states: Option<usize>,
     ) -> Result<(), SearchError> {
         require_progress(check, max_states, self)?;
-        require_lost_lock(check, max_states, self)?;
         let has_harmless = check.rows().any(|row| row.is_harmless);
         if check.plan.extent == Extent::Report || check.plan.denies_warnings || has_harmless {
             examine_acceptance(check, self)?;
         }
         decide_storage(check, max_states, self);
-        decide_jobs(check, self);
         Ok(())
     }
 

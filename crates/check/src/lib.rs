@@ -4,9 +4,9 @@
 //! 2. [`run`]: a [`Session`] runs each [`Query`] of the plans within a [`Budget`], and the oracle confirms the counterexamples.
 //! 3. [`verdict`]: a [`CheckResult`] holds a [`PropertyResult`] for each property, with its [`Status`].
 //! 4. [`Session::decide`] runs the further checks that can keep it from passing, such as the first column of a table of faults.
-//! 5. [`advice`]: [`advise`], [`advise_on_jobs`], [`check_compared`] and [`try_faults()`] add to the result, and change no exit code.
+//! 5. [`advice`]: [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no exit code.
 //!
-//! [`expectations`] saves the verdicts in the model file.
+//! Jobs have a check of their own, in [`job`]. [`expectations`] saves the verdicts in the model file.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
@@ -15,6 +15,7 @@ pub mod advice;
 mod decide;
 mod derived;
 pub mod expectations;
+pub mod job;
 mod place;
 pub mod plan;
 pub mod run;
@@ -23,8 +24,6 @@ pub mod verdict;
 
 pub use advice::compare::variant::check_compared;
 pub use advice::fix::advise;
-pub use advice::job::advise_on_jobs;
-pub use advice::job::lost_lock::complete_lock_rows;
 pub use advice::results::{Advice, Candidate, CheckedFix};
 pub use advice::storage::advise_on_storage;
 pub use advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable};
@@ -38,8 +37,7 @@ pub use plan::request::Request;
 pub use run::budget::Budget;
 pub use run::notice::Notice;
 pub use run::search::{Query, Search, is_progress};
-pub use run::session::{Backend, SearchError, Session};
-pub use table::job::answer::{JobAnswer, JobFix, JobQuestion, JobRow, LostLock};
+pub use run::session::{Backend, JobEngine, SearchError, Session};
 pub use table::storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use table::storage::proof::Proof;
 pub use table::storage::table::{complete_storage_table, prove_rule_first};

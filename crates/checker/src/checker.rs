@@ -192,7 +192,13 @@ impl Checker {
         let (reports, _) =
             fencepost_pipeline::check(&[&self.file], &options, |_| self.session(), |_, _| Ok(()))
                 .map_err(Error::pipeline)?;
-        reports.checks.into_iter().map(Report::new).collect()
+        let of_jobs = reports
+            .jobs
+            .into_iter()
+            .map(|check| Ok(Report::of_jobs(check)));
+        of_jobs
+            .chain(reports.checks.into_iter().map(Report::of_model))
+            .collect()
     }
 
     fn session(&self) -> Result<Session, Error> {

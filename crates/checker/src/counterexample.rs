@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use fencepost_check::verdict::story::playback;
 use fencepost_report::counterexample::trace_format;
+use fencepost_report::job::JobCase;
 use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, Replayed};
 use fencepost_trace::timeline;
@@ -14,37 +14,53 @@ use crate::{Error, TraceFormat};
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Counterexample<'a> {
-    pub(crate) case: Replayed<'a>,
+    pub(crate) case: Case<'a>,
     pub(crate) invocation: &'a Invocation,
+}
+
+#[derive(Debug)]
+pub(crate) enum Case<'a> {
+    Model(Box<Replayed<'a>>),
+    Jobs(Box<JobCase<'a>>),
 }
 
 impl Counterexample<'_> {
     /// A one-line description of each step. In a timed model it starts with the time: `at 30.001 s, `.
     pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
-        let (trace, jobs) = (&self.case.trace, self.case.row.model().jobs.as_deref());
-        let playback = jobs.map(|jobs| playback(jobs, trace));
-        (0..trace.steps.len()).map(move |step| match &playback {
-            Some(playback) => playback.frames[step].label(),
-            None => trace.describe_with_time(step..step + 1),
-        })
+        let steps = match &self.case {
+            Case::Model(case) => (0..case.trace.steps.len())
+                .map(|step| case.trace.describe_with_time(step..step + 1))
+                .collect(),
+            Case::Jobs(case) => case.story.playback.labels(),
+        };
+        steps.into_iter()
     }
 
     /// For a liveness violation, the index of the first step of the cycle that repeats forever.
     #[must_use]
     pub fn cycle_start(&self) -> Option<usize> {
-        self.case.trace.loop_from
+        match &self.case {
+            Case::Model(case) => case.trace.loop_from,
+            Case::Jobs(_) => None,
+        }
     }
 
     /// A summary of the injected faults, such as `"1 pause"`.
     #[must_use]
     pub fn faults(&self) -> String {
-        self.case.trace.faults().to_string()
+        match &self.case {
+            Case::Model(case) => case.trace.faults().to_string(),
+            Case::Jobs(case) => case.faults(),
+        }
     }
 
     /// What went wrong, in a few sentences.
     #[must_use]
     pub fn explanation(&self) -> String {
-        self.case.explanation()
+        match &self.case {
+            Case::Model(case) => case.explanation(),
+            Case::Jobs(case) => case.story.cause(),
+        }
     }
 
     /// The contents of the file that `--trace-format` writes.
@@ -52,13 +68,20 @@ impl Counterexample<'_> {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn render(&self, format: TraceFormat) -> Result<String, Error> {
-        trace_format::draw(format, &self.case, self.invocation).map_err(Error::serialisation)
+        let text = match &self.case {
+            Case::Model(case) => trace_format::draw(format, case, self.invocation),
+            Case::Jobs(case) => case.draw(format, self.invocation),
+        };
+        text.map_err(Error::serialisation)
     }
 }
 
 impl fmt::Display for Counterexample<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let timeline = self.case.timeline(timeline::Style::default(), false);
+        let timeline = match &self.case {
+            Case::Model(case) => case.timeline(timeline::Style::default(), false),
+            Case::Jobs(case) => case.timeline(),
+        };
         f.write_str(Sanitised::plain(&format!("{}\n\n{timeline}", self.explanation())).as_str())
     }
 }

@@ -53,6 +53,7 @@ mod clients;
 mod counterexample;
 mod error;
 mod report;
+mod subject;
 mod verdict;
 
 pub use checker::Checker;

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use fencepost_check::{CheckResult, ClientScope, Conclusion, PropertyResult};
+use fencepost_check::job::JobCheck;
+use fencepost_check::{CheckResult, Conclusion};
 use fencepost_pipeline::Reports;
+use fencepost_report::Invocation;
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::scope::clients;
-use fencepost_report::{Invocation, Replayed};
-use fencepost_search::Verdict as SearchVerdict;
 
+use crate::subject::Subject;
 use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
@@ -25,20 +25,29 @@ pub struct Report {
 }
 
 impl Report {
-    pub(crate) fn new(check: CheckResult) -> Result<Report, Error> {
+    pub(crate) fn of_model(check: CheckResult) -> Result<Report, Error> {
         if let Some(error) = check.model_error() {
             return Err(Error::new(ErrorKind::Runtime, &error.render(false)));
         }
-        let invocation = Invocation {
-            program: "fencepost".to_owned(),
-            explorer: ([127, 0, 0, 1], 3000).into(),
-        };
-        let (checks, notes) = (vec![check], Vec::new());
-        let reports = Reports { checks, notes };
-        Ok(Report {
-            reports,
-            invocation,
-        })
+        Ok(Report::new(vec![check], Vec::new()))
+    }
+
+    pub(crate) fn of_jobs(check: JobCheck) -> Report {
+        Report::new(Vec::new(), vec![check])
+    }
+
+    fn new(checks: Vec<CheckResult>, jobs: Vec<JobCheck>) -> Report {
+        Report {
+            reports: Reports {
+                checks,
+                jobs,
+                notes: Vec::new(),
+            },
+            invocation: Invocation {
+                program: "fencepost".to_owned(),
+                explorer: ([127, 0, 0, 1], 3000).into(),
+            },
+        }
     }
 
     /// Panics unless the verdict is [`Verdict::Proved`].
@@ -79,7 +88,7 @@ impl Report {
     /// require. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.check().conclusion() == Conclusion::Holds
+        self.reports.conclusion() == Conclusion::Holds
             && !self
                 .verdicts()
                 .any(|(_, it)| matches!(it, Verdict::Unknown(_)))
@@ -88,49 +97,27 @@ impl Report {
     /// The verdict on a property.
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
-        let id = property.into();
-        let Some(row) = self.row(id) else {
-            let reason = self.check().plan.model.why_inapplicable(id);
-            return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
-        };
-        if let Some(reason) = row.vacuity() {
-            return Verdict::Vacuous(reason);
-        }
-        let is_goal = row.info().is_goal();
-        match &row.verdict {
-            SearchVerdict::Reached(_) if is_goal => Verdict::Reached,
-            SearchVerdict::Proved | SearchVerdict::ProvedWithin(_) if is_goal => {
-                Verdict::Unreachable(row.search.bounds())
-            }
-            SearchVerdict::Proved => Verdict::Proved,
-            SearchVerdict::ProvedWithin(bounds) => Verdict::ProvedWithin(bounds.clone()),
-            SearchVerdict::Violated(_) | SearchVerdict::Reached(_) => Verdict::Violated,
-            SearchVerdict::Unknown(why) => {
-                Verdict::Unknown(clients::obstacle(row).unwrap_or_else(|| why.to_string()))
-            }
-        }
+        self.check().verdict_on(property.into())
     }
 
     /// The number of clients that the verdict on a property is about, if it was checked.
     #[must_use]
     pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
-        let row = self.row(property.into())?;
-        Some(match row.clients {
-            Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
-            _ => Clients::Exactly(row.model().client_count()),
-        })
+        self.check().clients(property.into())
     }
 
     /// Every property that was checked, with its verdict.
     pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
-        let ids = self.check().properties.keys();
-        ids.map(|id| (*id, self.verdict(*id)))
+        self.check()
+            .checked()
+            .into_iter()
+            .map(|id| (id, self.verdict(id)))
     }
 
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let case = Replayed::of(self.check(), self.row(property.into())?)?;
+        let case = self.check().case(property.into())?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -140,19 +127,19 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.check().plan.variant.as_deref()
+        self.check().variant()
     }
 
     /// The number of distinct states explored, summed over the searches.
     #[must_use]
     pub fn states(&self) -> usize {
-        self.check().statistics().states
+        self.check().size().0
     }
 
     /// The number of transitions explored, summed over the searches.
     #[must_use]
     pub fn transitions(&self) -> usize {
-        self.check().statistics().transitions
+        self.check().size().1
     }
 
     /// The report in the format of `--format json`.
@@ -179,12 +166,11 @@ impl Report {
         rendered(self.reports.html(&self.invocation))
     }
 
-    fn check(&self) -> &CheckResult {
-        &self.reports.checks[0]
-    }
-
-    fn row(&self, id: PropertyId) -> Option<&PropertyResult> {
-        self.check().rows().find(|row| row.name() == id.name())
+    fn check(&self) -> &dyn Subject {
+        match self.reports.jobs.first() {
+            Some(check) => check,
+            None => &self.reports.checks[0],
+        }
     }
 
     #[track_caller]

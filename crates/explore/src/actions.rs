@@ -23,10 +23,8 @@ impl Content {
     }
 
     pub(super) fn actions(&self, at: &Position) -> Vec<Action> {
-        let mut events = self.product.events(&at.node);
-        // A tick changes nothing for jobs. It is the last event, so the others keep their numbers.
-        events.pop_if(|event| self.jobs.is_some() && *event == Event::Tick);
-        events
+        self.product
+            .events(&at.node)
             .into_iter()
             .map(Action::from)
             .chain(self.shortcuts.get(at).into_iter().flatten().cloned())
@@ -103,10 +101,8 @@ impl Content {
             .max_by_key(|it| it.0)?;
         let rest: Vec<_> = events().skip(length).cloned().collect();
         let trace = known.branch(length, &rest).ok()?;
-        let text = self.describe(
-            &with_precision(&trace, &self.precision),
-            rest.len() - last..rest.len(),
-        );
+        let text =
+            with_precision(&trace, &self.precision).describe_episode(rest.len() - last..rest.len());
         Some((trace, text))
     }
 }

@@ -88,8 +88,8 @@ impl Configurations {
             .try_fold(self.first.clone(), |previous, mount| {
                 if !others.contains_key(&mount) {
                     let selection = match (&mount.variant, mount.fixes) {
-                        (Some(name), 0) => previous.content.menu.variant(name),
-                        _ => previous.content.menu.fix(),
+                        (Some(name), 0) => previous.listing.menu.variant(name),
+                        _ => previous.listing.menu.fix(),
                     };
                     let check = selection.and_then(|it| self.start(it));
                     others.insert(mount.clone(), check.map_err(failed)?);

@@ -8,15 +8,13 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::verdict::story::playback;
 use fencepost_check::verdict::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search, is_harm};
 use fencepost_document::collections::OrderBy;
-use fencepost_job::Translation;
 use fencepost_loader::Source;
 use fencepost_report::counterexample::address::fragment;
 use fencepost_report::counterexample::explanation::explain_row;
-use fencepost_report::html::{header, notes, verdicts};
+use fencepost_report::html::notes;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
@@ -27,11 +25,7 @@ use fencepost_trace::rounding::{Precision, precision_for};
 use fencepost_trace::{StateDescription, Trace};
 use serde::Serialize;
 
-use crate::menu::Menu;
 use crate::position::{Action, Observed, Position};
-
-/// The most states of a check whose model counts as small.
-const SMALL: usize = 20_000;
 
 /// The timeline page's script depends on the serialised field names.
 #[derive(Debug, Serialize)]
@@ -39,24 +33,11 @@ pub(super) struct Content {
     /// The model, variant and overrides; empty if they are not known.
     pub name: String,
     world: String,
-    /// The result with its cause and fix, as HTML.
-    #[serde(skip)]
-    pub header: String,
-    /// The table of verdicts, as HTML.
-    #[serde(skip)]
-    pub verdicts: String,
-    #[serde(skip)]
-    pub menu: Menu,
-    /// Whether stateright's search is likely to end soon, and to agree with the check.
-    #[serde(skip)]
-    pub is_small: bool,
     /// The model file.
     #[serde(skip)]
     pub origin: String,
     #[serde(skip)]
     pub sources: Arc<[Source]>,
-    #[serde(skip)]
-    pub jobs: Option<Arc<Translation>>,
     /// The properties whose violation does not fail the check.
     #[serde(skip)]
     pub tolerated: Vec<PropertyId>,
@@ -125,13 +106,8 @@ impl Content {
         let mut content = Content {
             name: String::new(),
             world,
-            header: String::new(),
-            verdicts: String::new(),
-            menu: Menu::default(),
-            is_small: false,
             origin: String::new(),
             sources: Arc::new([]),
-            jobs: None,
             tolerated: Vec::new(),
             findings: Vec::new(),
             product: product.clone(),
@@ -228,45 +204,18 @@ impl Content {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {
                 let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
-                entry.comparison = trace.and_then(|trace| {
-                    Comparison::of(check, row, trace)
-                        .or_else(|| Comparison::of_jobs(check, row, trace))
-                });
+                entry.comparison = trace.and_then(|trace| Comparison::of(check, row, trace));
                 entry.rank = rank;
                 entry.is_note = notes.contains(&row.id);
                 entry.is_harm = is_harm(row.id);
                 entry.label = row.label();
-                if let Some(story) = row.story() {
-                    entry.violation.clone_from(&story.finding.possibility);
-                    entry.meaning.clone_from(&entry.violation);
-                }
                 entry.is_vacuous = row.vacuity().is_some();
             }
         }
-        let address = |row: &PropertyResult| content.entry(row.name())?.address.clone();
-        // A counterexample without a path has no comparison yet.
-        let compare = |row: &PropertyResult| {
-            let known = content
-                .entry(row.name())
-                .and_then(|it| it.comparison.clone());
-            // The closing block of jobs has its own words for their fix.
-            known
-                .filter(|comparison| comparison.jobs.is_none())
-                .or_else(|| Comparison::of_row(check, row))
-        };
-        let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
             name: check.plan.configuration_name(),
-            header: header::of_check(check, compare),
-            verdicts: verdicts::of_check(check, &address),
-            menu: Menu::of(check),
-            is_small: model.program.timing.is_none()
-                && check.cut_off().is_none()
-                && check.rows().all(is_decided)
-                && check.statistics().states <= SMALL,
             origin: check.plan.origin.clone(),
             sources: Arc::clone(&model.sources),
-            jobs: model.jobs.clone(),
             ..content
         })
     }
@@ -305,38 +254,17 @@ impl Content {
         failures.min_by_key(|it| it.rank)
     }
 
-    /// What happens in these steps of a trace.
-    pub(super) fn describe(&self, trace: &Trace, steps: Range<usize>) -> String {
-        match &self.jobs {
-            Some(jobs) => playback(jobs, trace).frames[steps.start].label(),
-            None => trace.describe_episode(steps),
-        }
-    }
-
     /// The state after these steps of a trace, with what they have changed.
     pub(super) fn describe_state(&self, trace: &Trace, steps: Range<usize>) -> StateDescription {
         let state =
             StateDescription::new(trace, trace.before(steps.start), trace.before(steps.end));
-        let state = state.with_notes(&self.tolerated);
-        let Some(jobs) = &self.jobs else {
-            return state;
-        };
-        let states = playback(jobs, trace).states;
-        let (before, now) = (&states[steps.start], &states[steps.end]);
-        state.with_values([
-            ("shared", [&before.things[..], &now.things]),
-            ("workers", [&before.workers[..], &now.workers]),
-        ])
+        state.with_notes(&self.tolerated)
     }
 
-    /// The code and data of an action's last step; empty if it has no steps. The user has not seen the code of jobs.
+    /// The code and data of an action's last step; empty if it has no steps.
     pub(super) fn details(&self, trace: &Trace, mut steps: Range<usize>) -> StepDetails {
         let details = |last| trace.details(last, &self.sources);
-        steps
-            .next_back()
-            .filter(|_| self.jobs.is_none())
-            .map(details)
-            .unwrap_or_default()
+        steps.next_back().map(details).unwrap_or_default()
     }
 
     /// The findings whose counterexample is this path.

@@ -8,21 +8,19 @@ use fencepost_check::harm_first;
 use fencepost_document::collections::OrderBy;
 use fencepost_report::html::figure::Steps;
 use fencepost_report::html::panels::Panels;
-use fencepost_report::html::parts::prose;
-use fencepost_report::job::timeline::Timeline;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
-use fencepost_trace::escape::markup;
 use fencepost_trace::explanation::Explanation;
 use fencepost_trace::timeline::View;
 use serde::Serialize;
 
 use crate::content::Content;
+use crate::path_header::{self, Heading};
 use crate::position::{Action, Position};
 
 /// Two drawings of this width stay legible beside stateright's lists.
-const WIDTH: f64 = 540.0;
+pub(super) const WIDTH: f64 = 540.0;
 
 pub(super) struct Explained<'a> {
     content: &'a Content,
@@ -91,11 +89,6 @@ impl Content {
         })
     }
 
-    /// `None` unless the model has jobs.
-    fn timeline(&self, trace: &Trace, property: &str) -> Option<Timeline> {
-        Timeline::of_path(self.jobs.as_ref()?, trace, property)
-    }
-
     /// Explains a path that the user has chosen.
     fn violation(&self, id: PropertyId, path: &[Action]) -> Option<(Arc<Trace>, Violation)> {
         let product = self.monitor_of(id)?;
@@ -107,10 +100,7 @@ impl Content {
             file: &self.origin,
             verbose: false,
         };
-        let cause = match self.timeline(&trace, id.name()) {
-            Some(timeline) => timeline.story.cause(),
-            None => Explanation::of(&trace, check, view).paragraph(),
-        };
+        let cause = Explanation::of(&trace, check, view).paragraph();
         let violation = Violation {
             property: id.name(),
             verdict: "violated",
@@ -123,46 +113,19 @@ impl Content {
 
 impl Explained<'_> {
     pub(super) fn header(&self) -> String {
-        self.answer() + &self.without_comparison()
-    }
-
-    /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.
-    fn answer(&self) -> String {
-        let name = markup(&self.content.name);
-        let Some((first, others)) = self.violations.split_first() else {
-            return format!("<header class=\"answer\"><h1>{name}</h1></header>");
+        let heading = |violation: &Violation| {
+            let info = self.content.info(violation.property);
+            Heading {
+                kind: match info {
+                    it if it.is_goal() => Heading::REACHED,
+                    it if self.content.is_tolerated(it) => Heading::TOLERATED,
+                    _ => Heading::VIOLATED,
+                },
+                property: violation.property,
+                meaning: info.meaning(true),
+                cause: violation.cause.clone(),
+            }
         };
-        let kind = |it: &Violation| match self.content.info(it.property) {
-            it if it.is_goal() => ("holds", "Reached"),
-            it if self.content.is_tolerated(it) => ("", "Tolerated"),
-            _ => ("fails", "Violated"),
-        };
-        let title = |it: &Violation| {
-            let meaning = match self.content.timeline(&self.trace, it.property) {
-                Some(timeline) => timeline.story.finding.possibility,
-                None => self.content.info(it.property).meaning(true),
-            };
-            format!("<b>{}</b>: {}", it.property, prose(&meaning))
-        };
-        let others = String::from_iter(others.iter().map(|it| {
-            format!(
-                "<dt>{}</dt><dd><details><summary>{}</summary>{}</details></dd>",
-                kind(it).1,
-                title(it),
-                prose(&it.cause)
-            )
-        }));
-        let (class, label) = kind(first);
-        format!(
-            "<header class=\"answer\"><h1>{name}</h1><dl class=\"cause closing {class}\">\
-             <dt>{label}</dt><dd>{}</dd><dt>Cause</dt><dd>{}</dd>{others}</dl></header>",
-            title(first),
-            prose(&first.cause)
-        )
-    }
-
-    /// Why a path of the user's own has no second drawing, if the check's counterexample has one.
-    fn without_comparison(&self) -> String {
         let compared = self.content.findings.iter().filter_map(|entry| {
             Some((
                 entry.rank,
@@ -170,15 +133,16 @@ impl Explained<'_> {
                 entry.comparison.as_ref()?,
             ))
         });
-        match compared.min_by_key(|(rank, ..)| *rank) {
-            Some((_, address, comparison)) if self.comparison.is_none() => format!(
-                "<p class=\"hint\">The drawing with <code>{}</code> replays only the check's counterexample, and this is \
-                 another path. <a class=\"return\" href=\"{}\">Back to the counterexample</a></p>",
-                markup(&comparison.options),
-                markup(address),
-            ),
-            _ => String::new(),
-        }
+        let other = compared
+            .min_by_key(|(rank, ..)| *rank)
+            .filter(|_| self.comparison.is_none());
+        let hint = other.map(|(_, address, comparison)| {
+            path_header::without_comparison(&comparison.options, address)
+        });
+        path_header::html(
+            &self.content.name,
+            &Vec::from_iter(self.violations.iter().map(heading)),
+        ) + &hint.unwrap_or_default()
     }
 
     /// The step numbers of each action: "3", "4–9".
@@ -200,7 +164,6 @@ impl Explained<'_> {
             notes: &self.content.tolerated,
             violated: first.map(|it| it.check),
             sources: &self.content.sources,
-            jobs: self.content.jobs.as_deref(),
             steps: Steps {
                 ranges: &self.ranges,
                 link,

@@ -15,11 +15,8 @@ pub(super) struct Tried {
 }
 
 impl Tried {
-    /// The label after the time at which the action ends. Jobs have no time.
+    /// The label after the time at which the action ends.
     pub(super) fn with_time(&self, content: &Content) -> String {
-        if content.jobs.is_some() {
-            return self.label.clone();
-        }
         let shown = with_precision(&self.trace, &content.precision);
         let time = time::instant(shown.program(), shown.last_tick());
         format!("[{time}] {}", self.label)

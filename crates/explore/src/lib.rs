@@ -4,8 +4,8 @@
 //! is a link, which [`fencepost_report::counterexample::address`] writes.
 //!
 //! [`Server::serve`] serves the timeline, and the routes of a [`Stateright`], which a [`Reloadable`] can replace.
-//! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
-//! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
+//! Inside, `http` is the transport, `routes` checks and dispatches requests, and `listing` has the verdicts. `content`, `explained` and
+//! `labels` are what both pages show of a model, `jobs` is what they show of jobs, and `page`, `navigation` and `path_view` make up the timeline.
 //! `menu` links to the fix and the variants, `mount` gives each its URLs, and `configurations` checks them on request.
 
 mod actions;
@@ -15,11 +15,14 @@ mod content;
 mod error;
 mod explained;
 mod http;
+mod jobs;
 mod labels;
+mod listing;
 mod menu;
 mod mount;
 mod navigation;
 mod page;
+mod path_header;
 mod path_view;
 mod position;
 mod reload;

@@ -1,7 +1,9 @@
 //! The other configurations to which a page leads: the fix, and the variants of the model.
 
+use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckPlan, CheckResult};
-use fencepost_loader::Override;
+use fencepost_loader::{ModelFile, Override};
+use fencepost_report::html::jobs::options;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::markup;
 
@@ -43,40 +45,75 @@ pub(super) struct Menu {
     fix: Option<(Selection, String)>,
 }
 
+fn link_text(verb: &str, options: &str) -> String {
+    format!("{verb}: <code>{}</code>", markup(options))
+}
+
+fn variants(file: Option<&ModelFile>) -> Vec<(String, String)> {
+    let all = file.into_iter().flat_map(|file| &file.variants);
+    all.map(|variant| {
+        (
+            variant.name.clone(),
+            variant.summary.clone().unwrap_or_default(),
+        )
+    })
+    .collect()
+}
+
 impl Menu {
     pub(super) fn of(check: &CheckResult) -> Menu {
         let advice = &check.advice;
         let checked = (advice.fix.as_ref()).map(|it| (&it.candidate, "Open the fix"));
         let unchecked = (advice.unchecked.as_ref()).map(|it| (it, "Check a possible fix"));
-        let link = |plan: &CheckPlan, verb: &str, options: &str| {
+        let of_settings = checked.or(unchecked).map(|(candidate, verb)| {
             (
-                Selection::of(plan),
-                format!("{verb}: <code>{}</code>", markup(options)),
+                Selection::of(&candidate.plan),
+                link_text(verb, &candidate.arguments()),
             )
-        };
-        let of_settings = checked
-            .or(unchecked)
-            .map(|(candidate, verb)| link(&candidate.plan, verb, &candidate.arguments()));
-        let of_jobs = || {
-            let (plan, options) = check.job_fix()?;
-            let verb = match check.job_answer.as_ref()?.fix.as_ref()?.remaining {
-                Some(_) => "Open an edit that helps, but is no fix",
-                None => "Open the fix",
-            };
-            Some(link(&plan, verb, &options))
-        };
-        let variants = check
-            .plan
-            .file
-            .as_deref()
-            .into_iter()
-            .flat_map(|it| &it.variants);
+        });
         Menu {
             own: Selection::of(&check.plan),
-            variants: variants
-                .map(|it| (it.name.clone(), it.summary.clone().unwrap_or_default()))
+            variants: variants(check.plan.file.as_deref()),
+            fix: of_settings,
+        }
+    }
+
+    pub(super) fn of_jobs(check: &JobCheck) -> Menu {
+        let plan = &check.plan;
+        let own = Selection {
+            variant: plan.variant.clone(),
+            overrides: plan.overrides.clone(),
+            accept: plan
+                .accepted
+                .iter()
+                .map(|harm| harm.name().into())
                 .collect(),
-            fix: of_settings.or_else(of_jobs),
+            name: plan.configuration_name(),
+        };
+        let fix = check
+            .advice
+            .fix
+            .as_ref()
+            .zip(check.overrides_with_fix())
+            .map(|(fix, overrides)| {
+                let verb = if fix.remaining.is_some() {
+                    "Open an edit that helps, but is no fix"
+                } else {
+                    "Open the fix"
+                };
+                (
+                    Selection {
+                        overrides,
+                        name: "the fix".to_owned(),
+                        ..own.clone()
+                    },
+                    link_text(verb, &options(&fix.jobs)),
+                )
+            });
+        Menu {
+            own,
+            variants: variants(Some(&plan.file)),
+            fix,
         }
     }
 

@@ -1,10 +1,9 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
-use fencepost_check::verdict::verdict_words::legend;
 use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
 
-use crate::content::Content;
+use crate::listing::Listing;
 use crate::mount::Mount;
 use crate::{http, stateright};
 
@@ -29,19 +28,15 @@ const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
 /// Route prefix of path queries; action indices follow.
 pub(super) const PATH_ROUTE: &str = "/way";
 
-pub(super) fn index(content: &Content, menu: &str) -> serde_json::Result<String> {
-    let time = match content.product.world.program.timing {
-        Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
-        None => "A tick is the time a running client needs for one step of its program.",
-    };
+pub(super) fn index(listing: &Listing, menu: &str) -> String {
     let parts = [
         ("menu", menu),
-        ("header", &content.header),
-        ("legend", legend(content.has_bounded_proof())),
-        ("time", time),
-        ("listing", &content.json()?),
+        ("header", &listing.header),
+        ("legend", listing.legend),
+        ("time", listing.time),
+        ("listing", &listing.json),
     ];
-    Ok(fill(INDEX, &parts))
+    fill(INDEX, &parts)
 }
 
 /// Stands in for a `page` of a configuration until that is checked.
@@ -51,9 +46,9 @@ pub(super) fn waiting(mount: &Mount, page: &str) -> String {
 }
 
 /// The links of the menu that stay in the configuration. Every path has the same, so no link moves while one loads.
-pub(super) fn own_links(content: &Content) -> String {
-    let link = content.first_failure().and_then(|it| {
-        let (address, name) = (it.address.as_ref()?, it.property);
+pub(super) fn own_links(listing: &Listing) -> String {
+    let link = listing.first_failure.and_then(|name| {
+        let address = listing.address(name)?;
         Some(format!(
             "<a class=\"bug\" href=\"{address}\">Show the counterexample: <code>{name}</code></a> "
         ))
@@ -105,8 +100,9 @@ mod tests {
 
     #[test]
     fn the_listing_is_part_of_the_index() {
-        let listing = crate::content::tests::content("one server");
-        let index = index(&listing, "").unwrap();
+        let listing =
+            Listing::without_verdicts(&crate::content::tests::content("one server")).unwrap();
+        let index = index(&listing, "");
         assert!(index.contains("\"world\":\"one server\""));
         assert!(!index.contains("{{"));
     }

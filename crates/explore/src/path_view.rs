@@ -32,8 +32,8 @@ pub(super) struct Step {
 #[derive(Debug, Serialize)]
 struct StateView {
     time: u64,
-    /// The time as text. Jobs have none.
-    when: Option<String>,
+    /// The time as text.
+    when: String,
     /// How many steps lead here. An action of a timed model can stand for several.
     steps: usize,
     table: String,
@@ -63,10 +63,7 @@ impl PathView {
             let details = content.details(trace, steps.clone());
             StateView {
                 time: trace.time_before(steps.end),
-                when: content
-                    .jobs
-                    .is_none()
-                    .then(|| time::short(shown.program(), trace.time_before(steps.end))),
+                when: time::short(shown.program(), trace.time_before(steps.end)),
                 steps: steps.end,
                 table: content
                     .describe_state(trace, steps.end..steps.end)
@@ -85,7 +82,7 @@ impl PathView {
         let mut steps = 0..0;
         for (action, target) in path.iter().zip(&positions[1..]) {
             steps = steps.end..steps.end + action.events.len();
-            let what = content.describe(&shown, steps.clone());
+            let what = shown.describe_episode(steps.clone());
             view.steps.push(Step::new(
                 content,
                 what,

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::Stateright;
 use crate::configurations::{Checker, Configurations};
-use crate::content::Content;
+use crate::listing::Listing;
 
 /// The model that [`Server::serve`](super::Server::serve) shows. Clones share it.
 #[derive(Clone, Debug)]
@@ -33,14 +33,16 @@ impl Version {
     }
 
     /// What the open pages of a configuration poll. `page/reload.mjs` describes the fields.
-    pub(super) fn status(&self, content: &Content) -> Value {
-        let findings = content.findings.iter();
-        let counterexamples = findings.filter_map(|it| Some((it.property, it.address.as_ref()?)));
+    pub(super) fn status(&self, listing: &Listing) -> Value {
+        let counterexamples = listing
+            .verdicts
+            .iter()
+            .filter_map(|own| Some((own.property, listing.address(own.property)?)));
         json!({
             "version": self.id,
             "checking": self.checking,
             "error": self.error,
-            "configuration": content.name,
+            "configuration": listing.name,
             "counterexamples": Vec::from_iter(counterexamples),
         })
     }

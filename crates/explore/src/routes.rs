@@ -7,12 +7,12 @@ use hyper::header::{self, HeaderName};
 use hyper::{Method, StatusCode};
 use serde::Serialize;
 
-use crate::content::Entry;
 use crate::http::{self, Request, Response};
+use crate::listing::Verdict;
 use crate::mount::Mount;
 use crate::page;
 use crate::reload::{Reloadable, Version};
-use crate::stateright::{self, PAUSE, RUN_TO_COMPLETION, Stateright};
+use crate::stateright::{PAUSE, RUN_TO_COMPLETION, Stateright};
 
 const CHECK: &str = "/.check";
 const CANCEL: &str = "/.cancel";
@@ -105,12 +105,12 @@ impl Routes {
 
     /// Resolves a link that names a property.
     fn counterexample(&self, page: &str, name: &str) -> Response {
-        let reason = match self.stateright.content.entry(name) {
-            Some(Entry {
-                address: Some(address),
-                ..
-            }) => return http::redirect(&format!("{page}{address}")),
-            Some(Entry { label, meaning, .. }) => {
+        let listing = &self.stateright.listing;
+        if let Some(address) = listing.address(name) {
+            return http::redirect(&format!("{page}{address}"));
+        }
+        let reason = match listing.verdict(name) {
+            Some(Verdict { label, meaning, .. }) => {
                 format!(
                     "There is no path to show for {name}. Its verdict is \"{label}\": {meaning}."
                 )
@@ -123,25 +123,27 @@ impl Routes {
 
     /// The content type and body of a route that stateright has no part in.
     fn own(&self, mount: &Mount, path: &str) -> Option<(&'static str, String)> {
-        let content = &self.stateright.content;
+        let Stateright {
+            listing, subject, ..
+        } = &self.stateright;
         match (path, path.strip_prefix(PANEL)) {
-            ("/", _) => Some((
-                http::HTML,
-                page::index(content, &self.menu(mount, path)).ok()?,
-            )),
-            (RELOAD_STATUS, _) => json(&self.version.status(content)),
-            (_, Some(path)) => json(&stateright::panel(content, path)?),
-            _ => json(&content.view(&choices(path.strip_prefix(page::PATH_ROUTE)?)?)?),
+            ("/", _) => Some((http::HTML, page::index(listing, &self.menu(mount, path)))),
+            (RELOAD_STATUS, _) => json(&self.version.status(listing)),
+            (_, Some(path)) => json(&subject.panel(
+                listing,
+                &choices(path.strip_prefix("/0")?.trim_suffix('/'))?,
+            )?),
+            _ => json(&subject.view(&choices(path.strip_prefix(page::PATH_ROUTE)?)?)?),
         }
     }
 
     fn menu(&self, mount: &Mount, page: &str) -> String {
-        let (content, all) = (&self.stateright.content, &self.version.configurations);
+        let (listing, all) = (&self.stateright.listing, &self.version.configurations);
         let others = all
             .checker
             .as_ref()
-            .map(|_| content.menu.html(mount, page, &all.first.content.menu));
-        page::own_links(content) + &others.unwrap_or_default()
+            .map(|_| listing.menu.html(mount, page, &all.first.listing.menu));
+        page::own_links(listing) + &others.unwrap_or_default()
     }
 }
 

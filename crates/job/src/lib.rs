@@ -1,43 +1,40 @@
-//! Jobs that a user states in one line, such as `on schedule: lock; skip if done; call mail; mark done; unlock`.
+//! What jobs do, and whether they are safe. `docs/reference/job-rule.md` is the definition that this crate implements:
 //!
-//! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
-//! - A [`Design`] adds the workers and the faults. Its [`Translation`] is the text of an ordinary model.
-//! - A [`Search`] decides the harms of a design from the steps themselves.
-//! - A [`Story`] tells a counterexample of that model in the user's steps, and a [`Playback`] shows any path step by step.
-//! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
-//! - A [`Need`] is what a proof requires of the real system.
+//! > A job is safe if every execution ends as if each unit of work had run exactly once, one after another.
 //!
-//! `docs/reference/jobs.md` defines the steps, the faults and the harms.
+//! Read the modules in this order:
+//!
+//! | Module | Content |
+//! |---|---|
+//! | `model` | [`JobModel`], the [`stateright::Model`]. Its first action chooses a team |
+//! | `team` | [`Team`]: which job and which unit of work each worker has |
+//! | `state` | [`State`], and in `value` the symbolic values |
+//! | `action` | What workers and faults can do in a state |
+//! | `request` | What one step does |
+//! | `rule` | The serial orders, and the comparison of an outcome with them |
+//! | `search` | A search for the counterexamples with the fewest faults, and in `reductions` what it leaves out |
+//! | `execution` | The replay of one path with full symbolic values, which confirms a counterexample |
+//!
+//! The crate `fencepost-job-line` parses and compiles the lines. It is separate because only this crate needs optimising.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
-mod design;
-mod edit;
-mod harm;
-mod job;
+mod action;
+mod execution;
 mod model;
-mod need;
-mod omissions;
-mod operation;
-mod parse;
-mod repeats;
-mod restatement;
-mod rules;
+mod reductions;
+mod request;
+mod rule;
 mod search;
-mod story;
-mod workers;
+mod state;
+mod team;
+mod value;
 
-pub use design::{Design, Fault, worker_name};
-pub use edit::Edit;
-pub use harm::Harm;
-pub use job::{Job, Step, Trigger};
-pub use model::Translation;
-pub use need::Need;
-pub use operation::Operation;
-pub use parse::{LineError, omissions, parse};
-pub use restatement::Restatement;
-pub use search::{Decision, Reductions, Search, Visited};
-pub use story::{
-    Counterpart, Executor, Fact, Finding, Frame, Line, LineKind, Playback, Snapshot, Story, Thing,
-    Transition,
-};
+pub use action::Action;
+pub use execution::{Event, Execution, Path};
+pub use model::{Choice, JobModel, ModelState};
+pub use request::{Answer, Effects};
+pub use rule::Judgement;
+pub use search::{Findings, Search};
+pub use state::{Attempt, Member, State, Unit, Worker};
+pub use team::{MAX_WORKERS, Team};

@@ -51,7 +51,7 @@ impl ModelBuilder {
         proof: Option<TokenProof>,
     ) -> Result<Model, Vec<SpecError>> {
         let mut model = match storage::chosen(root) {
-            _ if jobs::is_form(root) => self.jobs(root)?,
+            _ if jobs::is_form(root) => return Err(vec![jobs::not_a_model()]),
             Some(chosen) => self.with_storage(root, chosen, proof)?,
             None if short::is_long(root) => {
                 self.long(root, self.directory.as_ref(), as_written, proof)?
@@ -98,20 +98,6 @@ impl ModelBuilder {
         model
             .with_storage(chosen, &root)
             .map_err(|error| vec![error])
-    }
-
-    fn jobs(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        let translation = jobs::read(root)?;
-        let text = jobs::expanded(root, &translation);
-        let text = SourceText::file(origin::in_full(&self.origin), text);
-        let long = toml::parse(&text).map_err(|error| vec![error])?;
-        let lines = Vec::from_iter(translation.design.jobs.iter().map(ToString::to_string));
-        Ok(Model {
-            line: lines.join(" | "),
-            jobs: Some(Arc::new(translation)),
-            omissions: jobs::omissions(root),
-            ..self.long(&long, None, false, None)?
-        })
     }
 
     fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
@@ -272,7 +258,6 @@ impl ModelBuilder {
                 shared_data: std::sync::OnceLock::new(),
                 line: read.line,
                 short: None,
-                jobs: None,
                 set: overrides::numbers(root),
                 omissions,
             }),

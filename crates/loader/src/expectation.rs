@@ -7,11 +7,10 @@ use fencepost_document::fields::Field;
 use fencepost_document::help::{Change, Help};
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::{Errors, SpecError};
-use fencepost_semantics::property::{PropertyId, PropertyInfo};
+use fencepost_semantics::property::PropertyId;
 
 use super::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};
-use super::model::Model;
-use super::properties::check_name;
+use super::properties::{Properties, check_name};
 
 /// An expected verdict and its location.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +60,7 @@ pub(super) struct Bounds<'a> {
 pub(super) fn read(
     field: &Field<'_>,
     root: &Node,
-    model: Option<&Model>,
+    model: Option<&dyn Properties>,
     bounds: &Bounds<'_>,
     errors: &mut Errors,
     impossible: &mut Vec<SpecError>,
@@ -73,17 +72,17 @@ pub(super) fn read(
     let declared = root.entry("property").and_then(|it| it.node.table());
     let read = |entry: &Entry| {
         let id = PropertyId::from_name(&entry.key);
-        let id = model.map_or(id, |model| id.in_program(&model.program));
+        let id = model.map_or(id, |model| model.resolve(id));
         let names = declared.iter().flat_map(|table| &table.entries);
         let unknown = |title| SpecError::at(&entry.key_place, title, "unknown property");
         errors.take(match model {
-            Some(model) => model.check_name(id, unknown),
+            Some(model) => model.check_known(id, &unknown),
             None => check_name(id, names.map(|table| &*table.key), unknown),
         })?;
         if model.is_none() && !PropertyId::predefined().any(|known| known == id) {
             return None; // Its kind, and so its possible verdicts, are not known.
         }
-        if let Some(reason) = model.and_then(|model| model.why_inapplicable(id)) {
+        if let Some(reason) = model.and_then(|model| model.reason_to_skip(id)) {
             let title = format!("`{id}` does not apply to this variant");
             impossible.push(
                 SpecError::at(&entry.key_place, title, "nothing to expect")
@@ -101,13 +100,12 @@ pub(super) fn read(
 fn expectation(
     id: PropertyId,
     entry: &Entry,
-    model: Option<&Model>,
+    model: Option<&dyn Properties>,
     bounds: &Bounds<'_>,
     impossible: &mut Vec<SpecError>,
 ) -> Result<Expectation, SpecError> {
-    let info = model.map(|model| PropertyInfo::new(&model.program, id));
-    let is_goal = info.is_some_and(PropertyInfo::is_goal);
-    let goal = info.filter(|_| is_goal);
+    let goal = model.and_then(|model| model.goal(id));
+    let is_goal = goal.is_some();
     let word =
         |verdict: ExpectedVerdict| goal.map_or(verdict.word(), |goal| goal.word(verdict.word()));
     let is_written = |word: &str| {

@@ -1,22 +1,22 @@
-//! The form of a model that lists `jobs`. Like the short form, it has no semantics of its own: its [`Translation`] is
-//! what gets checked.
+//! A file that lists `jobs`. It has the variants and the options of a model file, but it gives a [`JobSet`] instead of a model.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::{did_you_mean, quoted};
 use fencepost_document::{Errors, Location, SourceText, SpecError};
-use fencepost_job::{Design, Fault, Harm, Job, LineError, Translation};
-use fencepost_language::program::{Base, Instruction, Program, ServiceId};
+use fencepost_job_line::{Design, Fault, Harm, Harms, Job, LineError};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_language::settings::{Override, overrides};
+use fencepost_semantics::property::PropertyId;
 use serde_json::json;
 
 use crate::code::Source;
 use crate::common_keys::{self as common, CLIENT_COUNT};
-use crate::file_format::{CURRENT_FORMAT, FORMATS};
+use crate::file_format::FORMATS;
 use crate::key::{Key, array, key, number, one_of, table, words};
-use crate::keys;
 use crate::settings::derived;
+use crate::variant::Validation;
+use crate::{keys, required};
 
 /// The key that `--job` sets.
 pub const JOBS: &str = "jobs";
@@ -31,14 +31,50 @@ name = \"ideal-lock\"
 jobs = [\"on request: lock; read row; write row; unlock\"]
 ";
 
+/// One configuration of a file of jobs.
+#[derive(Clone, Debug)]
+pub struct JobSet {
+    /// The jobs, the faults and the number of workers.
+    pub design: Design,
+    /// Whether the user has set the number of workers.
+    pub has_exact_workers: bool,
+    /// The properties of `require`, or else all properties.
+    pub required: Harms,
+    /// The properties of `accept`.
+    pub accepted: Harms,
+    /// What the lines must still say. Jobs with an omission cannot pass.
+    pub omissions: Vec<SpecError>,
+    /// Whether an omission is a word that probably has another meaning than its author has intended.
+    /// No verdict would be about the user's job then.
+    pub is_ambiguous: bool,
+}
+
+/// The properties of jobs among these properties.
+pub fn harms<'a>(properties: impl IntoIterator<Item = &'a PropertyId>) -> Harms {
+    properties
+        .into_iter()
+        .filter_map(|id| Harm::named(id.name()))
+        .collect()
+}
+
+/// The error of every command that needs a model, but gets jobs.
+#[must_use]
+pub fn not_a_model() -> SpecError {
+    SpecError::new("this command needs a model, and jobs cannot be turned into a model")
+        .note("a model cannot express the rule that judges jobs; `check`, `explore` and `run` accept them")
+        .help(["docs/examples/job-with-a-branch.toml shows how to write a job as an ordinary model"])
+}
+
 const CLIENTS: &str = "clients";
 const LOCK: &str = "lock";
-const ONLY_FAULT: &str = "only-fault";
+
+/// The key that turns the other faults off.
+pub const ONLY_FAULT: &str = "only-fault";
 
 /// The value of `only-fault` for no fault.
 const NO_FAULT: &str = "none";
 
-/// Those that an override can set.
+/// The keys that `--set` accepts for jobs.
 const KEYS: &[Key] = &[
     common::NAME,
     common::SUMMARY,
@@ -47,7 +83,7 @@ const KEYS: &[Key] = &[
         .about("The jobs, each as a trigger and its steps.")
         .takes(|| array(words())),
     key(CLIENTS, "3")
-        .about("The number of workers. Default: 2, or more if a harm takes more.")
+        .about("The number of workers. Default: 2 or as many as the jobs need, and then one more within a small limit.")
         .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
         .about("The faults that can happen. Default: all.")
@@ -108,16 +144,6 @@ pub fn option(lines: &[String]) -> Override {
     Override::of_entry(&derived(written.entry(), JOBS, list))
 }
 
-/// The overrides that turn any file of jobs into this design.
-#[must_use]
-pub fn options(design: &Design) -> [Override; 3] {
-    [
-        option(&Vec::from_iter(design.jobs.iter().map(Job::to_string))),
-        Override::new(CLIENT_COUNT, &design.workers.to_string()),
-        Override::new(ONLY_FAULT, &only_fault(&design.faults)),
-    ]
-}
-
 pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     if !is_key(&entry.key) {
         let title = format!("jobs have no setting {}", quoted(&entry.key));
@@ -147,16 +173,14 @@ pub fn read_jobs(node: &Node) -> Result<Vec<Job>, SpecError> {
         return Err(jobs_field(node).must_be("a list of at least one job"));
     }
     let lines = nodes.iter().map(|line| jobs_field(line).text());
-    fencepost_job::parse(&lines.collect::<Result<Vec<_>, _>>()?)
+    fencepost_job_line::parse(&lines.collect::<Result<Vec<_>, _>>()?)
         .map_err(|error| located(nodes, error))
 }
 
-/// What valid jobs must still say.
-pub(crate) fn omissions(root: &Node) -> Vec<SpecError> {
-    let nodes = root
-        .entry(JOBS)
-        .map_or(&[][..], |entry| line_nodes(&entry.node));
-    let found = fencepost_job::omissions(&Vec::from_iter(nodes.iter().filter_map(Node::text)));
+/// The errors that `find` reports about valid lines.
+fn errors_in_lines(node: &Node, find: fn(&[&str]) -> Vec<LineError>) -> Vec<SpecError> {
+    let nodes = line_nodes(node);
+    let found = find(&Vec::from_iter(nodes.iter().filter_map(Node::text)));
     found
         .into_iter()
         .map(|error| located(nodes, error))
@@ -225,14 +249,40 @@ pub(crate) fn named_lock(root: &Node) -> Result<Option<NamedLock<'_>>, Vec<SpecE
     read().map_err(|error| vec![error])
 }
 
-pub(crate) fn read(root: &Node) -> Result<Translation, Vec<SpecError>> {
+pub(crate) fn read(root: &Node) -> Result<JobSet, Vec<SpecError>> {
     let mut errors = Errors::default();
     let fields = errors.fields("", "model", root, &all_keys());
     let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
     named_lock(root)?;
-    design(&fields)
-        .map(Translation::of)
-        .map_err(|error| vec![error])
+    job_set(root, &fields).map_err(|error| vec![error])
+}
+
+/// In a file that is being edited, an omission is an error.
+pub(crate) fn validated(root: &Node, validation: Validation) -> Result<JobSet, Vec<SpecError>> {
+    match read(root)? {
+        jobs if validation == Validation::Strict && !jobs.omissions.is_empty() => {
+            Err(jobs.omissions)
+        }
+        jobs => Ok(jobs),
+    }
+}
+
+fn job_set(root: &Node, fields: &Fields<'_>) -> Result<JobSet, SpecError> {
+    let (design, lines) = (design(fields)?, fields.required(JOBS)?.node);
+    let mut omissions = errors_in_lines(lines, fencepost_job_line::ambiguities);
+    let is_ambiguous = !omissions.is_empty();
+    omissions.extend(errors_in_lines(lines, fencepost_job_line::omissions));
+    let listed = required::listed(root, &design, &mut omissions)?;
+    let accepted =
+        required::accepted::listed(root, &design, listed.as_deref().unwrap_or_default(), None)?;
+    Ok(JobSet {
+        has_exact_workers: fields.optional(CLIENTS).is_some(),
+        required: listed.as_ref().map_or(Harms::ALL, harms),
+        accepted: harms(&accepted),
+        design,
+        omissions,
+        is_ambiguous,
+    })
 }
 
 fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
@@ -288,43 +338,4 @@ fn named_faults(field: &Field<'_>) -> Result<Vec<Fault>, SpecError> {
         .into_iter()
         .filter(|fault| named.contains(fault))
         .collect())
-}
-
-/// Skips the assignments that serve only other harms, so that their variables tell no states apart. The compiler's own
-/// analysis of unread variables does not follow counters and tables.
-pub(crate) fn omit_other_harms(program: &mut Program, translation: &Translation, harm: Harm) {
-    let variables = &program.services[ServiceId(0)].state;
-    let is_unused = |base| matches!(base, Base::Server(index) if translation.serves_another(&variables[usize::from(index)].name, harm));
-    for code in &mut program.codes {
-        for (next, line) in (1..).zip(&mut code.lines) {
-            if matches!(line, Instruction::Set(place, _) | Instruction::Raise(place) if is_unused(place.base))
-            {
-                *line = Instruction::Jump(next);
-            }
-        }
-    }
-}
-
-/// The translation as a file, with the name and the lists of the document.
-pub(crate) fn expanded(root: &Node, translation: &Translation) -> String {
-    let applies = |node: &&Node| {
-        translation
-            .design
-            .harms()
-            .any(|harm| node.text() == Some(harm.name()))
-    };
-    let mut keys = format!("format = {CURRENT_FORMAT}\n");
-    for entry in ["name", "summary", "source", "require", "accept"]
-        .iter()
-        .filter_map(|key| root.entry(key))
-    {
-        let value = match entry.node.list() {
-            Some(names) => Value::List(names.iter().filter(applies).cloned().collect()),
-            None => entry.node.value.clone(),
-        };
-        if !matches!(&value, Value::List(names) if names.is_empty()) {
-            keys += &format!("{} = {}\n", entry.key, value.written());
-        }
-    }
-    translation.text(&keys)
 }

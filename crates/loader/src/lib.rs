@@ -5,7 +5,7 @@
 //!
 //! The long form (`long`) declares services and clients with code. The short form (`short`) lists a
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
-//! text is loaded. So is the translation of a file that lists [`jobs`].
+//! text is loaded. A file that lists [`jobs`] has no model: it gives a [`JobSet`](jobs::JobSet) instead.
 
 mod broken_limit;
 mod builder;
@@ -76,6 +76,7 @@ pub use model::StorageWork;
 pub use model_file::{ModelFile, parse_validated};
 pub use narrower_keys::PartialOption;
 pub use origin::path_of;
+pub use properties::Properties;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
 pub use storage::single_fault::SingleFault;

@@ -3,7 +3,6 @@
 use std::sync::{Arc, OnceLock};
 
 use fencepost_document::SpecError;
-use fencepost_job::Translation;
 use fencepost_language::analysis::shared_data::SharedData;
 use fencepost_language::program::faults::FaultKind;
 use fencepost_language::program::{ClientId, Program};
@@ -50,8 +49,6 @@ pub struct Model {
     /// The limits of the real system that the parameters do not meet.
     pub broken_limits: Vec<BrokenLimit>,
     pub(super) short: Option<Arc<Short>>,
-    /// Present if the model is the translation of jobs.
-    pub jobs: Option<Arc<Translation>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
     /// What the file must still say. A model with any is searched, but cannot pass.
@@ -144,12 +141,10 @@ impl Model {
         self.line.clone()
     }
 
-    /// The number of clients, or of the workers that run its jobs.
+    /// The number of clients.
     #[must_use]
     pub fn client_count(&self) -> usize {
-        (self.jobs.as_ref()).map_or(self.program.clients.len(), |translation| {
-            translation.design.workers
-        })
+        self.program.clients.len()
     }
 
     /// A client's name; empty for an unknown id.

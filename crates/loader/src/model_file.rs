@@ -100,12 +100,12 @@ impl ModelFile {
             }
             model => Ok(model),
         };
-        if validation != Validation::Skipped
-            && let Err(failures) =
-                with_any_step(&document, |root| validated(builder.as_written(root)))
-        {
-            errors.extend(failures);
-        }
+        let failures = match validation {
+            Validation::Skipped => None,
+            _ if jobs::is_form(&document) => jobs::validated(&document, validation).err(),
+            _ => with_any_step(&document, |root| validated(builder.as_written(root))).err(),
+        };
+        errors.extend(failures.unwrap_or_default());
         let model = |root: &Node| with_any_step(root, |root| validated(builder.model(root)));
         let variants = variant::take_all(&mut document, validation, &model, &mut errors);
         let words = |key| {
@@ -177,6 +177,22 @@ impl ModelFile {
             model.omissions = attribute(model.omissions);
         }
         Ok(self.with_commands(model, flags))
+    }
+
+    /// The jobs of a file that [has them](ModelFile::has_jobs), in a variant and with the overrides in their order.
+    ///
+    /// # Errors
+    /// As [`ModelFile::program`].
+    pub fn jobs(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<jobs::JobSet, Vec<SpecError>> {
+        jobs::read(
+            &self
+                .changed(variant, overrides)
+                .map_err(|error| vec![error])?,
+        )
     }
 
     /// The same model, changed for a part of the proof of the rule `reads`.
@@ -299,8 +315,7 @@ impl ModelFile {
         let attributed = errors.iter().cloned().map(|error| {
             let ways = [flag.as_str()].into_iter().chain(of_storage);
             let help = Vec::from_iter(ways.filter(|_| error.suggests(NEEDS_STEP)));
-            // An error in jobs has its place in the option already.
-            match cause.filter(|_| !self.has_jobs()) {
+            match cause {
                 Some(change) => error.because_of(&overrides[change].entry().node.place),
                 None => error,
             }
@@ -347,13 +362,10 @@ impl ModelFile {
             .changed(variant, overrides)
             .map_err(|error| vec![error])?;
         let model = self.builder.model(&document)?;
-        let text = match (&model.short, &model.jobs) {
-            (Some(short), _) => {
-                short::expanded(&document, short, &model.requirements_when_expanded())
-            }
-            (_, Some(translation)) => jobs::expanded(&document, translation),
-            _ => return Ok(self.document.place.text().content.clone()),
+        let Some(short) = &model.short else {
+            return Ok(self.document.place.text().content.clone());
         };
+        let text = short::expanded(&document, short, &model.requirements_when_expanded());
         Ok(Formatted::of_text(&self.origin, text)?.after)
     }
 

@@ -1,14 +1,82 @@
 //! Which properties apply to a model.
 
-use std::sync::Arc;
-
 use fencepost_document::SpecError;
 use fencepost_document::wording::{did_you_mean, listed, quoted};
-use fencepost_job::Harm;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_job_line::{Design, Harm};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 
-use crate::jobs;
 use crate::{Fencing, Model};
+
+/// The properties of a model, or of jobs.
+pub trait Properties {
+    /// The property that a name means here.
+    fn resolve(&self, id: PropertyId) -> PropertyId;
+
+    /// The names beside those of the predefined properties.
+    fn declared_names(&self) -> Vec<&str>;
+
+    /// Why nothing could violate the property, if that is so.
+    fn reason_to_skip(&self, id: PropertyId) -> Option<String>;
+
+    /// `None` unless the property is a reachability goal.
+    fn goal(&self, id: PropertyId) -> Option<PropertyInfo<'_>>;
+
+    /// Checks that a property is predefined or declared.
+    ///
+    /// # Errors
+    /// If not, returns what `error` makes of the title, with the valid names.
+    fn check_known(
+        &self,
+        id: PropertyId,
+        error: &dyn Fn(String) -> SpecError,
+    ) -> Result<(), SpecError> {
+        check_name(id, self.declared_names().into_iter(), error)
+    }
+}
+
+impl Properties for Model {
+    fn resolve(&self, id: PropertyId) -> PropertyId {
+        id.in_program(&self.program)
+    }
+
+    fn declared_names(&self) -> Vec<&str> {
+        self.program
+            .properties
+            .named
+            .iter()
+            .map(|table| &*table.name)
+            .collect()
+    }
+
+    fn reason_to_skip(&self, id: PropertyId) -> Option<String> {
+        self.why_inapplicable(id)
+    }
+
+    fn goal(&self, id: PropertyId) -> Option<PropertyInfo<'_>> {
+        Some(PropertyInfo::new(&self.program, id)).filter(|info| info.is_goal())
+    }
+}
+
+impl Properties for Design {
+    fn resolve(&self, id: PropertyId) -> PropertyId {
+        id
+    }
+
+    fn declared_names(&self) -> Vec<&str> {
+        Harm::ALL.map(Harm::name).into()
+    }
+
+    fn reason_to_skip(&self, id: PropertyId) -> Option<String> {
+        let Some(harm) = Harm::named(id.name()) else {
+            return Some("jobs have no such property".to_owned());
+        };
+        self.why_inapplicable(harm).map(String::from)
+    }
+
+    fn goal(&self, _: PropertyId) -> Option<PropertyInfo<'_>> {
+        None
+    }
+}
 
 impl Model {
     /// Why the property does not apply to this model, if so.
@@ -28,28 +96,17 @@ impl Model {
     #[must_use]
     pub fn why_inapplicable(&self, id: PropertyId) -> Option<String> {
         let id = id.in_program(&self.program);
-        match (&self.jobs, id.built_in()) {
-            (Some(translation), _) => {
-                let reason = Harm::named(id.name())
-                    .map_or(Some("jobs have no such harm"), |harm| {
-                        harm.why_inapplicable(&translation.design.jobs)
-                    });
-                reason.map(String::from)
-            }
-            (None, Some(property)) => self.not_asked(property),
-            (None, None) => id.not_asked(&self.program),
+        match id.built_in() {
+            Some(property) => self.not_asked(property),
+            None => id.not_asked(&self.program),
         }
     }
 
     /// The model that checks one user property or `starvation`.
     #[must_use]
     pub fn select(&self, id: PropertyId) -> Option<Model> {
-        let mut program = id.select(&self.program)?;
-        if let Some((translation, harm)) = self.jobs.as_ref().zip(Harm::named(id.name())) {
-            jobs::omit_other_harms(Arc::make_mut(&mut program), translation, harm);
-        }
         Some(Model {
-            program,
+            program: id.select(&self.program)?,
             ..self.clone()
         })
     }
@@ -63,14 +120,7 @@ impl Model {
         id: PropertyId,
         error: impl FnOnce(String) -> SpecError,
     ) -> Result<(), SpecError> {
-        let declared = self
-            .program
-            .properties
-            .named
-            .iter()
-            .map(|table| &*table.name);
-        let harms = self.jobs.iter().flat_map(|_| Harm::ALL.map(Harm::name));
-        check_name(id, declared.chain(harms), error)
+        check_name(id, self.declared_names().into_iter(), error)
     }
 }
 

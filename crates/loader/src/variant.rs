@@ -12,9 +12,10 @@ use fencepost_semantics::property::PropertyId;
 
 use super::expectation::{self, Bounds, Expectation};
 use super::model::Model;
+use super::properties::Properties;
 use super::settings::VARIANT_LAYER;
 use super::variant_kind::VariantKind;
-use super::{form, keys, short};
+use super::{form, jobs, keys, short};
 
 const MAX_NAME_LEN: usize = 60;
 
@@ -52,17 +53,17 @@ impl Variant {
         &mut self,
         expect: Option<&Field<'_>>,
         root: &Node,
-        model: Option<&Model>,
+        subject: Option<(&dyn Properties, Bounds<'_>)>,
         errors: &mut Errors,
     ) {
         let Some(expect) = expect else {
             return;
         };
-        let known = model.map_or_else(Vec::new, Model::bounds);
-        let bounds = Bounds {
-            known: &known,
-            complete: model.is_some() && !short::is_long(root),
-        };
+        let (model, bounds) = subject.unzip();
+        let bounds = bounds.unwrap_or(Bounds {
+            known: &[],
+            complete: false,
+        });
         let impossible = &mut self.impossible_expectations;
         self.expectations = expectation::read(expect, root, model, &bounds, errors, impossible);
     }
@@ -161,14 +162,48 @@ fn read<'a>(
     }
     let mut changed = root.clone();
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
-    let found = model(&changed).map_err(|failures| errors.extend(failures));
     // Expectations cannot be validated if the overrides failed to apply.
-    let found = found.ok().filter(|_| is_applied);
-    variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
+    if jobs::is_form(root) {
+        let found =
+            jobs::validated(&changed, validation).map_err(|failures| errors.extend(failures));
+        let design = found.ok().filter(|_| is_applied).map(|jobs| jobs.design);
+        let known = Vec::from_iter(
+            design
+                .iter()
+                .filter_map(|design| Some(design.bound()?.to_owned())),
+        );
+        let subject = (design.as_ref()).map(|design| {
+            (
+                design as &dyn Properties,
+                Bounds {
+                    known: &known,
+                    complete: false,
+                },
+            )
+        });
+        variant.read_expectations(expect.as_ref(), &changed, subject, errors);
+    } else {
+        let found = model(&changed).map_err(|failures| errors.extend(failures));
+        let found = found.ok().filter(|_| is_applied);
+        let (known, complete) = (
+            found.as_ref().map_or_else(Vec::new, Model::bounds),
+            !short::is_long(&changed),
+        );
+        let subject = (found.as_ref()).map(|model| {
+            (
+                model as &dyn Properties,
+                Bounds {
+                    known: &known,
+                    complete,
+                },
+            )
+        });
+        variant.read_expectations(expect.as_ref(), &changed, subject, errors);
+        variant.model = found.into();
+    }
     if validation == Validation::Strict {
         errors.extend(variant.impossible_expectations.clone());
     }
-    variant.model = found.into();
     Some((variant, field.node))
 }
 

@@ -23,7 +23,7 @@ pub(crate) struct Analysis {
     pub(crate) errors: Vec<SpecError>,
     /// Absent if there are errors, or no model uses the code.
     pub(crate) file: Option<ModelFile>,
-    /// The model as written, or else its first variant.
+    /// The model as written, or else its first variant. A file of jobs has no model.
     pub(crate) model: Option<Model>,
 }
 
@@ -31,6 +31,9 @@ impl Analysis {
     pub(crate) fn of_model(document: Recovered, directory: Option<Directory>) -> Analysis {
         let outline = Outline::of_model(&document.root, directory.as_ref());
         let loaded = draft::load(&document, directory).and_then(|file| {
+            if file.has_jobs() {
+                return Ok((file, None));
+            }
             // The model may leave `time.step` to its variants.
             let model = file
                 .model(None, &[])
@@ -38,10 +41,10 @@ impl Analysis {
                     Some(variant) => file.model(Some(&variant.name), &[]),
                     None => Err(errors),
                 })?;
-            Ok((file, model))
+            Ok((file, Some(model)))
         });
         let (file, model, errors) = match loaded {
-            Ok((file, model)) => (Some(file), Some(model), Vec::new()),
+            Ok((file, model)) => (Some(file), model, Vec::new()),
             Err(errors) => (None, None, errors),
         };
         Analysis {

@@ -7,12 +7,15 @@ mod reports;
 
 use std::sync::Arc;
 
+use fencepost_check::job::{JobCheck, JobPlan, check_jobs, complete_lock_rows};
 use fencepost_check::{
     CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
-    advise, advise_on_jobs, advise_on_storage, check_compared, complete_lock_rows,
-    complete_storage_table, prove_rule_first, try_faults,
+    advise, advise_on_storage, check_compared, complete_storage_table, prove_rule_first,
+    try_faults,
 };
 use fencepost_loader::ModelFile;
+use fencepost_report::formats::text;
+use fencepost_report::{ReportOptions, Results, job};
 
 pub use reports::Reports;
 
@@ -36,19 +39,41 @@ pub enum Stage {
     Advice,
 }
 
+impl Stage {
+    /// The part of the text report on one file that is final at this stage.
+    pub fn text(
+        self,
+        results: Results<'_>,
+        is_only_model: bool,
+        options: &ReportOptions,
+        verbose: bool,
+    ) -> String {
+        match (self, results.jobs) {
+            (Stage::Verdicts, []) => {
+                text::verdicts(results.models, is_only_model, options, verbose)
+            }
+            (Stage::Advice, []) => text::advice(results.models, options, verbose),
+            (Stage::Verdicts, jobs) => job::text::of_file(jobs, options, verbose).answer,
+            (Stage::Advice, jobs) => job::text::of_file(jobs, options, verbose).rest,
+        }
+    }
+}
+
 /// Checks models, whose text [`ModelFile::parse`] has read.
 ///
 /// `start` gets the plans before any search, and chooses the engine and the limits. `show` gets the results at each
-/// [`Stage`], model by model. The session is returned, because a cluster stays connected until the reports are written.
+/// [`Stage`], file by file, and the files of jobs come first. The session is returned, because a cluster stays connected until the reports are written.
 pub fn check<E>(
     files: &[&ModelFile],
     options: &Options,
-    start: impl FnOnce(&[Arc<CheckPlan>]) -> Result<Session, E>,
-    mut show: impl FnMut(Stage, &[CheckResult]) -> Result<(), E>,
+    start: impl FnOnce(&Plans) -> Result<Session, E>,
+    mut show: impl FnMut(Stage, Results<'_>) -> Result<(), E>,
 ) -> Result<(Reports, Session), Error<E>> {
     let plans = options.plan(files).map_err(Error::Plan)?;
-    let mut session = start(&plans.all).map_err(Error::Caller)?;
+    let mut session = start(&plans).map_err(Error::Caller)?;
     let (options, mut plans) = agree(files, options, plans, &session).map_err(Error::Search)?;
+    let jobs = check_all_jobs(&plans.jobs, options.fixes, &mut session, &mut show)
+        .map_err(Error::Caller)?;
     let mut show = |session: &Session, stage, checks: &[CheckResult]| {
         session
             .check_peers(&checks[0].plan)
@@ -56,7 +81,7 @@ pub fn check<E>(
         if session.is_worker() {
             return Ok(());
         }
-        show(stage, checks).map_err(Error::Caller)
+        show(stage, Results::of_models(checks)).map_err(Error::Caller)
     };
     session.budget.reserve_for(&plans.all);
     prove_rule_first(&plans.all, &mut session);
@@ -64,7 +89,7 @@ pub fn check<E>(
     let models = Vec::from_iter(plans.all.chunk_by(|plan, next| plan.origin == next.origin));
     let mut stages = Stages {
         options,
-        is_only_model: models.len() == 1,
+        is_only_model: models.len() == 1 && jobs.is_empty(),
         compared: plans.compared.take(),
     };
     // Tried faults wait for all verdicts, so that they take nothing of the limits that a verdict needs.
@@ -89,7 +114,44 @@ pub fn check<E>(
         }
     }
     let (checks, notes) = (all, plans.notes);
-    Ok((Reports { checks, notes }, session))
+    Ok((
+        Reports {
+            checks,
+            jobs,
+            notes,
+        },
+        session,
+    ))
+}
+
+/// In a cluster, process 0 checks the jobs alone.
+fn check_all_jobs<E>(
+    plans: &[JobPlan],
+    fixes: WantedFixes,
+    session: &mut Session,
+    show: &mut impl FnMut(Stage, Results<'_>) -> Result<(), E>,
+) -> Result<Vec<JobCheck>, E> {
+    if session.is_worker() {
+        return Ok(Vec::new());
+    }
+    let (mut local, mut all) = (session.without_cluster(), Vec::new());
+    let session = local.as_mut().unwrap_or(session);
+    for file in plans.chunk_by(JobPlan::is_variant_beside) {
+        let mut checks = Vec::from_iter(
+            file.iter()
+                .map(|plan| check_jobs(plan, fixes != WantedFixes::None, session)),
+        );
+        show(Stage::Verdicts, Results::of_jobs(&checks))?;
+        for check in checks
+            .iter_mut()
+            .filter(|check| !check.plan.checks_expectations())
+        {
+            complete_lock_rows(check, session);
+        }
+        show(Stage::Advice, Results::of_jobs(&checks))?;
+        all.append(&mut checks);
+    }
+    Ok(all)
 }
 
 /// In a cluster, the options and plans of process 0. Otherwise the given ones.
@@ -99,6 +161,9 @@ fn agree(
     own: Plans,
     session: &Session,
 ) -> Result<(Options, Plans), SearchError> {
+    if own.all.is_empty() {
+        return Ok((options.clone(), own));
+    }
     let shared = session.options_of_process_0(options, &own.all)?;
     // A process that cannot follow them has another model, which all report as a mismatch.
     let same = shared.as_ref().and_then(|options| options.plan(files).ok());
@@ -126,12 +191,9 @@ impl Stages {
         for check in &mut checks {
             session.decide(check, None)?;
         }
-        // The first part of a report on variants or on jobs has their fix, for which the search is short.
-        let fixes = self.options.fixes;
+        // The first part of a report on variants has their fix, for which the search is short.
         if plans[0].checks_expectations() {
-            advise(&mut checks, fixes, self.is_only_model, session);
-        } else if checks[0].job_answer.is_some() {
-            advise_on_jobs(&mut checks[0], fixes != WantedFixes::None, session);
+            advise(&mut checks, self.options.fixes, self.is_only_model, session);
         }
         Ok(checks)
     }
@@ -147,7 +209,6 @@ impl Stages {
             Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
             Some(_) => advise_on_storage(first, session),
             None if first.plan.checks_expectations() => {}
-            None if first.job_answer.is_some() => complete_lock_rows(first, session),
             None => advise(checks, fixes, self.is_only_model, session),
         }
         if let Some(variant) = self.compared.take() {

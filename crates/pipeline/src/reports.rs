@@ -3,10 +3,11 @@
 use std::error::Error;
 use std::path::Path;
 
+use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{github, json, junit, markdown, text};
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::{Invocation, ReportOptions, html};
+use fencepost_report::{Invocation, ReportOptions, Results, html, job};
 
 /// Serialisation fails only through a bug.
 type Rendered = Result<Sanitised, Box<dyn Error>>;
@@ -14,50 +15,69 @@ type Rendered = Result<Sanitised, Box<dyn Error>>;
 /// The results of all checks.
 #[derive(Debug)]
 pub struct Reports {
-    /// One for each configuration.
+    /// One for each configuration of a model.
     pub checks: Vec<CheckResult>,
+    /// One for each configuration of jobs.
+    pub jobs: Vec<JobCheck>,
     /// What was left out.
     pub notes: Vec<String>,
 }
 
 impl Reports {
-    /// The worst result of any check. A worker of a cluster has no checks, which is no pass.
+    /// The checks of both kinds.
+    pub fn results(&self) -> Results<'_> {
+        Results {
+            models: &self.checks,
+            jobs: &self.jobs,
+        }
+    }
+
+    /// See [`Results::conclusion`].
     pub fn conclusion(&self) -> Conclusion {
-        let conclusions = self.checks.iter().map(CheckResult::conclusion);
-        conclusions.max().unwrap_or(Conclusion::Unknown)
+        self.results().conclusion()
     }
 
     /// The text report, without colour.
     pub fn text(&self, invocation: &Invocation, verbose: bool) -> Sanitised {
         let options = ReportOptions::plain(invocation.clone());
-        let models = text::models(&self.checks, &options, verbose);
-        Sanitised::plain(&(models + &text::summary(&self.checks, &options, verbose)))
+        let jobs = self
+            .results()
+            .job_files()
+            .map(|file| job::text::of_file(file, &options, verbose));
+        let mut files = Vec::from_iter(jobs.map(|parts| parts.answer + &parts.rest));
+        files.extend(
+            (!self.checks.is_empty()).then(|| text::models(&self.checks, &options, verbose)),
+        );
+        Sanitised::plain(&(files.join("\n") + &text::summary(self.results(), &options, verbose)))
     }
 
     /// One self-contained page.
     pub fn html(&self, invocation: &Invocation) -> Rendered {
-        Ok(Sanitised::plain(&html::render(&self.checks, invocation)?))
+        Ok(Sanitised::plain(&html::render(self.results(), invocation)?))
     }
 
     /// The versioned JSON format.
     pub fn json(&self, invocation: &Invocation) -> Rendered {
-        let report = json::report(&self.checks, self.conclusion(), invocation)?;
+        let report = json::report(self.results(), invocation)?;
         Ok(Sanitised::json(&report))
     }
 
     /// JUnit XML.
     pub fn junit(&self, invocation: &Invocation) -> Rendered {
-        Ok(Sanitised::plain(&junit::report(&self.checks, invocation)?))
+        Ok(Sanitised::plain(&junit::report(
+            self.results(),
+            invocation,
+        )?))
     }
 
     /// A summary for a CI job.
     pub fn markdown(&self, invocation: &Invocation) -> Sanitised {
         let options = ReportOptions::plain(invocation.clone());
-        Sanitised::plain(&markdown::report(&self.checks, &options))
+        Sanitised::plain(&markdown::report(self.results(), &options))
     }
 
     /// Annotations for GitHub Actions, with paths from `base`.
     pub fn github(&self, invocation: &Invocation, base: &Path) -> Sanitised {
-        Sanitised::annotations(&github::report(&self.checks, base, invocation))
+        Sanitised::annotations(&github::report(self.results(), base, invocation))
     }
 }

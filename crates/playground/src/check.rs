@@ -2,11 +2,11 @@
 
 use std::convert::Infallible;
 
-use fencepost_check::{Backend, CheckResult, PlanError, Session};
-use fencepost_pipeline::{Error, Stage};
-use fencepost_report::ReportOptions;
+use fencepost_check::{Backend, PlanError, Plans, Session};
+use fencepost_pipeline::{Error, Reports, Stage};
 use fencepost_report::formats::text;
 use fencepost_report::output::sanitise::Sanitised;
+use fencepost_report::{ReportOptions, Results};
 use fencepost_search::{Fast, Limits};
 use serde_json::{Value, json};
 
@@ -17,14 +17,14 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     let (limits, invocation) = (limits.begun(), invocation());
     let file = input.file().map_err(rendered)?;
     let options = input.options().map_err(rendered)?;
-    let start = |_: &[_]| {
+    let start = |_: &Plans| {
         host::started(Sanitised::plain(&input.command(&file, &options.set)).as_str());
         Ok::<_, Infallible>(Session::new(Backend::Fast(Fast::default()), &limits))
     };
-    let show = |stage, checks: &[_]| {
+    let show = |stage: Stage, results: Results<'_>| {
         if stage == Stage::Verdicts {
             let style = ReportOptions::plain(invocation.clone());
-            let text = text::verdicts(checks, true, &style, false);
+            let text = stage.text(results, true, &style, false);
             host::decided(Sanitised::plain(&text).as_str());
         }
         Ok(())
@@ -37,31 +37,34 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     let html = reports
         .html(&invocation)
         .map_err(|it| Sanitised::plain(&format!("error: {it}")))?;
-    let fixed = match &reports.checks[..] {
-        [check] => fixed(input, check),
-        _ => None,
-    };
     // The time can also end during the search for a fix, or among further faults.
     let is_out_of_time = limits
         .spent
         .since
         .is_some_and(|it| limits.is_over(it).is_some());
     Ok(json!({
-        "fixed": fixed,
+        "fixed": fixed(input, &reports),
         "html": html.as_str(),
         "text": reports.text(&invocation, false).as_str(),
         "exitCode": reports.conclusion().exit_code(),
-        "reachedLimit": is_out_of_time || reports.checks.iter().any(|it| it.stopped_search().is_some()),
+        "reachedLimit": is_out_of_time || reports.checks.iter().any(|it| it.stopped_search().is_some()) || reports.jobs.iter().any(|check| check.assessment.cut_off.is_some()),
     }))
 }
 
-/// The input with the check's fix.
-fn fixed(input: &Input, check: &CheckResult) -> Option<Input> {
-    let Some(answer) = &check.job_answer else {
-        return Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan));
-    };
-    let fix = answer.fix.as_ref().filter(|fix| fix.remaining.is_none())?;
-    input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string)))
+/// The input with the fix, if the check is that of one configuration.
+fn fixed(input: &Input, reports: &Reports) -> Option<Input> {
+    match (&reports.checks[..], &reports.jobs[..]) {
+        ([check], []) => Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan)),
+        ([], [check]) => {
+            let fix = check
+                .advice
+                .fix
+                .as_ref()
+                .filter(|fix| fix.remaining.is_none())?;
+            input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string)))
+        }
+        _ => None,
+    }
 }
 
 fn rendered(error: impl Into<PlanError>) -> Sanitised {

@@ -68,11 +68,11 @@ fn job_settings(file: &ModelFile, input: &Input) -> Option<[Value; 2]> {
         (&ideal_lock, None)
     };
     let typed = Vec::from_iter(input.job_lines().map(|lines| jobs::option(&lines)));
-    let model = file
-        .model(variant, &typed)
-        .or_else(|_| file.model(variant, &[]));
-    let translation = model.ok()?.jobs?;
-    let design = &translation.design;
+    let design = file
+        .jobs(variant, &typed)
+        .or_else(|_| file.jobs(variant, &[]))
+        .ok()?
+        .design;
     let single = design
         .faults
         .iter()

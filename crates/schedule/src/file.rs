@@ -10,14 +10,15 @@ use fencepost_document::{Errors, Location, SpecError, read, toml};
 use fencepost_language::program::{ClientId, Program};
 use fencepost_language::settings::client::tables;
 use fencepost_language::settings::{Override, file_kind, overrides};
-use fencepost_loader::{Arrival, CLIENT_COUNT, Model, ModelFile};
+use fencepost_loader::jobs::JobSet;
+use fencepost_loader::{Arrival, Model, ModelFile};
 use fencepost_trace::time::{instant, short};
 
 use crate::client::{self, ParsedClient};
 use crate::locations::{ClientLocations, Locations};
 use crate::path::EventPath;
 use crate::plan::{ClientSchedule, Plan, ScheduledEvent};
-use crate::{Execution, keys, migration, model, time};
+use crate::{Execution, jobs, keys, migration, model, time};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -97,12 +98,16 @@ impl ScheduleFile {
             set: set.clone(),
             document: document.clone(),
         };
-        let valid = file
-            .in_model(&[])
-            .and_then(|model| match file.path(&model)? {
-                Some(_) => Ok(()),
-                None => file.plan(&model).map(drop),
-            });
+        let valid = if file.model.has_jobs() {
+            file.job_set(&[])
+                .and_then(|_| jobs::entries(&fields).map(drop))
+        } else {
+            file.in_model(&[])
+                .and_then(|model| match file.path(&model)? {
+                    Some(_) => Ok(()),
+                    None => file.plan(&model).map(drop),
+                })
+        };
         errors.extend(valid.err().unwrap_or_default());
         errors.unless(|| file)
     }
@@ -119,6 +124,29 @@ impl ScheduleFile {
                 self.model.model(variant, &overrides)
             }
         }
+    }
+
+    /// Like [`ScheduleFile::in_model`], for a model that has jobs.
+    ///
+    /// # Errors
+    /// If a setting is invalid for the jobs.
+    pub fn job_set(&self, overrides: &[Override]) -> Result<JobSet, Vec<SpecError>> {
+        let own = self.set.iter().map(Override::of_entry);
+        let mut all = Vec::from_iter(
+            own.filter(|own| overrides.iter().all(|given| given.key() != own.key())),
+        );
+        all.extend_from_slice(overrides);
+        self.model.jobs(self.variant(), &all)
+    }
+
+    /// Executes the schedule with these jobs, and then continues without faults until all workers have ended.
+    ///
+    /// # Errors
+    /// If the jobs do not allow the schedule.
+    pub fn run_jobs(&self, jobs: &JobSet) -> Result<fencepost_job::Execution, Vec<SpecError>> {
+        let mut errors = Errors::default();
+        let fields = fields(&self.document, &mut errors).ok_or_else(|| errors.sorted())?;
+        jobs::run(&jobs.design, &jobs::entries(&fields)?).map_err(|error| vec![error])
     }
 
     fn path(&self, model: &Model) -> Result<Option<EventPath>, Vec<SpecError>> {
@@ -144,19 +172,12 @@ impl ScheduleFile {
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
         self.run_in(model.clone()).or_else(|errors| {
-            // A late request of jobs is numbered after the workers, and an earlier release may have run fewer.
-            let workers = model.jobs.as_ref().map_or(0, |jobs| jobs.design.workers);
-            let fewer = (2..workers).filter_map(|count| {
-                let setting = Override::new(CLIENT_COUNT, &count.to_string());
-                self.in_model(&[&[setting], overrides].concat()).ok()
-            });
             let earlier = migration::without_added_choices(&self.model)
                 .filter(|_| self.has_path())
                 .filter_map(|setting| self.in_model(&[&[setting], overrides].concat()).ok());
             // A full link disables events, so the schedule may only lack room for its messages.
             let larger = model.with_growing_links().skip(1);
             larger
-                .chain(fewer)
                 .chain(earlier)
                 .find_map(|model| self.run_in(model).ok())
                 .ok_or(errors)

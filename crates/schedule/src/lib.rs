@@ -5,6 +5,7 @@
 //!
 //! A [`ScheduleFile`] yields a [`Plan`]; running that gives an [`Execution`] or an [`Obstacle`].
 //! A file with a `path` needs no plan, because it lists every event. Counterexamples are saved in that form.
+//! A schedule of [`jobs`] always has a `path`, and runs in the model of the crate `fencepost-job`.
 
 mod background;
 pub mod catalogue;
@@ -14,6 +15,7 @@ mod execute;
 mod execution;
 mod executor;
 mod file;
+pub mod jobs;
 mod keys;
 mod locations;
 mod migration;

@@ -25,7 +25,7 @@ pub(super) const TIME_PASSES: &str = "time passes";
 pub(super) const ROUND_REPEATS: &str = "the last round has repeated";
 
 /// The keys of a schedule by clients.
-const EXCLUDED: [&str; 4] = ["client", "first", "happens", "until"];
+pub(super) const EXCLUDED: [&str; 4] = ["client", "first", "happens", "until"];
 
 /// An error lists at most this many enabled events.
 const MAX_SUGGESTIONS: usize = 12;
@@ -132,19 +132,6 @@ impl EventPath {
 
 /// A path can be as long as the run of any other schedule, and as a counterexample with the longest lease.
 const MAX_TICK: u64 = 200_000;
-
-/// Whether the name is that of the entry with further binders, as `read (a = 1, old-b = 0)` is for `read (a = 1)`. A changed model
-/// can have more choices in the same action, and the first of them stands for the saved one.
-fn adds_binders(name: &str, entry: &str) -> bool {
-    let parts = [name, entry].map(|text| text.strip_suffix(')')?.split_once(" ("));
-    let [Some((action, binders)), Some((saved_action, saved))] = parts else {
-        return false;
-    };
-    action == saved_action
-        && saved
-            .split(", ")
-            .all(|binder| binders.split(", ").any(|own| own == binder))
-}
 
 /// An execution under construction.
 pub(super) struct Walk {
@@ -268,11 +255,7 @@ impl Walk {
             return Ok(());
         }
         let named = self.choices().find(|(_, name)| *name == entry.name);
-        let with_more_binders = || {
-            self.choices()
-                .find(|(_, name)| adds_binders(name, &entry.name))
-        };
-        let Some((event, _)) = named.or_else(with_more_binders) else {
+        let Some((event, _)) = named else {
             let title = format!(
                 "at {} it cannot happen that {}",
                 instant(program, self.now),

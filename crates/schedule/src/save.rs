@@ -23,6 +23,26 @@ pub fn text(
     summary: &str,
     trace: &Trace,
 ) -> Result<String, String> {
+    let mut text = heading(name, variant, overrides, summary);
+    if model.program.mode.has_fast_steps {
+        text += "lockstep = false\n";
+    }
+    let model = model.clone().with_links_like(trace.program());
+    let (mut walk, end) = (Walk::new(&model), trace.steps.len());
+    text += &list("path", trace, 0..trace.loop_from.unwrap_or(end), &mut walk)?;
+    if let Some(from) = trace.loop_from {
+        text += &list("loop", trace, from..end, &mut walk)?;
+    }
+    Ok(text)
+}
+
+/// The keys before the `path`.
+pub(super) fn heading(
+    name: &str,
+    variant: Option<&str>,
+    overrides: &[Override],
+    summary: &str,
+) -> String {
     let mut text = format!(
         "summary = {}\nmodel   = {}\n",
         string(summary),
@@ -34,16 +54,7 @@ pub fn text(
     if !overrides.is_empty() {
         let _ = writeln!(text, "set     = {{ {} }}", settings(overrides).join(", "));
     }
-    if model.program.mode.has_fast_steps {
-        text += "lockstep = false\n";
-    }
-    let model = model.clone().with_links_like(trace.program());
-    let (mut walk, end) = (Walk::new(&model), trace.steps.len());
-    text += &list("path", trace, 0..trace.loop_from.unwrap_or(end), &mut walk)?;
-    if let Some(from) = trace.loop_from {
-        text += &list("loop", trace, from..end, &mut walk)?;
-    }
-    Ok(text)
+    text
 }
 
 /// Of several overrides of one key, the last counts.
@@ -103,8 +114,16 @@ fn list(
         entries.extend(name.map(|name| {
             let comment = Some(describe_event(trace, position))
                 .filter(|it| *it != name && name != TIME_PASSES);
-            (string(&format!("{time} {name}")) + ",", comment)
+            (format!("{time} {name}"), comment)
         }));
+    }
+    Ok(with_comments(key, entries))
+}
+
+/// A list with one entry on each line, and the comments in a column.
+pub(super) fn with_comments(key: &str, mut entries: Vec<(String, Option<String>)>) -> String {
+    for (entry, _) in &mut entries {
+        *entry = string(entry) + ",";
     }
     let width = entries
         .iter()
@@ -116,10 +135,10 @@ fn list(
         Some(comment) => format!("  {entry:width$}  # {}\n", printable(comment)),
         None => format!("  {entry}\n"),
     };
-    Ok(format!(
+    format!(
         "\n{key} = [\n{}]\n",
         entries.iter().map(line).collect::<String>()
-    ))
+    )
 }
 
 /// A TOML string. JSON's escapes are valid in TOML, which also requires one for DEL.

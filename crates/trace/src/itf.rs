@@ -31,21 +31,56 @@ struct Document<'a> {
 /// If serialisation fails, which these types should never cause.
 pub fn draw(trace: &Trace, metadata: &Metadata) -> serde_json::Result<String> {
     indented(&Document {
-        meta: meta(trace, metadata),
+        meta: meta(time_variable(trace), metadata),
         // The cycle's entry state recurs at its end. Start one later, so that each repeated state
         // has the right incoming event.
         loop_from: trace.loop_from.map(|from| from + 1),
         states: Streamed::new(states(trace)),
-        vars: [
-            time_variable(trace),
-            "event",
-            "servers",
-            "clients",
-            "resource",
-            "variables",
-            "violated",
-        ],
+        vars: variables(time_variable(trace)),
     })
+}
+
+/// A trace without time, servers or clients. Each state has its event, its variables and the properties that it violates.
+///
+/// # Errors
+/// As [`draw`].
+pub fn of_variables<'a>(
+    steps: impl Iterator<Item = (String, Vec<(String, String)>, Vec<&'static str>)> + 'a,
+    metadata: &Metadata,
+) -> serde_json::Result<String> {
+    let all = std::iter::once((BEGINNING.to_owned(), Vec::new(), Vec::new())).chain(steps);
+    let states = all
+        .enumerate()
+        .map(|(index, (event, variables, violated))| {
+            json!({
+                "#meta": { "index": index },
+                "tick": int(0_u64),
+                "event": event,
+                "servers": [],
+                "clients": [],
+                "resource": { "value": [], "bar": option(None) },
+                "variables": { "#map": variables },
+                "violated": { "#set": violated },
+            })
+        });
+    indented(&Document {
+        meta: meta("tick", metadata),
+        loop_from: None,
+        states: Streamed::new(states),
+        vars: variables("tick"),
+    })
+}
+
+fn variables(time: &'static str) -> [&'static str; 7] {
+    [
+        time,
+        "event",
+        "servers",
+        "clients",
+        "resource",
+        "variables",
+        "violated",
+    ]
 }
 
 /// Rewrites a trace from [`draw`] for Apalache. It works on the text, since the values would take far more memory.
@@ -75,10 +110,10 @@ fn time_variable(trace: &Trace) -> &'static str {
 }
 
 /// The types of the variables, in the syntax of Apalache.
-fn var_types(trace: &Trace) -> Value {
+fn var_types(time: &str) -> Value {
     let [int, text, list] = ["Int", "Str", "Seq(Str)"].map(|it| format!("None(UNIT) | Some({it})"));
     json!({
-        time_variable(trace): "Int",
+        time: "Int",
         "event": "Str",
         "servers": format!("Seq({{ server: Int, holder: {text}, remaining: {int}, token: Int }})"),
         "clients": format!("Seq({{ client: Str, status: Str, next: {text}, token: {int}, memory: {list} }})"),
@@ -89,11 +124,11 @@ fn var_types(trace: &Trace) -> Value {
 }
 
 /// Some ITF readers accept only strings for keys that the format does not define.
-fn meta(trace: &Trace, metadata: &Metadata) -> Value {
+fn meta(time: &str, metadata: &Metadata) -> Value {
     json!({
         "format": "ITF",
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-        "varTypes": var_types(trace),
+        "varTypes": var_types(time),
         "source": metadata.model,
         "description": metadata.explanation,
         "fencepost": env!("CARGO_PKG_VERSION"),

@@ -98,10 +98,9 @@ impl StateDescription {
         }
     }
 
-    /// Replaces the model's terms by sections of named values. Each has its title, and its values before and now.
+    /// Sections of named values. Each section has its title, and its values before and now.
     #[must_use]
-    pub fn with_values<'a>(
-        mut self,
+    pub fn of_values<'a>(
         sections: impl IntoIterator<Item = (&'a str, [&'a [(String, String)]; 2])>,
     ) -> StateDescription {
         let section = |(title, [before, now]): (&str, [&[(String, String)]; 2])| {
@@ -117,12 +116,14 @@ impl StateDescription {
                 rows: now.iter().map(row).collect(),
             }
         };
-        self.sections = sections
+        let sections = sections
             .into_iter()
             .map(section)
-            .filter(|section| !section.rows.is_empty())
-            .collect();
-        self
+            .filter(|section| !section.rows.is_empty());
+        StateDescription {
+            sections: sections.collect(),
+            verdicts: Vec::new(),
+        }
     }
 
     /// Calls the violations of these properties tolerated.

@@ -66,9 +66,15 @@ where
 {
     /// Starts the threads of the search.
     pub fn new(model: M) -> Routes<M> {
+        Routes::with_visitor(model, || {})
+    }
+
+    /// Likewise, and the search calls `visit` for each state that it visits.
+    pub fn with_visitor(model: M, visit: impl Fn() + Send + Sync + 'static) -> Routes<M> {
         let recent_path = Arc::new(Mutex::new(None));
         let recent = Arc::clone(&recent_path);
         let remember = move |path: Path<M::State, M::Action>| {
+            visit();
             *recent.lock().unwrap_or_else(PoisonError::into_inner) = Some(path.into_actions());
         };
         Routes {
@@ -102,7 +108,7 @@ where
         status
     }
 
-    /// `GET /.states`, followed by a `path` such as `/0/3/1`. `complete` adds to each entry, as with its `svg`.
+    /// `GET /.states`, followed by a `path` such as `/0/3/1`. `complete` can add to each entry, as with its `svg`, or replace its texts.
     ///
     /// # Errors
     /// If the model has no such path, or it is too long.
@@ -112,14 +118,12 @@ where
         complete: impl Fn(Step<'_, M>, &mut Value),
     ) -> Result<Value, Refusal> {
         let (model, properties) = (self.model(), self.search.properties());
-        let entry = |index: usize, step: Step<'_, M>| {
+        let entry = |index: usize, step: Step<'_, M>, mut entry: Value| {
             let fingerprint = BuildHasherDefault::<DefaultHasher>::default().hash_one(step.state);
-            let mut entry = json!({
-                "actionIndex": index,
-                "state": format!("{:#?}", step.state),
-                "fingerprint": fingerprint.to_string(),
-                "properties": properties,
-            });
+            entry["actionIndex"] = json!(index);
+            entry["state"] = json!(format!("{:#?}", step.state));
+            entry["fingerprint"] = json!(fingerprint.to_string());
+            entry["properties"] = properties.clone();
             complete(step, &mut entry);
             entry
         };
@@ -135,6 +139,7 @@ where
                         actions,
                         state,
                     },
+                    json!({}),
                 )
             });
             return Ok(entries.collect());
@@ -142,23 +147,24 @@ where
         check_length(indices.len())?;
         let (taken, last) = follow(model, start, indices).ok_or_else(not_found)?;
         let successor = |(index, action): (usize, M::Action)| {
-            let mut successor = match model.next_state(&last, action.clone()) {
+            let label = model.format_action(&action);
+            let successor = match model.next_state(&last, action.clone()) {
                 Some(state) => {
                     let actions = &[&taken[..], std::slice::from_ref(&action)].concat();
-                    let mut entry = entry(
+                    let texts =
+                        json!({ "action": label, "outcome": model.format_step(&last, action) });
+                    entry(
                         index,
                         Step {
                             start,
                             actions,
                             state: &state,
                         },
-                    );
-                    entry["outcome"] = json!(model.format_step(&last, action.clone()));
-                    entry
+                        texts,
+                    )
                 }
-                None => json!({ "actionIndex": index, "properties": properties }),
+                None => json!({ "actionIndex": index, "action": label, "properties": properties }),
             };
-            successor["action"] = json!(model.format_action(&action));
             fencepost_memory::reserve(0);
             successor
         };

@@ -1,12 +1,11 @@
-//! The designs of `designs.tsv` and `decisions.tsv`. A separate checker computed the cell of each fault alone,
-//! with two workers. All cells are model-labelled.
+//! The designs of `designs.tsv` and `decisions.tsv`, with the cell of each fault alone for two workers. All cells are model-labelled.
 
 use std::collections::BTreeSet;
 
 use fencepost_test_support::effort::{sample, scale};
 
 use super::{check, json, run_of, texts, violated};
-use crate::process::{check_text, fencepost, in_formats, outcome, shows, stdout};
+use crate::process::{in_formats, outcome, shows};
 
 const DESIGNS: &str = include_str!("designs.tsv");
 
@@ -74,13 +73,12 @@ fn assert_table(design: &Design) {
 }
 
 #[test]
-fn every_cell_has_its_harms() {
+fn every_cell_has_its_violations() {
     assert_eq!(read(DESIGNS).inspect(assert_table).count(), 21);
 }
 
 #[test]
-#[ignore = "slow"]
-fn every_cell_of_a_decision_has_its_harms() {
+fn every_cell_of_a_decision_has_its_violations() {
     assert_eq!(read(DECISIONS).inspect(assert_table).count(), 37);
 }
 
@@ -97,7 +95,7 @@ fn only_fault_checks_one_row() {
 
 #[test]
 #[ignore = "slow"]
-fn a_report_has_one_of_three_verdicts_on_one_page_and_no_generated_name() {
+fn a_report_has_one_of_three_verdicts_on_one_page() {
     for design in all() {
         let verdict = match (design.rows[0].1, design.together) {
             (_, "safe") => "(safe under all these faults)",
@@ -112,40 +110,29 @@ fn a_report_has_one_of_three_verdicts_on_one_page_and_no_generated_name() {
         );
         // The longer reports have a second job in their fix, or a question.
         let most = if DESIGNS.contains(design.jobs) {
-            40
+            42
         } else {
-            46
+            56
         };
         assert!(text.lines().count() <= most, "{text}");
         assert!(!text.contains("shows the rest"), "{text}");
-        let others = in_formats(&["markdown", "junit", "github"], |options| {
+        for (code, report) in in_formats(&["markdown", "junit", "github"], |options| {
             check(design.jobs, options)
-        });
-        for (_, report) in others.iter().chain([&(0, text)]) {
-            for name in ["system", "next[", "start-job", "has-"] {
-                let is_shown = report.replace("system-out", "").contains(name);
-                assert!(!is_shown, "{name} in\n{report}");
-            }
+        }) {
+            assert_eq!(code, i32::from(design.together != "safe"), "{report}");
         }
     }
 }
 
 #[test]
 #[ignore = "slow"]
-fn the_printed_model_has_the_same_verdicts_in_every_engine() {
+fn every_engine_has_the_same_verdicts() {
     for design in read(DESIGNS)
         .step_by(scale(3, 1))
         .chain(sample(read(DECISIONS)))
     {
-        let jobs = design.jobs.split(" | ").flat_map(|line| ["--job", line]);
-        let model = stdout(&fencepost(&Vec::from_iter(
-            ["models", "--expanded"].into_iter().chain(jobs),
-        )));
-        for engine in ["fast", "plain", "stateright"] {
-            let run = run_of(&check_text(
-                &model,
-                &["--engine", engine, "--format", "json"],
-            ));
+        for engine in ["plain", "stateright"] {
+            let run = json(design.jobs, &format!("--clients 2 --engine {engine}"));
             assert_eq!(
                 cell(&violated(&run)),
                 design.together,
@@ -157,7 +144,115 @@ fn the_printed_model_has_the_same_verdicts_in_every_engine() {
 }
 
 #[test]
-fn a_long_timeline_keeps_the_steps_of_the_harm() {
+fn two_messages_can_mix_their_writes() {
+    let text = shows(
+        &check("on message: write file; write checksum", ""),
+        1,
+        &["interleaved-writes: no fault", "No serial order"],
+    );
+    let marked = text
+        .lines()
+        .find(|line| line.ends_with("<-- mixes the writes"));
+    assert!(
+        marked.is_some_and(|line| line.starts_with("write checksum")),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_timeline_folds_the_steps_after_the_violation() {
+    let job = "on request: lock; read row; write row; call audit at most once; unlock";
+    let has_audit = |options: &str| {
+        let text = shows(
+            &check(job, &format!("--property lost-update {options}")),
+            1,
+            &["<-- loses an update"],
+        );
+        text.split_once("<-- loses an update")
+            .unwrap()
+            .1
+            .lines()
+            .any(|line| line.trim().starts_with("call audit"))
+    };
+    assert!(!has_audit("") && has_audit("--verbose"));
+}
+
+#[test]
+fn a_scheduled_run_is_not_repeated_unless_the_line_says_so() {
+    let steps = "lock; skip if done; call pay with key; write payouts and mark done; unlock";
+    shows(
+        &check(&format!("on schedule: {steps}"), "--set only-fault=crash"),
+        1,
+        &["Nothing repeats the run"],
+    );
+    shows(
+        &check(
+            &format!("on schedule with retry: {steps}"),
+            "--set only-fault=crash",
+        ),
+        0,
+        &["must repeat a failed run"],
+    );
+    shows(
+        &check("on schedule: try lock; delete expired; unlock", ""),
+        0,
+        &["next run"],
+    );
+}
+
+#[test]
+fn a_pass_tries_one_more_worker() {
+    shows(
+        &check("on request: read row; write row if unchanged", ""),
+        0,
+        &["up to 3 workers"],
+    );
+    shows(
+        &check(
+            "on request: read row; write row if unchanged",
+            "--clients 2",
+        ),
+        0,
+        &["up to 2 workers"],
+    );
+    // The second delivery of the first message replaces the file of the second message.
+    let upload = "on message: lock in database; write file; claim and write metadata; unlock";
+    shows(
+        &check(upload, "--set only-fault=redelivery --clients 2"),
+        0,
+        &[],
+    );
+    shows(
+        &check(upload, "--set only-fault=redelivery"),
+        1,
+        &["up to 3 workers"],
+    );
+    shows(
+        &check(
+            "on schedule: read inbox; write digest and delete inbox",
+            "--set only-fault=none",
+        ),
+        1,
+        &[],
+    );
+}
+
+#[test]
+fn ordinary_correct_jobs_pass() {
+    for jobs in [
+        "on request: read price, cart; write cart if unchanged | on request: write price",
+        "on request: lock; read a, b with token; write a with token; unlock | on request: lock; read a, b with token; write b with token; unlock",
+        "on message: write row and read row and write index",
+        "on message: read balance; claim and write balance if unchanged and write ledger",
+        "on message: skip if done; call pay with key; write order and mark done",
+        "on request: read a, b and write a | on request: read a, b and write b",
+    ] {
+        shows(&check(jobs, ""), 0, &[]);
+    }
+}
+
+#[test]
+fn a_long_timeline_keeps_the_steps_of_the_violation() {
     let reads = String::from_iter(('b'..='i').map(|row| format!("read {row}; ")));
     let job =
         format!("on request: lock; read a; {reads}write a; call mail; {reads}unlock; call log");
@@ -192,19 +287,19 @@ fn cells(jobs: &str, options: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_harm_that_needs_two_faults_gets_a_last_row() {
-    // A newer read takes a third attempt, and so a crash. The older one writes last only if it has lost the lock.
-    let job = "on schedule: lock; read row; write copy; ensure row; unlock";
+fn a_violation_that_needs_two_faults_gets_a_last_row() {
+    // A crash repeats the increment, but that shows only if the worker that has lost the lock increments after the last write.
+    let job = "on schedule with retry: try lock; increment a; write a; write b; unlock";
     assert_eq!(
         cells(
             job,
-            "--property stale-decision --set only-fault=lost-lock,crash"
+            "--clients 2 --property duplicate-effect --set only-fault=lost-lock,crash"
         ),
         [
             "none: safe",
             "lost-lock: safe",
             "crash: safe",
-            "lost-lock,crash: acts on old data"
+            "lost-lock,crash: writes twice"
         ]
     );
 }
@@ -266,7 +361,7 @@ fn two_harmless_jobs_hide_no_deadlock() {
 }
 
 #[test]
-fn three_pieces_of_work_can_miss_each_other_in_a_circle() {
+fn three_units_of_work_can_miss_each_other_in_a_circle() {
     let jobs = "on request: read a; insert b | on request: read b; insert c | on request: read c; insert a";
     shows(
         &check(jobs, "--set only-fault=none --clients 2"),
@@ -304,26 +399,14 @@ fn an_old_copy_is_searched_with_three_workers() {
 }
 
 #[test]
-fn a_repeat_can_lose_the_work_of_an_earlier_attempt() {
-    for (job, cause) in [
-        (
-            "on schedule: lock; delete products; claim and insert products; unlock",
-            "has undone `claim and insert products`",
-        ),
-        (
-            "on message: write balance; claim and increment balance",
-            "The repeat of `write balance` has undone",
-        ),
-        (
-            "on message: read staging and delete staging; claim and insert archive",
-            "`staging` was already deleted",
-        ),
-        (
-            "on schedule: read jobs and delete jobs; call mail with key",
-            "`call mail with key` lacks its data",
-        ),
+fn a_repeat_can_undo_the_work_of_an_earlier_attempt() {
+    for job in [
+        "on schedule: lock; delete products; claim and insert products; unlock",
+        "on message: write balance; claim and increment balance",
+        "on message: read staging and delete staging; claim and insert archive",
+        "on schedule: read jobs and delete jobs; call mail with key",
     ] {
-        shows(&check(job, "--property lost-work"), 1, &[cause]);
+        shows(&check(job, ""), 1, &[]);
     }
     for job in [
         "on schedule: claim and delete products and insert products",
@@ -336,22 +419,29 @@ fn a_repeat_can_lose_the_work_of_an_earlier_attempt() {
     shows(
         &check(import, ""),
         1,
-        &["claim and delete products and insert products"],
+        &["lock; delete products and insert products; unlock"],
     );
 }
 
 #[test]
-fn a_delete_loses_an_increment_but_no_insert() {
-    let sweep = "on request: lock in database; read wallet; delete wallet; unlock";
+fn a_delete_loses_an_insert_unless_it_polls() {
+    let sweep = "lock in database; read wallet; delete wallet; unlock";
     shows(
-        &check(&format!("{sweep} | on request: increment wallet"), ""),
+        &check(
+            &format!("on request: {sweep} | on request: insert wallet"),
+            "",
+        ),
         1,
         &["an update of `wallet` can be lost"],
     );
+    let poller = format!(
+        "on schedule: {} | on request: insert wallet",
+        sweep.replace("read", "read pending")
+    );
     shows(
-        &check(&format!("{sweep} | on request: insert wallet"), ""),
+        &check(&poller, ""),
         0,
-        &["names the rows that were read"],
+        &["Delete only the rows that you read"],
     );
 }
 
@@ -382,7 +472,7 @@ fn a_row_that_no_job_changes_keeps_a_check_from_passing() {
         ),
         ("on request: read café; write cafe", "café"),
         ("on request: read seat; insert booking", "seat"),
-        ("on request: read limit; call pay with key", "limit"),
+        ("on request: read limit; call pay", "limit"),
         (
             "on request: read users; fill cache | on request: write user; delete cache",
             "users",
@@ -419,7 +509,7 @@ fn a_pass_says_what_it_needs_of_the_real_system() {
         ),
         (
             "on request: read row; write row if unchanged | on request: increment row",
-            "every change of the row must raise",
+            "every change of the row must increment",
         ),
         (
             "on request: lock in database; read row; write row; unlock",

@@ -15,14 +15,8 @@ fn every_printed_line_does_what_the_report_says() {
             let accept = edit["remaining"]
                 .as_str()
                 .map(|harm| format!("--accept {harm}"));
-            // No edit supplies the job that changes a row.
-            let passed = if design.name == "cache of two rows" {
-                3
-            } else {
-                0
-            };
-            shows(&check(&lines, &accept.unwrap_or_default()), passed, &[]);
-            shows(&check(&lines, "--set only-fault=none"), passed, &[]);
+            shows(&check(&lines, &accept.unwrap_or_default()), 0, &[]);
+            shows(&check(&lines, "--set only-fault=none"), 0, &[]);
         }
         for question in job["restatements"].as_array().unwrap() {
             let run = json(&texts(&question["jobs"]).join(" | "), "");
@@ -36,15 +30,7 @@ fn every_printed_line_does_what_the_report_says() {
             without_fix.push(design.name);
         }
     }
-    assert_eq!(
-        without_fix,
-        [
-            "cache, unlocked delete",
-            "cache, locked delete",
-            "two writes",
-            "cache of two rows"
-        ]
-    );
+    assert_eq!(without_fix, ["two writes", "purge beside a payment"]);
 }
 
 #[test]
@@ -99,9 +85,9 @@ fn the_choices_without_a_key_leave_a_safe_job_alone() {
 }
 
 #[test]
-fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
+fn an_edit_that_leaves_a_violation_is_not_called_a_fix() {
     let output = check(
-        "on request: lock; read row; write row; call broker; read row; call audit; unlock",
+        "on request: lock; read row; write row; unlock; write copy in redis",
         "",
     );
     shows(
@@ -110,9 +96,9 @@ fn an_edit_that_leaves_a_harm_is_not_called_a_fix() {
         &[
             "With the edit",
             "is no fix",
-            "write row if unchanged",
+            "write copy in redis with token",
             "No edit that was tried ends lost-work",
-            "outbox",
+            "in one transaction",
         ],
     );
 }
@@ -151,7 +137,7 @@ fn the_fix_completes_what_the_jobs_have() {
         // Making the call first would move the read past it.
         (
             "on message: claim and read row and write row; call pay with key",
-            "on message: claim and read row and write row and insert outbox | on schedule: skip if done; call pay with key; mark done",
+            "on message: claim and read row and write row and insert outbox | on schedule with retry: skip if done; call pay with key; mark done",
         ),
     ] {
         assert_eq!(
@@ -171,13 +157,23 @@ fn a_choice_lists_every_job() {
 }
 
 #[test]
-fn an_edit_that_suffices_for_the_chosen_faults_says_so() {
+fn a_stale_cache_is_fixed_with_a_lifetime() {
     let jobs =
         "on request: lock; read row; fill cache; unlock | on request: write row; delete cache";
     shows(
-        &check(jobs, "--set only-fault=none"),
+        &check(jobs, ""),
         1,
-        &["passes with your faults"],
+        &["fill cache with ttl", "can be stale until then"],
+    );
+}
+
+#[test]
+fn a_fix_for_a_named_property_ends_the_other_violations_too() {
+    let job = "on message: lock user; read balance; call pay; write balance; unlock";
+    shows(
+        &check(job, "--property stale-decision"),
+        1,
+        &["claim and write balance if unchanged"],
     );
 }
 
@@ -191,7 +187,7 @@ fn a_withdrawal_debits_first_and_pays_from_an_outbox() {
         1,
         &[
             "--job 'on message: lock user; read balance; claim and write balance if unchanged and insert outbox; unlock user'",
-            "--job 'on schedule: skip if done; call pay with key; mark done'",
+            "--job 'on schedule with retry: skip if done; call pay with key; mark done'",
             "needs a write that does not use a call's answer",
         ],
     );
@@ -223,7 +219,7 @@ fn the_cause_of_a_repeat_names_the_step_outside_the_lock() {
     for (job, cause) in [
         (
             "on message: lock; skip if done; publish invoice; unlock; mark done",
-            "A unlocks before `mark done`.",
+            "`mark done` is outside the lock.",
         ),
         (
             "on message: skip if done; lock; publish invoice; mark done; unlock",

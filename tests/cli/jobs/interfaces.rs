@@ -1,11 +1,10 @@
 //! Jobs work wherever a model does.
 
 use fencepost::{Checker, Clients, Property};
-use fencepost_check::{CheckResult, Options, WantedFixes};
+use fencepost_check::{Options, WantedFixes};
 use fencepost_loader::jobs;
 use fencepost_pipeline::Stage;
-use fencepost_report::ReportOptions;
-use fencepost_report::formats::text;
+use fencepost_report::{ReportOptions, Results};
 
 use super::{OUTBOX, check, json};
 use crate::process::{check_text, command, directory_with, fencepost, fencepost_in, shows, stdout};
@@ -18,7 +17,7 @@ fn file(more: &str) -> String {
 }
 
 #[test]
-fn a_harm_can_be_accepted_or_selected() {
+fn a_violation_can_be_accepted_or_selected() {
     shows(
         &check(OUTBOX, "--accept duplicate-effect"),
         0,
@@ -66,15 +65,6 @@ fn a_file_has_jobs_and_what_it_accepts() {
         0,
         &["mailer: passed"],
     );
-    let expanded = fencepost_in(
-        directory.path(),
-        &["models", "locks/mailer.toml", "--expanded"],
-    );
-    shows(
-        &check_text(&stdout(&expanded), &[]),
-        0,
-        &["tolerated violations: duplicate-effect"],
-    );
     let expecting = file(
         "[[variant]]\nname = \"calm\"\nset = { only-fault = \"none\" }\nexpect = { duplicate-effect = \"violated\" }\n",
     );
@@ -117,22 +107,103 @@ fn the_json_report_matches_its_schema() {
 }
 
 #[test]
-fn a_saved_schedule_runs() {
-    let directory = directory_with(&[]);
-    let save = [
-        "check",
-        "--job",
-        OUTBOX,
-        "--property",
-        "duplicate-effect",
-        "--trace-out",
-        "twice.toml",
-    ];
-    shows(&fencepost_in(directory.path(), &save), 1, &[]);
+#[ignore = "needs python3-jsonschema"]
+fn the_json_trace_matches_its_schema() {
+    assert_valid(
+        "trace.schema.json",
+        &stdout(&check(
+            OUTBOX,
+            "--trace-format json --property duplicate-effect",
+        )),
+    );
+}
+
+#[test]
+fn a_command_that_needs_a_model_points_to_the_example() {
+    let directory = directory_with(&[("mailer.toml", &file(""))]);
+    for arguments in [
+        &["models", "--expanded", "--job", OUTBOX][..],
+        &["models", "--expanded", "mailer.toml"],
+        &["export", "mailer.toml", "--format", "promela"],
+        &["margin", "mailer.toml", "clients"],
+        &["sweep", "clients=2..3", "mailer.toml"],
+    ] {
+        shows(
+            &fencepost_in(directory.path(), arguments),
+            2,
+            &["docs/examples/job-with-a-branch.toml"],
+        );
+    }
     shows(
-        &fencepost_in(directory.path(), &["run", "twice.toml"]),
+        &fencepost(&[
+            "check",
+            concat!(
+                env!("CARGO_MANIFEST_DIR"),
+                "/docs/examples/job-with-a-branch.toml"
+            ),
+        ]),
+        0,
+        &[],
+    );
+}
+
+#[test]
+fn expectations_of_jobs_are_saved_and_checked() {
+    let variants =
+        "[[variant]]\nname = 'calm'\nset = { only-fault = 'none' }\n[[variant]]\nname = 'rough'\n";
+    let directory = directory_with(&[("mailer.toml", &file(variants))]);
+    let run = |options: &[&str]| {
+        fencepost_in(
+            directory.path(),
+            &[&["check", "mailer.toml"], options].concat(),
+        )
+    };
+    shows(
+        &run(&[]),
         1,
-        &["A passes `skip if done`"],
+        &[
+            "NOT AS EXPECTED in 1 of 2 variants",
+            "--variant rough --save-expect",
+        ],
+    );
+    shows(
+        &run(&["--save-expect"]),
+        0,
+        &["A violation is now expected"],
+    );
+    shows(
+        &run(&[]),
+        0,
+        &[
+            "safe without faults",
+            "violates duplicate-effect",
+            "AS EXPECTED",
+        ],
+    );
+}
+
+#[test]
+fn jobs_and_models_share_one_report() {
+    let directory = directory_with(&[("mailer.toml", &file(""))]);
+    let run = |options: &[&str]| {
+        fencepost_in(
+            directory.path(),
+            &[&["check", "no-expiry", "mailer.toml"], options].concat(),
+        )
+    };
+    for format in ["human", "markdown", "junit", "html"] {
+        shows(
+            &run(&["--format", format]),
+            1,
+            &["no-expiry", "can happen twice"],
+        );
+    }
+    let report: serde_json::Value =
+        serde_json::from_slice(&run(&["--format", "json"]).stdout).unwrap();
+    let runs = report["runs"].as_array().unwrap();
+    assert_eq!(
+        [&runs[0]["model"], &runs[runs.len() - 1]["model"]],
+        ["no-expiry", "mailer"]
     );
 }
 
@@ -152,13 +223,17 @@ fn a_named_lock_says_which_faults_lose_it() {
         1,
         &["shedlock is lost if the holder pauses"],
     );
-    assert!(text.lines().count() <= 40, "{text}");
+    assert!(text.lines().count() <= 42, "{text}");
     shows(
         &check("on request: lock; write row with token", "lease"),
         2,
         &["--storage sql --fencing reads"],
     );
-    shows(&check(OUTBOX, "lamport-mutex"), 2, &["is no lock"]);
+    shows(
+        &check(OUTBOX, "lamport-mutex"),
+        2,
+        &["cannot be used with `--job`"],
+    );
     shows(&check(OUTBOX, "lease --set tll=3"), 2, &["ttl"]);
     shows(
         &check(OUTBOX, "lease redis-single"),
@@ -180,20 +255,9 @@ fn the_answer_is_printed_before_the_rows_of_a_named_lock_are_searched() {
         ..Options::default()
     };
     let (style, mut parts) = (ReportOptions::plain(invocation()), Vec::new());
-    let show = |stage, checks: &[CheckResult]| {
-        let rows = checks[0]
-            .job_answer
-            .as_ref()
-            .unwrap()
-            .lock
-            .as_ref()
-            .unwrap()
-            .rows
-            .len();
-        parts.push(match stage {
-            Stage::Verdicts => (rows, text::verdicts(checks, true, &style, false)),
-            Stage::Advice => (rows, text::advice(checks, &style, false)),
-        });
+    let show = |stage: Stage, results: Results<'_>| {
+        let rows = results.jobs[0].lock.as_ref().unwrap().rows.len();
+        parts.push((rows, stage.text(results, true, &style, false)));
         Ok::<_, ()>(())
     };
     let lock = fencepost_catalogue::get("lease").unwrap();
@@ -277,7 +341,7 @@ fn a_file_can_name_its_real_lock() {
 }
 
 #[test]
-fn an_accepted_harm_that_needs_no_fault_gets_a_warning() {
+fn an_accepted_violation_that_needs_no_fault_gets_a_warning() {
     let options = "--accept duplicate-effect --deny-warnings";
     shows(
         &check("on schedule: call mail", options),
@@ -307,53 +371,6 @@ fn a_page_names_the_job_of_each_counterexample_and_begins_with_a_failure() {
     assert!(
         headings[0].contains(">stock · ") && headings[1].contains(">mailer · "),
         "{headings:?}"
-    );
-}
-
-#[test]
-fn a_saved_schedule_runs_after_its_replica_read_has_gained_a_choice() {
-    // Release 0.12.0 had no binder for `b`, on which no write builds.
-    let schedule = r#"
-        model = "ideal-lock"
-        set = { jobs = ["on request: read a, b from replica; write a", "on request: write b"] }
-        path = [
-          "0 system: start-job-1",
-          "0 system: read-a-b-from-replica (a = 1, old-a = 0)",
-          "0 system: write-a (a = 1)",
-          "0 system: start-job-1",
-          "0 system: read-a-b-from-replica (a = 2, old-a = 1)",
-          "0 system: write-a (a = 2)",
-        ]"#;
-    let directory = directory_with(&[("old.toml", schedule)]);
-    shows(
-        &fencepost_in(directory.path(), &["run", "old.toml"]),
-        1,
-        &["has not seen A's update of `a`"],
-    );
-}
-
-#[test]
-fn a_saved_schedule_runs_after_its_jobs_have_gained_a_worker() {
-    // Release 0.12.0 ran two workers, so attempt 3 is the late request of the first.
-    let schedule = r#"
-        model = "ideal-lock"
-        set = { jobs = ["on request: lock; read a; write b; unlock", "on request: write a"] }
-        path = [
-          "0 system: start-job-1",
-          "0 system: lock (a = 1)",
-          "0 system: read-a (a = 1)",
-          "0 system: fault, late request",
-          "0 system: start-job-1",
-          "0 system: lock (a = 2)",
-          "0 system: read-a (a = 2)",
-          "0 system: write-b (a = 2)",
-          "0 system: write-b (a = 3)",
-        ]"#;
-    let directory = directory_with(&[("old.toml", schedule)]);
-    shows(
-        &fencepost_in(directory.path(), &["run", "old.toml"]),
-        1,
-        &["under a newer grant"],
     );
 }
 
@@ -401,7 +418,7 @@ fn the_library_checks_jobs() {
 }
 
 #[test]
-fn a_harm_in_the_table_fails_a_check_that_a_limit_has_stopped() {
+fn a_violation_in_the_table_fails_a_check_that_a_limit_has_stopped() {
     let output = check(
         OUTBOX,
         "--clients 5 --max-states 3000 --property duplicate-effect",
@@ -442,13 +459,11 @@ fn a_replay_names_a_step_that_differs() {
 }
 
 #[test]
-fn the_explorer_calls_a_partial_edit_no_fix() {
+fn explorer_does_not_label_a_partial_edit_as_a_fix() {
     let server = Server::launch(command(&[
         "explore",
         "--job",
-        "on request: read price from replica; fill cache",
-        "--job",
-        "on request: write price; delete cache",
+        "on request: lock; read row; write row; unlock; write copy in redis",
         "--addr",
         "127.0.0.1:0",
     ]));

@@ -16,7 +16,7 @@ fn a_long_job_gets_its_whole_table_and_a_fix_that_passes() {
             .as_array()
             .unwrap()
             .iter()
-            .all(|row| row["undecided"] == false)
+            .all(|row| row["as_it_is"] != "undecided")
     );
     assert!(job["fix"]["remaining"].is_null());
     let fixed = texts(&job["fix"]["jobs"]).join(" | ");
@@ -59,11 +59,13 @@ fn a_counterexample_without_a_fault_is_worth_a_further_worker() {
 }
 
 #[test]
-fn pieces_of_work_that_share_nothing_are_proved_for_many_workers() {
+fn a_proof_for_many_workers_says_how_many_it_has_covered() {
+    let ledger = "on message: claim and insert ledger";
+    shows(&check(ledger, "--clients 5"), 0, &["up to 5 workers"]);
     shows(
-        &check("on message: claim and insert ledger", "--clients 8"),
-        0,
-        &["8 workers"],
+        &check(ledger, "--clients 8 --max-states 5000"),
+        3,
+        &["It has covered up to 4 workers"],
     );
 }
 
@@ -77,16 +79,22 @@ fn a_proof_beyond_the_limit_says_how_to_go_on() {
 }
 
 #[test]
+fn a_read_of_many_rows_from_a_replica_has_few_states() {
+    let rows = Vec::from_iter(('a'..='l').map(String::from)).join(", ");
+    let run = json(
+        &format!("on request: read {rows} from replica; write {rows} if unchanged"),
+        "--clients 2",
+    );
+    assert!(
+        violated(&run).is_empty() && run["states"].as_u64() < Some(1_000),
+        "{run}"
+    );
+}
+
+#[test]
 fn the_verbose_report_lists_the_searches() {
     let output = check("on request: read row; write row", "--verbose");
-    shows(
-        &output,
-        1,
-        &[
-            "a search of the steps (lost-update)",
-            "first search (lost-update)",
-        ],
-    );
+    shows(&output, 1, &["for the verdicts: ", "for the fix: "]);
 }
 
 #[test]

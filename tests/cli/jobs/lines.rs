@@ -15,13 +15,16 @@ fn case_spaces_and_line_breaks_make_no_difference() {
 }
 
 #[test]
-fn any_name_can_be_translated() {
+fn any_name_can_be_used() {
     let long = "a-very-long-name-of-a-row-in-a-database";
     let job = format!(
         "on request: lock next; read größe, 口座, 残高, 2fa, a.b, a-b, {long}1, {long}2, loop; write 口座, {long}2; call 0; unlock next"
     );
     let run = json(&job, "");
-    assert_eq!(violated(&run), ["lost-update", "lost-work"]);
+    assert_eq!(
+        violated(&run),
+        ["lost-update", "lost-work", "stale-decision"]
+    );
     shows(&check(&job, ""), 1, &["`口座`"]);
 }
 
@@ -105,14 +108,10 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
         ("on request: lock read row", 18, "with `;`"),
         ("on request: read a and b", 24, "commas"),
         ("on request: lock a; unlock b", 21, "`unlock a`"),
-        ("on message: write row, claim", 13, "with `;`"),
-        ("on request: lock; read row, unlock", 19, "with `;`"),
         ("on request: delete from orders", 20, "`delete ROWS`"),
         ("on request: insert into orders", 20, "`insert ROWS`"),
-        ("on request: lock nowait", 18, "`try lock`"),
         ("on request: lock user no_wait", 23, "`try lock`"),
-        ("on request: lock for 30s", 18, "--set ttl=30s"),
-        ("on request: lock 30s", 18, "--set ttl=30s"),
+        ("on request: lock for 30s", 22, "--set ttl=30s"),
         ("on request: lock user for 5m", 23, "--set ttl=30s"),
         ("on message: claim for 5m", 19, "`try lock per message;"),
         ("on request: update stock", 13, "`increment ROWS`"),
@@ -168,6 +167,23 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
 }
 
 #[test]
+fn a_stored_line_with_a_misleading_word_opens_but_cannot_pass() {
+    for (line, help) in [
+        ("on message: write row, claim", "with `;`"),
+        ("on request: lock; read row, unlock", "with `;`"),
+        ("on request: lock nowait; increment row", "`try lock`"),
+        ("on request: lock 30s", "--set ttl=30s"),
+    ] {
+        shows(&check(line, ""), 3, &[help]);
+        shows(
+            &check_text(&format!("name = 'a'\njobs = ['{line}']"), &[]),
+            3,
+            &[help],
+        );
+    }
+}
+
+#[test]
 fn a_mistake_in_a_file_has_its_line_and_column() {
     let file =
         "name = \"a\"\njobs = [\n  \"on request: call x\",\n  \"on request:\\tfill cache\",\n]\n";
@@ -197,6 +213,11 @@ fn input_beyond_a_limit_gets_an_error() {
         2,
         &["at most 8 jobs"],
     );
+    let locks = format!(
+        "name = 'a'\njobs = ['on request: {}']",
+        "lock; unlock; ".repeat(45_000)
+    );
+    shows(&check_text(&locks, &[]), 2, &["at most 64 steps"]);
     shows(&check(OUTBOX, "--clients 1"), 2, &["from 2 to 8"]);
     shows(
         &check(OUTBOX, "--set only-fault=redelivery"),
@@ -206,7 +227,7 @@ fn input_beyond_a_limit_gets_an_error() {
 }
 
 #[test]
-fn a_job_that_can_do_no_harm_does_not_pass() {
+fn a_job_that_can_violate_nothing_does_not_pass() {
     shows(
         &check("on request: lock; read row; unlock", ""),
         3,

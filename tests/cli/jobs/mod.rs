@@ -6,7 +6,7 @@ mod interfaces;
 mod large;
 mod lines;
 mod random;
-mod reference;
+mod schedules;
 
 use std::process::Output;
 

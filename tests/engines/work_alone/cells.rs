@@ -118,7 +118,7 @@ fn table(text: &str, proofs: &RuleProofs) -> StorageAnswer {
         fixes: WantedFixes::None,
         ..Options::default()
     };
-    let start = |_: &[_]| {
+    let start = |_: &fencepost_check::Plans| {
         Ok(Session {
             remembered: proofs.take(),
             ..session()

@@ -5,7 +5,7 @@ mod itf_types;
 mod names;
 mod schema;
 
-use fencepost_check::Conclusion;
+use fencepost_report::Results;
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::files;
 use fencepost_semantics::property::Property;
@@ -40,7 +40,7 @@ fn a_loop_of_a_sequence_diagram_is_closed() {
 fn a_full_report_has_a_file_per_counterexample_and_format() {
     let run = checked("study-guide", &["resource.fencing=on"]);
     let files = Vec::from_iter(
-        files::everything(&[run], Conclusion::Holds, &invocation())
+        files::everything(Results::of_models(&[run]), &invocation())
             .map(|file| file.expect("a file")),
     );
     let names: Vec<_> = files.iter().map(|file| file.name.as_str()).collect();
@@ -61,7 +61,8 @@ fn files_of_several_runs_get_distinct_names() {
         checked("study-guide", &["resource.fencing=on"]),
         checked("study-guide", &["resource.fencing=off"]),
     ];
-    let files = files::in_form(TraceFormat::Svg, &runs, &invocation()).expect("files");
+    let files =
+        files::in_form(TraceFormat::Svg, Results::of_models(&runs), &invocation()).expect("files");
     let names: Vec<_> = files.iter().map(|file| file.name.as_str()).collect();
     assert!(names.contains(&"study-guide-lost-update.svg"), "{names:?}");
     assert!(
@@ -101,7 +102,7 @@ fn report_files_are_deterministic() {
     let files = || {
         let run = checked("study-guide", &["resource.fencing=on"]);
         let files = Vec::from_iter(
-            files::everything(&[run], Conclusion::Holds, &invocation())
+            files::everything(Results::of_models(&[run]), &invocation())
                 .map(|file| file.expect("a file")),
         );
         // The report says how long the search took.

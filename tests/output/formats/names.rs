@@ -1,12 +1,18 @@
 //! Names from a model cannot inject markup, diagram syntax or terminal commands into a trace.
 
+use fencepost_report::Results;
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::{files, text};
 
 use crate::runs::{HOSTILE, hostile, invocation};
 
 fn drawn(trace_format: TraceFormat) -> Vec<files::File> {
-    files::in_form(trace_format, &[hostile()], &invocation()).expect("a form")
+    files::in_form(
+        trace_format,
+        Results::of_models(&[hostile()]),
+        &invocation(),
+    )
+    .expect("a form")
 }
 
 /// Asserts that the text has no control character or bidirectional override.
@@ -86,7 +92,9 @@ fn names_are_escaped_in_mermaid() {
 #[test]
 fn file_names_cannot_leave_the_directory() {
     let runs = [hostile(), hostile()];
-    for file in files::in_form(TraceFormat::Svg, &runs, &invocation()).expect("files") {
+    for file in
+        files::in_form(TraceFormat::Svg, Results::of_models(&runs), &invocation()).expect("files")
+    {
         let harmless = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
         assert!(file.name.chars().all(harmless), "{}", file.name);
         assert!(!file.name.contains(".."));

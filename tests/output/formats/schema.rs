@@ -3,7 +3,8 @@
 //! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test integration formats:: -- --ignored`.
 
 use fencepost_catalogue as catalogue;
-use fencepost_check::{CheckResult, Conclusion};
+use fencepost_check::CheckResult;
+use fencepost_report::Results;
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::{files, json};
 
@@ -32,7 +33,12 @@ fn long() -> impl Iterator<Item = CheckResult> {
 #[test]
 #[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
 fn traces_match_their_schema() {
-    let files = files::in_form(TraceFormat::Json, &runs(), &invocation()).expect("JSON");
+    let files = files::in_form(
+        TraceFormat::Json,
+        Results::of_models(&runs()),
+        &invocation(),
+    )
+    .expect("JSON");
     let (names, traces): (Vec<_>, Vec<_>) = files.iter().map(|it| (&it.name, &*it.content)).unzip();
     assert!(traces.len() > 10);
     assert_eq!(
@@ -45,7 +51,7 @@ fn traces_match_their_schema() {
 #[test]
 #[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
 fn reports_match_their_schema() {
-    let report = json::report(&runs(), Conclusion::Fails, &invocation()).expect("JSON");
+    let report = json::report(Results::of_models(&runs()), &invocation()).expect("JSON");
     assert_eq!(validation_errors("report.schema.json", &[&report]), "");
 }
 

@@ -94,10 +94,8 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
 }
 
 fn view(check: &CheckResult, invocation: &Invocation) -> serde_json::Result<Value> {
-    let checks = std::slice::from_ref(check);
     serde_json::from_str(&report::formats::json::report(
-        checks,
-        check.conclusion(),
+        report::Results::of_model(check),
         invocation,
     )?)
 }

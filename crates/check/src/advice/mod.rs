@@ -2,7 +2,6 @@
 
 pub mod compare;
 pub mod fix;
-pub(crate) mod job;
 pub(crate) mod results;
 pub(crate) mod storage;
 pub(crate) mod try_faults;

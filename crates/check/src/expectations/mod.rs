@@ -11,10 +11,11 @@ use fencepost_document::encoding::Encoding;
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::toml::{self, Recovered};
 use fencepost_document::{Location, SourceText, SpecError, read};
-use fencepost_loader::ModelFile;
 use fencepost_loader::draft::{self, Directory};
+use fencepost_loader::{ExpectedVerdict, ModelFile};
 
 use crate::CheckResult;
+use crate::job::JobCheck;
 use edit::Document;
 
 /// The variant that a file without one gets.
@@ -29,6 +30,43 @@ pub struct Recording {
     encoding: Encoding,
     /// The variant and key of each expectation whose property does not exist or apply.
     obsolete: Vec<(usize, String)>,
+}
+
+/// What a check of one variant has decided.
+pub struct Verdicts<'a> {
+    pub origin: &'a str,
+    variant: Option<&'a str>,
+    /// The name of each property, and the value of `expect` that it meets.
+    words: Vec<(&'static str, &'static str)>,
+}
+
+impl Verdicts<'_> {
+    /// `None` for the check of a file's own settings beside its variants, which no line can record.
+    pub fn of_model(check: &CheckResult) -> Option<Verdicts<'_>> {
+        (!check.plan.is_beside_variants()).then(|| Verdicts {
+            origin: &check.plan.origin,
+            variant: check.plan.variant.as_deref(),
+            words: check
+                .rows()
+                .filter_map(|row| Some((row.name(), row.word_to_expect()?)))
+                .collect(),
+        })
+    }
+
+    /// As [`Verdicts::of_model`].
+    pub fn of_jobs(check: &JobCheck) -> Option<Verdicts<'_>> {
+        let decided = check
+            .verdicts()
+            .into_iter()
+            .filter(|own| own.verdict != ExpectedVerdict::Unknown);
+        (!check.plan.checks_expectations() || check.plan.variant.is_some()).then(|| Verdicts {
+            origin: &check.plan.file.origin,
+            variant: check.plan.variant.as_deref(),
+            words: decided
+                .map(|own| (own.harm.name(), own.verdict.word()))
+                .collect(),
+        })
+    }
 }
 
 /// One changed entry of an `expect` table.
@@ -78,12 +116,9 @@ impl Recording {
     ///
     /// # Errors
     /// If the file would not load afterwards.
-    pub fn update(&self, checks: &[CheckResult]) -> Result<Option<Update>, Vec<SpecError>> {
+    pub fn update(&self, checks: &[Verdicts<'_>]) -> Result<Option<Update>, Vec<SpecError>> {
         let old = Document::new(self.text.clone()).map_err(|it| vec![it])?;
-        let recorded = checks
-            .iter()
-            .filter(|check| !check.plan.is_beside_variants());
-        let variants = Vec::from_iter(recorded.map(|it| self.changes(it, &old)));
+        let variants = Vec::from_iter(checks.iter().map(|it| self.changes(it, &old)));
         let document = self.edited(&old, &variants).map_err(|it| vec![it])?;
         let changes = Vec::from_iter(variants.into_iter().flat_map(|it| it.1));
         load(&self.path, &parse(&self.path, document.text())?)?;
@@ -98,8 +133,8 @@ impl Recording {
     }
 
     /// The index of a check's variant, and what changes in it.
-    fn changes(&self, check: &CheckResult, document: &Document) -> (usize, Vec<Change>) {
-        let name = check.plan.variant.as_deref().unwrap_or(NEW_VARIANT);
+    fn changes(&self, check: &Verdicts<'_>, document: &Document) -> (usize, Vec<Change>) {
+        let name = check.variant.unwrap_or(NEW_VARIANT);
         let position = self.file.variants.iter().position(|it| it.name == name);
         let variant = position.unwrap_or_default();
         let mut changes = Vec::new();
@@ -111,11 +146,9 @@ impl Recording {
                 new,
             });
         };
-        for row in check.rows() {
-            let (key, old) = (row.name(), document.expectation(variant, row.name()));
-            let is_new =
-                |word: &&str| !old.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word));
-            if let Some(word) = row.word_to_expect().filter(is_new) {
+        for &(key, word) in &check.words {
+            let old = document.expectation(variant, key);
+            if !old.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word)) {
                 note(key, old, Some(word));
             }
         }

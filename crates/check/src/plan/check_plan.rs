@@ -65,8 +65,6 @@ pub struct CheckPlan {
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
     /// The file, if its variants may supply candidates for a fix.
     pub file: Option<Arc<ModelFile>>,
-    /// The lock that is named beside jobs, with the storage `sql`.
-    pub named_lock: Option<Arc<CheckPlan>>,
     /// The variant of `--compare`, which suggested commands repeat.
     pub compare: Option<String>,
     /// How the built-in properties are decided.
@@ -245,7 +243,6 @@ impl CheckPlan {
             && self.deciding.contains(&id)
             && !self.asked_by_name
             && model.listed_requirements().is_empty()
-            && model.jobs.is_none()
     }
 
     /// The options that a narrower key replaces for some targets, but not for all.
@@ -370,15 +367,24 @@ impl CheckPlan {
 
     /// "redlock, variant forgetful-restart, ttl=4".
     pub fn configuration_name(&self) -> String {
-        let variant = self.variant.as_ref();
-        let variant = variant.map(|name| format!("variant {name}"));
-        let set = self.overrides.iter().filter(|set| set.key() != jobs::JOBS);
-        let set = set.map(Override::argument);
-        let parts = std::iter::once(self.name.clone()).chain(variant).chain(set);
-        parts.collect::<Vec<_>>().join(", ")
+        configuration_name(&self.name, self.variant.as_deref(), &self.overrides)
     }
 
     pub fn has_any_clients(&self) -> bool {
         self.any_clients.is_some()
     }
+}
+
+/// The name of a model or of jobs, then the variant, and then the overrides apart from the lines of jobs.
+pub(crate) fn configuration_name(
+    name: &str,
+    variant: Option<&str>,
+    overrides: &[Override],
+) -> String {
+    let variant = variant.map(|name| format!("variant {name}"));
+    let set = overrides
+        .iter()
+        .filter(|set| set.key() != jobs::JOBS)
+        .map(Override::argument);
+    Vec::from_iter(std::iter::once(name.to_owned()).chain(variant).chain(set)).join(", ")
 }

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
-use fencepost_job::{Job, Operation};
-use fencepost_loader::{Model, ModelFile, Override, STORAGE, Storage, jobs};
+use fencepost_job_line::{Design, Job, Operation};
+use fencepost_loader::{ModelFile, Override, STORAGE, Storage, jobs};
 
 use crate::plan::error::RequestError;
 
@@ -61,7 +61,7 @@ pub(super) fn split(
 
 fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
     if !file.takes_storage() {
-        let title = format!("{} is no lock that a job can run under", quoted(&file.name));
+        let title = format!("{} cannot be used with `--job`", quoted(&file.name));
         return Err(SpecError::new(title).in_file(&file.origin).help([
             "leave it out, or name a lock that takes `--storage`; `fencepost models` lists them",
         ]));
@@ -79,10 +79,7 @@ fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
 }
 
 /// Rejects the jobs about which the ideal lock says nothing, or something else than the named one.
-pub(super) fn check_jobs(lock: &ModelFile, model: &Model) -> Result<(), SpecError> {
-    let Some(design) = model.jobs.as_ref().map(|translation| &translation.design) else {
-        return Ok(());
-    };
+pub(super) fn check_jobs(lock: &ModelFile, design: &Design) -> Result<(), SpecError> {
     let (title, help) = if design.operations().any(Operation::has_token) {
         (
             "`with token` is checked only for the ideal lock, since the tokens of a real one may not increase".to_owned(),

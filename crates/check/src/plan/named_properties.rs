@@ -2,16 +2,21 @@
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::did_you_mean;
+use fencepost_loader::Properties;
 use fencepost_semantics::property::PropertyId;
 
-use crate::plan::check_plan::CheckPlan;
+/// The configurations of one file.
+pub(crate) struct Subjects {
+    pub origin: String,
+    pub configurations: Vec<Box<dyn Properties>>,
+}
 
 /// The named properties that apply to each model, which is given by its configurations. Adds a note for each other one.
 ///
 /// # Errors
 /// If a property applies to no model.
 pub(crate) fn by_model(
-    models: &[Vec<CheckPlan>],
+    models: &[Subjects],
     named: &[PropertyId],
     notes: &mut Vec<String>,
 ) -> Result<Vec<Vec<PropertyId>>, SpecError> {
@@ -20,7 +25,7 @@ pub(crate) fn by_model(
         let mut reasons = Vec::new();
         for (plans, applicable) in models.iter().zip(&mut applicable) {
             match why_inapplicable(plans, id) {
-                Some(reason) => reasons.push(format!("{}: {reason}", plans[0].origin)),
+                Some(reason) => reasons.push(format!("{}: {reason}", plans.origin)),
                 None => applicable.push(id),
             }
         }
@@ -35,28 +40,29 @@ pub(crate) fn by_model(
 }
 
 /// Why the property applies to none of the configurations of one model, if so.
-fn why_inapplicable(plans: &[CheckPlan], id: PropertyId) -> Option<String> {
-    let reasons = plans
-        .iter()
-        .map(|it| match it.model.check_name(id, SpecError::new) {
-            Ok(()) => it.model.why_inapplicable(id),
-            Err(_) => Some("the model does not declare it".to_owned()),
-        });
+fn why_inapplicable(plans: &Subjects, id: PropertyId) -> Option<String> {
+    let reasons =
+        plans
+            .configurations
+            .iter()
+            .map(|subject| match subject.check_known(id, &SpecError::new) {
+                Ok(()) => subject.reason_to_skip(id),
+                Err(_) => Some("the model does not declare it".to_owned()),
+            });
     reasons.collect::<Option<Vec<_>>>()?.into_iter().next()
 }
 
-fn applies_to_none(models: &[Vec<CheckPlan>], id: PropertyId) -> SpecError {
+fn applies_to_none(models: &[Subjects], id: PropertyId) -> SpecError {
     let error = SpecError::new(format!(
         "`--property {id}` applies to none of the {} models",
         models.len()
     ));
-    let programs = models.iter().flatten().map(|it| &it.model.program);
-    let declared = programs.flat_map(|it| PropertyId::stated_in(it));
-    let known = Vec::from_iter(
-        PropertyId::predefined()
-            .chain(declared)
-            .map(PropertyId::name),
-    );
+    let declared = models
+        .iter()
+        .flat_map(|file| &file.configurations)
+        .flat_map(|subject| subject.declared_names());
+    let mut known: Vec<&str> = PropertyId::predefined().map(PropertyId::name).collect();
+    known.extend(declared);
     let typo = did_you_mean(id.name(), &known).filter(|_| !known.contains(&id.name()));
     error.help([typo.unwrap_or("omit it, or name a model in which it can fail".into())])
 }

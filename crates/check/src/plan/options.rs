@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use fencepost_loader::{IgnoredOption, ModelFile, Override, jobs};
+use fencepost_loader::{IgnoredOption, ModelFile, Override, Properties, jobs};
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 
+use crate::job::plan::JobPlan;
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::error::RequestError;
+use crate::plan::named_properties::{self, Subjects};
 use crate::plan::request::Request;
-use crate::plan::{named_lock, named_properties};
 
 /// The options of `fencepost check` that say what to check.
 #[derive(Clone, Debug, Default)]
@@ -60,6 +61,8 @@ pub enum WantedFixes {
 pub struct Plans {
     /// One for each configuration, model by model.
     pub all: Vec<Arc<CheckPlan>>,
+    /// One for each configuration of jobs, file by file.
+    pub jobs: Vec<JobPlan>,
     /// The variant of `--compare`.
     pub compared: Option<CheckPlan>,
     /// The named properties that some model skips.
@@ -78,16 +81,27 @@ impl Options {
             );
             return Err(in_file(files[0], SpecError::new(title).into()));
         }
-        let (mut all, mut notes) = (Vec::new(), Vec::new());
+        let (mut all, mut jobs, mut notes) = (Vec::new(), Vec::new(), Vec::new());
         let mut named = vec![self.property.clone(); files.len()];
         if files.len() > 1 && !self.property.is_empty() {
-            let plans = |file: &&ModelFile| self.plans(file, &[]).map_err(|it| in_file(file, it));
-            let models: Vec<_> = files.iter().map(plans).collect::<Result<_, _>>()?;
+            let subjects = |file: &&ModelFile| self.subjects(file).map_err(|it| in_file(file, it));
+            let models: Vec<_> = files.iter().map(subjects).collect::<Result<_, _>>()?;
             named = named_properties::by_model(&models, &self.property, &mut notes)
                 .map_err(|it| in_file(files[0], it.into()))?;
         }
         for (file, named) in files.iter().zip(named) {
-            if !named.is_empty() || self.property.is_empty() {
+            if named.is_empty() && !self.property.is_empty() {
+                continue;
+            }
+            if let Some(plans) = self
+                .job_plans(file, &named)
+                .map_err(|it| in_file(file, it))?
+            {
+                jobs.extend(plans.into_iter().map(|plan| JobPlan {
+                    position: all.len(),
+                    ..plan
+                }));
+            } else {
                 let plans = self.plans(file, &named).map_err(|it| in_file(file, it))?;
                 all.extend(plans.into_iter().map(Arc::new));
             }
@@ -106,6 +120,7 @@ impl Options {
         self.check_effects(&mut all, compared.as_ref().map(|plan| (files[0], plan)))?;
         Ok(Plans {
             all,
+            jobs,
             compared,
             notes,
         })
@@ -146,28 +161,31 @@ impl Options {
         Ok(())
     }
 
+    /// The configurations of a file, before any property is selected.
+    fn subjects(&self, file: &ModelFile) -> Result<Subjects, RequestError> {
+        let configurations = match self.job_plans(file, &[])? {
+            Some(plans) => Vec::from_iter(
+                plans
+                    .into_iter()
+                    .map(|plan| Box::new(plan.jobs.design) as Box<dyn Properties>),
+            ),
+            None => Vec::from_iter(
+                self.plans(file, &[])?
+                    .into_iter()
+                    .map(|plan| Box::new(plan.model) as Box<dyn Properties>),
+            ),
+        };
+        Ok(Subjects {
+            origin: file.origin.clone(),
+            configurations,
+        })
+    }
+
     fn plans(
         &self,
         file: &ModelFile,
         named: &[PropertyId],
     ) -> Result<Vec<CheckPlan>, RequestError> {
-        match named_lock::split(file, self.variant.as_deref(), &self.set)? {
-            Some(split) => self.under_lock(split, named),
-            None => self.own_plans(file, named),
-        }
-    }
-
-    /// Without those of a named lock.
-    fn own_plans(
-        &self,
-        file: &ModelFile,
-        named: &[PropertyId],
-    ) -> Result<Vec<CheckPlan>, RequestError> {
-        if file.has_jobs() && (self.try_faults || self.compare.is_some()) {
-            let title = "jobs take neither --try-faults nor --compare";
-            let help = "their report has each fault already, with and without the fix";
-            return Err(SpecError::new(title).help([help]).into());
-        }
         let request = Request::new(file, &self.set, named);
         let mut plans = match (self.mode, self.variant.as_deref()) {
             (Mode::Expectations, Some(variant)) => request.expectations_of(variant)?,
@@ -191,45 +209,19 @@ impl Options {
         Ok(plans)
     }
 
-    /// The plans of the jobs, each with that of the lock and its warnings.
-    fn under_lock(
-        &self,
-        named_lock::Split { jobs, lock }: named_lock::Split,
-        named: &[PropertyId],
-    ) -> Result<Vec<CheckPlan>, RequestError> {
-        let of_jobs = Options {
-            variant: jobs.variant,
-            set: jobs.set,
-            ..self.clone()
-        };
-        let of_lock = Options {
-            mode: Mode::FixedClients,
-            variant: lock.variant,
-            set: lock.set,
-            ..Options::default()
-        };
-        let mut plans = of_jobs.own_plans(&jobs.file, named)?;
-        for plan in &plans {
-            named_lock::check_jobs(&lock.file, &plan.model)?;
-        }
-        let lock = of_lock
-            .plan(&[&lock.file])
-            .map_err(|(_, error)| error)?
-            .all
-            .remove(0);
-        for plan in &mut plans {
-            plan.model.add_warnings(lock.model.warnings());
-            plan.named_lock = Some(Arc::clone(&lock));
-        }
-        Ok(plans)
+    /// The error for `--accept` in a check of all variants.
+    pub(crate) fn cannot_accept(origin: &str) -> SpecError {
+        let error = SpecError::new("--accept does not apply to a check of all variants");
+        error
+            .in_file(origin)
+            .help(["choose one with --variant, or change its `expect`"])
     }
 
     fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {
         let error = |title: String| SpecError::new(title).in_file(&plan.origin);
         for id in &self.accept {
             if plan.checks_expectations() {
-                let error = error("--accept does not apply to a check of all variants".to_owned());
-                return Err(error.help(["choose one with --variant, or change its `expect`"]));
+                return Err(Options::cannot_accept(&plan.origin));
             }
             plan.model.check_name(*id, error)?;
         }

@@ -6,7 +6,7 @@ use fencepost_document::SpecError;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Expectation, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, Variant, jobs,
+    Expectation, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, Variant,
 };
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -181,24 +181,7 @@ impl<'a> Request<'a> {
     }
 
     fn name(&self) -> String {
-        let is_ideal_lock = self.file.argument() == jobs::IDEAL_LOCK;
-        self.text(
-            "name",
-            if is_ideal_lock {
-                "job"
-            } else {
-                &self.file.name
-            },
-        )
-    }
-
-    /// The text of a top-level key after the overrides.
-    fn text(&self, key: &str, in_file: &str) -> String {
-        let entries = self.overrides.iter().map(Override::entry);
-        let last = entries.rev().find(|it| it.key == key);
-        last.and_then(|it| it.node.text())
-            .unwrap_or(in_file)
-            .to_string()
+        overridden_text(self.overrides, "name", &self.file.name)
     }
 
     pub(crate) fn plan_for(&self, variant: Option<&Variant>, mut model: Model) -> CheckPlan {
@@ -219,7 +202,7 @@ impl<'a> Request<'a> {
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
         CheckPlan {
             name: self.name(),
-            summary: self.text("summary", &self.file.summary),
+            summary: overridden_text(self.overrides, "summary", &self.file.summary),
             origin: self.file.origin.clone(),
             argument: self.file.argument().to_string(),
             variant: variant.map(|it| it.name.clone()),
@@ -239,7 +222,6 @@ impl<'a> Request<'a> {
             denies_warnings: false,
             any_clients: None,
             file: None,
-            named_lock: None,
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,
@@ -252,4 +234,15 @@ impl<'a> Request<'a> {
             asked_by_name,
         }
     }
+}
+
+/// The text of a top-level key after the overrides.
+pub(crate) fn overridden_text(overrides: &[Override], key: &str, in_file: &str) -> String {
+    let last = overrides
+        .iter()
+        .map(Override::entry)
+        .rfind(|entry| entry.key == key);
+    last.and_then(|entry| entry.node.text())
+        .unwrap_or(in_file)
+        .to_owned()
 }

@@ -2,7 +2,6 @@
 
 pub(crate) mod any_clients;
 pub(crate) mod budget;
-pub(crate) mod jobs;
 pub(crate) mod notice;
 pub(crate) mod order;
 pub(crate) mod search;

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use fencepost_job::{Harm, Story};
 use fencepost_language::analysis::constants::Access;
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
@@ -20,7 +19,6 @@ use fencepost_trace::Trace;
 use web_time::Instant;
 
 use crate::plan::clients::ClientFamily;
-use crate::run::jobs::JobQuery;
 
 /// Properties that can be searched together: built-in ones, or a single other one.
 #[derive(Clone, Debug)]
@@ -107,17 +105,14 @@ impl Query {
             };
             until = Until::AnyViolated;
         }
-        let search = |model: &Model| {
-            let task = Task {
-                program: Arc::clone(&model.program),
-                ..self.keyed_task()
-            };
-            driver::check_with(engine, &task, self.steps, until, &hints, limits)
-        };
-        let checked = match self.about_jobs(engine) {
-            Some(query) => query.answer(limits, search)?,
-            None => search(&self.model)?,
-        };
+        let checked = driver::check_with(
+            engine,
+            &self.keyed_task(),
+            self.steps,
+            until,
+            &hints,
+            limits,
+        )?;
         let mut search = self.confirmed(checked, engine.cluster(), limits)?;
         let is_refuted = search.found.limit().is_none() && !search.found.violations.is_empty();
         if until == Until::AnyViolated && is_refuted {
@@ -128,22 +123,6 @@ impl Query {
                 .retain(|it| !open.contains(self.check(*it)));
         }
         Ok(search)
-    }
-
-    /// `None` without reductions, so that the translation decides alone.
-    fn about_jobs<'a>(&'a self, engine: &'a dyn Engine) -> Option<JobQuery<'a>> {
-        let jobs = self
-            .model
-            .jobs
-            .as_ref()
-            .filter(|_| engine.allows_splitting())?;
-        Some(JobQuery {
-            model: &self.model,
-            design: &jobs.design,
-            harm: Harm::named(self.properties.first()?.name())?,
-            meter: &self.hints.meter,
-            cluster: engine.cluster(),
-        })
     }
 
     pub(crate) fn confirmed(
@@ -238,8 +217,6 @@ pub struct Search {
     /// The answer to [`Method::Views`].
     pub(crate) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
-    /// That of the counterexample, if the query is about a harm of jobs.
-    pub(crate) story: OnceLock<Option<Story>>,
     /// See [`Search::unrun_write`].
     pub(crate) unrun_writes: OnceLock<Vec<Access>>,
 }
@@ -253,7 +230,6 @@ impl Search {
             earlier: Vec::new(),
             views: None,
             witnesses: OnceLock::new(),
-            story: OnceLock::new(),
             unrun_writes: OnceLock::new(),
         }
     }

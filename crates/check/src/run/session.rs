@@ -22,6 +22,7 @@ use crate::verdict::runtime_error::RuntimeError;
 pub struct Session {
     /// The engine.
     pub backend: Backend,
+    pub job_engine: JobEngine,
     /// Ctrl-C, in any process of a cluster, makes all remaining verdicts unknown.
     pub budget: Budget,
     /// Called as each search begins. What it returns is dropped when the search ends.
@@ -119,6 +120,15 @@ impl Engine for SharedThreads {
     }
 }
 
+/// What decides the verdicts of jobs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum JobEngine {
+    Reduced,
+    Plain,
+    /// stateright's breadth-first search, with this many threads. The table and the fix use the plain search.
+    Stateright(usize),
+}
+
 impl Session {
     /// The timeout starts now, unless it is running.
     pub fn new(backend: Backend, limits: &Limits) -> Session {
@@ -131,6 +141,11 @@ impl Session {
             Backend::Interpreted(engine) => engine.allows_splitting(),
         };
         Session {
+            job_engine: if budget.has_reductions {
+                JobEngine::Reduced
+            } else {
+                JobEngine::Plain
+            },
             backend,
             budget,
             show_progress: |_| Box::new(()),
@@ -253,6 +268,14 @@ impl Session {
             Backend::Cluster(_, cluster) => Some(cluster),
             Backend::Fast(_) | Backend::Interpreted(_) => None,
         }
+    }
+
+    /// In a cluster, a session of this process alone, with the same limits.
+    pub fn without_cluster(&self) -> Option<Session> {
+        let Backend::Cluster(engine, _) = &self.backend else {
+            return None;
+        };
+        Some(Session::new(Backend::Fast(*engine), self.budget.limits()))
     }
 
     /// Whether another process of the cluster writes the reports.

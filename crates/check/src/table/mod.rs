@@ -1,6 +1,5 @@
-//! The tables of faults, for a storage and for jobs. Their first columns help to decide a check.
+//! The table of faults of a storage. Its first column helps to decide a check.
 //!
-//! `advice` adds the second columns, which are about a fix, with the same cells.
+//! `advice` adds the second column, which is about a fix, with the same cells.
 
-pub(crate) mod job;
 pub(crate) mod storage;

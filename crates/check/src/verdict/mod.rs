@@ -8,7 +8,6 @@ pub(crate) mod property_result;
 pub(crate) mod result;
 pub(crate) mod runtime_error;
 pub(crate) mod status;
-pub mod story;
 pub(crate) mod unrun_writes;
 pub mod verdict_words;
 pub(crate) mod warnings;

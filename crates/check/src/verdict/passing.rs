@@ -5,7 +5,6 @@
 
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
-use indexmap::IndexMap;
 
 use crate::table::storage::answer::StorageAnswer;
 use crate::verdict::result::{CheckResult, PropertyResult};
@@ -106,31 +105,10 @@ impl CheckResult {
         }
     }
 
-    /// The worst of the verdicts, the table of a storage and that of jobs.
+    /// The worst of the verdicts and the table of a storage.
     pub(crate) fn conclusion_without_warnings(&self) -> Conclusion {
         let of_table = self.storage_answer.iter().map(StorageAnswer::conclusion);
-        let of_jobs = self.job_failures().first().map(|_| Conclusion::Fails);
-        (of_table.chain(of_jobs)).fold(self.conclusion_by(|row| row.status), Ord::max)
-    }
-
-    /// One counterexample for each required harm in the table of jobs, by its first row. A row's small search can find
-    /// one that a limit has kept from the verdicts, whose own is preferred.
-    pub fn job_failures(&self) -> Vec<&PropertyResult> {
-        let rows = self.job_answer.iter().flat_map(|answer| &answer.rows);
-        let in_table = rows
-            .flat_map(|row| &row.violations)
-            .filter(|found| self.plan.requires(found.id));
-        let own = self
-            .job_answer
-            .iter()
-            .flat_map(|_| self.rows())
-            .filter(|row| row.status.is_failure());
-        let mut failures = IndexMap::new();
-        for found in in_table {
-            failures.entry(found.id).or_insert(found);
-        }
-        failures.extend(own.map(|row| (row.id, row)));
-        failures.into_values().collect()
+        of_table.fold(self.conclusion_by(|row| row.status), Ord::max)
     }
 
     /// The result of the verdicts alone, if they have these statuses.
@@ -150,9 +128,7 @@ impl CheckResult {
     /// The error message if no property applies to the model.
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
-        let message = if self.plan.model.jobs.is_some() {
-            "nothing was checked: no job changes a row, calls or fills the cache"
-        } else if self.plan.model.program.clients.is_empty() {
+        let message = if self.plan.model.program.clients.is_empty() {
             "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`"
         } else {
             "nothing was checked: no property applies to this model; declare the lock as a `grant` \

@@ -13,7 +13,6 @@ use crate::advice::results::Advice;
 use crate::advice::try_faults::table::FaultTable;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::{Query, Search};
-use crate::table::job::answer::JobAnswer;
 use crate::table::storage::answer::{StorageAnswer, WithoutLock};
 pub use crate::verdict::property_result::{PropertyResult, harm_first, is_harm};
 use crate::verdict::runtime_error::RuntimeError;
@@ -44,7 +43,6 @@ pub struct CheckResult {
     /// Present if the harm of a storage is ruled out whatever the lock does.
     pub without_lock: Option<WithoutLock>,
     pub storage_answer: Option<StorageAnswer>,
-    pub job_answer: Option<JobAnswer>,
     /// The result of the check that was asked for, if its verdicts pass and this one stands in for it: that of progress without
     /// faults, or of a row that `only-fault` names.
     replaced: Option<Box<CheckResult>>,
@@ -97,7 +95,6 @@ impl CheckResult {
             fault_table: None,
             without_lock: None,
             storage_answer: None,
-            job_answer: None,
             replaced: None,
         }
     }

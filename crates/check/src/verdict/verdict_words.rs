@@ -4,7 +4,7 @@
 //! bug had been proved.
 
 use fencepost_document::wording::joined;
-use fencepost_job::Harm;
+use fencepost_job_line::Harm;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -21,7 +21,7 @@ pub const TOLERATED: &str = "tolerated";
 
 const IMPOSSIBLE: &str = " cannot happen";
 
-/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name, unless it is that of a harm of jobs.
+/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name, unless it is the name of a property of jobs, which a model of a job can use.
 pub fn names_failure(id: PropertyId, program: &Program) -> bool {
     match id.built_in() {
         Some(property) => !matches!(property, Property::TokenOrder | Property::WorkDone),

@@ -9,8 +9,6 @@ pub enum Warning<'a> {
     Code(&'a fencepost_loader::Warning),
     /// A `false-rejection` that needs no rival and no fault.
     LoneRefusal(&'a PropertyResult),
-    /// An accepted harm of jobs that needs no fault.
-    HarmWithoutFault(&'a PropertyResult),
 }
 
 impl<'a> Warning<'a> {
@@ -18,7 +16,7 @@ impl<'a> Warning<'a> {
     pub fn row(self) -> Option<&'a PropertyResult> {
         match self {
             Warning::Code(_) => None,
-            Warning::LoneRefusal(row) | Warning::HarmWithoutFault(row) => Some(row),
+            Warning::LoneRefusal(row) => Some(row),
         }
     }
 }
@@ -33,14 +31,7 @@ impl CheckResult {
     pub fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
         let of_code = self.plan.model.warnings().iter().map(Warning::Code);
         let of_accepted = self.lone_refusal.as_deref().map(Warning::LoneRefusal);
-        let without_fault = self
-            .job_answer
-            .iter()
-            .flat_map(|answer| &answer.rows[0].violations);
-        let of_jobs = without_fault.filter(|row| self.plan.accepts(row.id));
-        of_code
-            .chain(of_accepted)
-            .chain(of_jobs.map(Warning::HarmWithoutFault))
+        of_code.chain(of_accepted)
     }
 
     /// Whether it fails, and its verdicts alone would not.

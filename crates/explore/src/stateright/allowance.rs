@@ -5,6 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use fencepost_search::memory::MemoryGuard;
+
 use super::failure::Failure;
 
 /// The states that stateright may generate before the user has asked for its search.
@@ -21,8 +23,22 @@ impl Default for Allowance {
 }
 
 impl Allowance {
+    /// Like [`Allowance::spend`], and it fails the search if the memory runs out.
+    pub(super) fn spend_within(&self, memory: &MemoryGuard, failure: &Failure) {
+        self.spend(failure);
+        if memory
+            .limit(|| fencepost_memory::resident().unwrap_or(0) / 2)
+            .is_some()
+        {
+            failure.raise(
+                "\"Run to completion\" ran out of memory\n  run the command again and open the \
+                 printed links, which do not need it",
+            );
+        }
+    }
+
     /// Counts a state. If none is left, blocks until the limit is lifted or the server stops.
-    pub(super) fn spend(&self, failure: &Failure) {
+    fn spend(&self, failure: &Failure) {
         let take = |left: usize| left.checked_sub(1);
         let spend = || {
             self.0

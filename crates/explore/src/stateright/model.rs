@@ -15,7 +15,7 @@ use crate::content::Content;
 
 /// stateright shows this type's name as the name of the model.
 pub(super) struct Fencepost {
-    initial: Arc<State>,
+    pub initial: Arc<State>,
     /// Liveness is left out: stateright's `eventually` does not detect cycles.
     properties: Vec<Safety>,
     memory: MemoryGuard,
@@ -111,17 +111,7 @@ impl Model for Fencepost {
 
     /// Excludes nothing, but watches the search's size: stateright calls this for each state it generates.
     fn within_boundary(&self, _: &Arc<State>) -> bool {
-        self.allowance.spend(&self.failure);
-        if self
-            .memory
-            .limit(|| fencepost_memory::resident().unwrap_or(0) / 2)
-            .is_some()
-        {
-            self.failure.raise(
-                "\"Run to completion\" ran out of memory\n  run the command again and open the \
-                 printed links, which do not need it",
-            );
-        }
+        self.allowance.spend_within(&self.memory, &self.failure);
         true
     }
 

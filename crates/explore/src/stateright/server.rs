@@ -5,18 +5,23 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use fencepost_check::CheckResult;
+use fencepost_check::job::JobCheck;
 use fencepost_report::counterexample::address::STATERIGHT_UI;
 use fencepost_search::Counterexample;
+use fencepost_search::memory::MemoryGuard;
 use fencepost_ui::{Page, Refusal, Routes};
 use hyper::StatusCode;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::allowance::Allowance;
 use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
-use super::responses;
+use super::side_bar::{Row, Searched};
+use super::subject::Subject;
 use crate::content::Content;
 use crate::http::{self, Response};
+use crate::jobs::JobPages;
+use crate::listing::Listing;
 
 pub(crate) const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 pub(crate) const PAUSE: &str = "/.pause";
@@ -24,9 +29,9 @@ pub(crate) const PAUSE: &str = "/.pause";
 /// stateright's Explorer for one configuration, for [`Server::serve`](crate::Server::serve).
 #[derive(Clone, Debug)]
 pub struct Stateright {
-    pub(crate) content: Arc<Content>,
+    pub(crate) listing: Arc<Listing>,
+    pub(crate) subject: Arc<dyn Subject>,
     page: &'static Page,
-    routes: Arc<Routes<Fencepost>>,
     allowance: Allowance,
     failure: Failure,
 }
@@ -46,20 +51,44 @@ impl Stateright {
                 "the Explorer shows at most {MAX_PROPERTIES} safety properties; choose some with --property"
             )));
         }
-        Stateright::new(Arc::new(content))
+        Stateright::of_model(Listing::of_model(check, &content)?, content)
     }
 
-    fn new(content: Arc<Content>) -> io::Result<Stateright> {
+    fn of_model(listing: Listing, content: Content) -> io::Result<Stateright> {
+        Stateright::new(listing, |allowance, failure| {
+            Routes::new(Fencepost::new(Arc::new(content), allowance, failure))
+        })
+    }
+
+    /// Like [`Stateright::serve`], for jobs. stateright browses and searches their own model.
+    ///
+    /// # Errors
+    /// If no loopback port or thread is available.
+    pub fn serve_jobs(check: JobCheck) -> io::Result<Stateright> {
+        Stateright::new(Listing::of_jobs(&check), |allowance, failure| {
+            let memory = MemoryGuard::default();
+            JobPages::new(check, move || {
+                failure.guard(|| allowance.spend_within(&memory, &failure));
+            })
+        })
+    }
+
+    fn new<S: Subject + 'static>(
+        listing: Listing,
+        subject: impl FnOnce(Allowance, Failure) -> S,
+    ) -> io::Result<Stateright> {
         let (allowance, failure) = (Allowance::default(), Failure::default());
-        let model = Fencepost::new(Arc::clone(&content), allowance.clone(), failure.clone());
-        let (page, routes) = (fencepost_ui::page()?, Arc::new(Routes::new(model)));
-        if content.is_small {
-            routes.run_to_completion();
+        let (page, subject) = (
+            fencepost_ui::page()?,
+            Arc::new(subject(allowance.clone(), failure.clone())),
+        );
+        if listing.is_small {
+            subject.run_to_completion();
         }
         Ok(Stateright {
-            content,
+            listing: Arc::new(listing),
+            subject,
             page,
-            routes,
             allowance,
             failure,
         })
@@ -68,8 +97,8 @@ impl Stateright {
     /// The name and path of each counterexample and example.
     #[must_use]
     pub fn paths(&self) -> Vec<(&str, &Counterexample)> {
-        self.content
-            .findings
+        self.listing
+            .verdicts
             .iter()
             .filter_map(|it| Some((it.property, it.path.as_ref()?)))
             .collect()
@@ -96,30 +125,43 @@ impl Stateright {
         Some(match route {
             RUN_TO_COMPLETION => {
                 self.allowance.lift();
-                self.routes.run_to_completion();
+                self.subject.run_to_completion();
                 http::ok(http::TEXT, String::new())
             }
             PAUSE => {
                 self.allowance.withdraw();
                 http::ok(http::TEXT, String::new())
             }
-            "/.status" => self.json(|| {
-                Ok(responses::status(
-                    &self.content,
-                    self.routes.status(),
-                    &self.allowance,
-                    is_brief,
-                ))
-            }),
+            "/.status" => self.json(|| Ok(self.status(is_brief))),
             _ => {
                 let path = route.strip_prefix("/.states")?;
-                self.json(|| {
-                    self.routes.states(path, |step, entry| {
-                        responses::complete(step.state, entry, is_brief);
-                    })
-                })
+                self.json(|| self.subject.states(&self.listing, path, is_brief))
             }
         })
+    }
+
+    /// A brief `/.status` has the check's verdicts, and says whether stateright's search is running.
+    fn status(&self, is_brief: bool) -> Value {
+        let mut status = self.subject.status();
+        if is_brief {
+            let searched: Vec<Searched> = serde_json::from_value(status["properties"].take())
+                .expect("the status lists its properties");
+            status["properties"] = json!(Vec::from_iter(
+                self.subject
+                    .verdicts(&self.listing, &searched)
+                    .into_iter()
+                    .map(Row::with_icon)
+            ));
+            let progress = if status["recent_path"].is_null() {
+                "not started"
+            } else if self.allowance.is_spent() {
+                "paused"
+            } else {
+                "running"
+            };
+            status["recent_path"] = json!(format!("{progress}; the verdicts do not need it"));
+        }
+        status
     }
 
     /// The health counts last, because a search that has failed looks as if it had found nothing.
@@ -150,7 +192,11 @@ mod tests {
     #[test]
     fn a_failure_of_stateright_stops_the_server_with_the_reason() {
         let server = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
-        let stateright = Stateright::new(Arc::new(content(""))).unwrap();
+        let stateright = Stateright::of_model(
+            Listing::without_verdicts(&content("")).unwrap(),
+            content(""),
+        )
+        .unwrap();
         let response = stateright.json(|| panic!("a defect"));
         assert_eq!(response.status(), StatusCode::BAD_GATEWAY);
         let status = stateright.respond("/.status", false).unwrap().status();

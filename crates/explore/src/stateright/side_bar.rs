@@ -11,12 +11,12 @@ use super::state::State;
 use crate::content::{Content, Entry};
 
 /// A property in `/.status`: its expectation, its name, and the path that stateright has found.
-pub(super) type Searched = (String, String, Option<String>);
+pub(crate) type Searched = (String, String, Option<String>);
 
 /// The fields that stateright's templates read: "✓ Safety holds: Always no-grant-overlap".
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Row {
+pub(crate) struct Row {
     icon: &'static str,
     summary: String,
     expectation: &'static str,
@@ -48,12 +48,17 @@ pub(super) fn verdicts(content: &Content, searched: &[Searched]) -> Vec<Row> {
         .iter()
         .filter(|it| it.2.is_some() && content.entry(&it.1).is_none());
     let unchecked = unchecked.map(|it| with_path(content, content.info(&it.1), it.2.as_deref()));
-    // The template of this list has no place for the icon.
-    let with_icon = |row: Row| Row {
-        summary: format!("{} {}", row.icon, row.summary),
-        ..row
-    };
-    checked.chain(unchecked).map(with_icon).collect()
+    checked.chain(unchecked).collect()
+}
+
+impl Row {
+    /// The template of the list of verdicts has no place for the icon.
+    pub(super) fn with_icon(self) -> Row {
+        Row {
+            summary: format!("{} {}", self.icon, self.summary),
+            ..self
+        }
+    }
 }
 
 /// What the step to this state violates or reaches.
@@ -93,7 +98,12 @@ fn without_path(content: &Content, info: PropertyInfo, entry: &Entry) -> Row {
 /// An expectation and a name.
 type Claim = (&'static str, String);
 
-fn row(icon: &'static str, summary: &str, (expectation, name): Claim, path: Option<&str>) -> Row {
+pub(crate) fn row(
+    icon: &'static str,
+    summary: &str,
+    (expectation, name): Claim,
+    path: Option<&str>,
+) -> Row {
     Row {
         icon,
         summary: format!("{summary}: "),

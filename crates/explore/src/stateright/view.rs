@@ -7,6 +7,7 @@ use fencepost_search::Counterexample;
 use serde::Serialize;
 
 use super::state::State;
+use crate::listing::Listing;
 
 pub(crate) const STYLE: [&str; 3] = [
     panels::STYLE,
@@ -59,14 +60,26 @@ pub(super) fn text(state: &State) -> String {
 /// `page.mjs` depends on the field names.
 #[derive(Serialize)]
 pub(crate) struct Panel {
-    html: String,
-    numbers: Vec<String>,
-    timeline: String,
+    pub html: String,
+    pub numbers: Vec<String>,
+    pub timeline: String,
 }
 
 impl Panel {
+    /// The result and the verdicts, for the state at this address.
+    pub(crate) fn of_listing(listing: &Listing, timeline: String) -> Panel {
+        Panel {
+            html: format!(
+                "<div class=\"entry\">{}{}</div>",
+                listing.header, listing.table
+            ),
+            numbers: Vec::new(),
+            timeline,
+        }
+    }
+
     /// For a client without the page's style sheet and menu.
-    pub(super) fn with_style(&self) -> String {
+    pub(crate) fn with_style(&self) -> String {
         format!(
             "<style>{}</style><div class=\"fencepost\"><a href=\"../{}\">Open this path in the timeline</a>{}</div>",
             STYLE.concat(),
@@ -77,7 +90,7 @@ impl Panel {
 }
 
 /// The verdicts in the initial state, and otherwise the path to this state.
-pub(super) fn panel(state: &State) -> Panel {
+pub(super) fn panel(listing: &Listing, state: &State) -> Panel {
     let content = &state.content;
     let mut path = Counterexample {
         choices: state.choices(),
@@ -87,14 +100,7 @@ pub(super) fn panel(state: &State) -> Panel {
     let explained =
         (length > 0).then(|| content.explain(&path.choices, &state.path(), state.position()));
     let Some(explained) = explained.flatten() else {
-        return Panel {
-            html: format!(
-                "<div class=\"entry\">{}{}</div>",
-                content.header, content.verdicts
-            ),
-            numbers: Vec::new(),
-            timeline: address,
-        };
+        return Panel::of_listing(listing, address);
     };
     path.loop_from = explained.loop_from;
     let link = |taken| format!("{address}?offset={}", length - taken);

@@ -11,7 +11,7 @@ use fencepost_document::node::Node;
 use fencepost_language::program::mode::UnlockedWrites;
 use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
-use crate::Model;
+use crate::{Model, Properties};
 
 impl Model {
     /// The properties that show whether data or effects come to harm.
@@ -86,46 +86,63 @@ impl Model {
 
     /// Applies the `require` key of the document, if it has one.
     pub(super) fn with_requirements(mut self, root: &Node) -> Result<Model, SpecError> {
-        let Some(entry) = root.entry("require") else {
-            return Ok(self);
-        };
-
-        let nodes = field(&entry.node).list("properties such as `\"lost-update\"`")?;
-        let listed = nodes.iter().map(|node| self.requirement(node));
-        let listed: Vec<_> = listed.collect::<Result<_, _>>()?;
-        let reason = |id: &PropertyId| Some(format!("`{id}`: {}", self.why_inapplicable(*id)?));
-        if let Some(reasons) = listed.iter().map(reason).collect::<Option<Vec<_>>>() {
-            let title = "no required property applies to this model";
-            let error = SpecError::at(&entry.node.place, title, "every check would pass");
-            let error = reasons.into_iter().fold(error, SpecError::note);
-            return Err(error.help(["list a property that applies, or leave out `require`"]));
-        }
-        for (id, node) in listed.iter().zip(nodes) {
-            self.check_requirement(*id, node);
-        }
-        self.required = Some(listed);
+        let mut omissions = Vec::new();
+        self.required = listed(root, &self, &mut omissions)?.or(self.required);
+        self.omissions.append(&mut omissions);
         Ok(self)
     }
 
     /// A requirement that cannot be checked is not met.
     pub(crate) fn check_requirement(&mut self, id: PropertyId, node: &Node) {
-        if let Some(reason) = self.why_inapplicable(id) {
-            let title = format!("`{id}` is required, but cannot be checked");
-            self.omissions
-                .push(SpecError::at(&node.place, title, reason).help([
-                    "model what it is about, or remove it from `require`",
-                    "a variant can `set` a `require` of its own",
-                ]));
-        }
+        self.omissions.extend(unchecked(self, id, node));
     }
+}
 
-    fn requirement(&self, node: &Node) -> Result<PropertyId, SpecError> {
-        let id = PropertyId::from_name(field(node).text()?).in_program(&self.program);
-        self.check_name(id, |title| {
-            SpecError::at(&node.place, title, "unknown property")
-        })?;
-        Ok(id)
+/// The properties of the key `require`, if the document has that key. Adds an omission for each property that cannot be checked.
+pub(crate) fn listed(
+    root: &Node,
+    subject: &dyn Properties,
+    omissions: &mut Vec<SpecError>,
+) -> Result<Option<Vec<PropertyId>>, SpecError> {
+    let Some(entry) = root.entry("require") else {
+        return Ok(None);
+    };
+    let nodes = field(&entry.node).list("properties such as `\"lost-update\"`")?;
+    let listed = nodes.iter().map(|node| named(subject, &field(node)));
+    let listed: Vec<_> = listed.collect::<Result<_, _>>()?;
+    let reason = |id: &PropertyId| Some(format!("`{id}`: {}", subject.reason_to_skip(*id)?));
+    if let Some(reasons) = listed.iter().map(reason).collect::<Option<Vec<_>>>() {
+        let title = "no required property applies to this model";
+        let error = SpecError::at(&entry.node.place, title, "every check would pass");
+        let error = reasons.into_iter().fold(error, SpecError::note);
+        return Err(error.help(["list a property that applies, or leave out `require`"]));
     }
+    omissions.extend(
+        listed
+            .iter()
+            .zip(nodes)
+            .filter_map(|(id, node)| unchecked(subject, *id, node)),
+    );
+    Ok(Some(listed))
+}
+
+fn unchecked(subject: &dyn Properties, id: PropertyId, node: &Node) -> Option<SpecError> {
+    let title = format!("`{id}` is required, but cannot be checked");
+    Some(
+        SpecError::at(&node.place, title, subject.reason_to_skip(id)?).help([
+            "model what it is about, or remove it from `require`",
+            "a variant can `set` a `require` of its own",
+        ]),
+    )
+}
+
+/// The property that an entry of `require` or `accept` names.
+fn named(subject: &dyn Properties, field: &Field<'_>) -> Result<PropertyId, SpecError> {
+    let id = subject.resolve(PropertyId::from_name(field.text()?));
+    subject.check_known(id, &|title| {
+        SpecError::at(&field.node.place, title, "unknown property")
+    })?;
+    Ok(id)
 }
 
 fn field(node: &Node) -> Field<'_> {

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use fencepost_document::node::Node;
 use fencepost_document::wording::listed;
+use fencepost_loader::ModelFile;
 use fencepost_semantics::property::{Property, PropertyId};
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
 
@@ -27,16 +28,13 @@ pub(crate) fn missing(analysis: &Analysis) -> Vec<Missing<'_>> {
     let tables = root.entry("variant").and_then(|it| it.node.list());
     let variants = file.variants.iter().zip(tables.unwrap_or_default());
     let missing = variants.filter_map(|(variant, table)| {
-        let model = file.model(Some(&variant.name), &[]).ok()?;
-        let all = Property::ALL
-            .into_iter()
-            .map(PropertyId::from)
-            .chain(PropertyId::stated_in(&model.program));
-        let properties: Vec<_> = all
-            .filter(|it| {
-                !variant.expectations.contains_key(it) && model.why_inapplicable(*it).is_none()
-            })
-            .collect();
+        let mut properties = applicable(file, &variant.name)?;
+        properties.retain(|id| {
+            variant
+                .expectations
+                .keys()
+                .all(|known| known.name() != id.name())
+        });
         (!properties.is_empty()).then_some(Missing {
             variant: &variant.name,
             properties,
@@ -44,6 +42,23 @@ pub(crate) fn missing(analysis: &Analysis) -> Vec<Missing<'_>> {
         })
     });
     missing.collect()
+}
+
+/// The properties that apply to a variant, unless the variant has an error.
+fn applicable(file: &ModelFile, variant: &str) -> Option<Vec<PropertyId>> {
+    if file.has_jobs() {
+        let harms = file.jobs(Some(variant), &[]).ok()?.design.harms();
+        return Some(harms.iter().map(|harm| harm.name().into()).collect());
+    }
+    let model = file.model(Some(variant), &[]).ok()?;
+    let all = Property::ALL
+        .into_iter()
+        .map(PropertyId::from)
+        .chain(PropertyId::stated_in(&model.program));
+    Some(
+        all.filter(|id| model.why_inapplicable(*id).is_none())
+            .collect(),
+    )
 }
 
 impl Missing<'_> {

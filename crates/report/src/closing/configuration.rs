@@ -9,18 +9,11 @@ use indexmap::IndexSet;
 use crate::closing::{conclusion, harm, omissions, outcome, pass, verdict, warning};
 use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
-use crate::job;
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::{assumptions, pace, semantic_rules};
-use crate::storage;
-use crate::tables::harm_table::HarmTable;
 use crate::tables::property_table::violation_in_brief;
-
-/// The table of faults that goes with the block. Only a storage and jobs have one.
-pub(crate) fn table(check: &CheckResult) -> Option<HarmTable> {
-    storage::table::of(check).or_else(|| job::table::of(check))
-}
+use crate::{Results, storage};
 
 pub(crate) fn of_configuration(
     check: &CheckResult,
@@ -29,8 +22,7 @@ pub(crate) fn of_configuration(
 ) -> Block {
     let mut block = without_commands(check, verbose, |row| Comparison::of_row(check, row));
     if check.model_error().is_none() {
-        block.next = job::closing::commands(check, invocation)
-            .or_else(|| storage::closing::commands(check, invocation))
+        block.next = storage::closing::commands(check, invocation)
             .unwrap_or_else(|| commands(check, invocation, verbose));
     }
     block
@@ -42,16 +34,13 @@ pub(crate) fn without_commands(
     verbose: bool,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> Block {
-    if let Some(block) = job::closing::block(check) {
-        return block;
-    }
     let is_brief = !verbose && !finding::draws_by_default(check);
     let mut block = Block::new(check.conclusion(), result(check, is_brief));
     if check.model_error().is_some() {
         return block;
     }
     block.tone = outcome::tone_of_result(check);
-    block.warnings = warning::in_brief(std::slice::from_ref(check));
+    block.warnings = warning::in_brief(Results::of_model(check));
     block.scope = scope(check, verbose);
     block.fix.extend(verdict::way_out_of_vacuity(check));
     if !is_brief {
@@ -76,7 +65,7 @@ pub(crate) fn without_commands(
     }
     storage::closing::rewrite(&mut block, check, verbose);
     for sentence in [
-        omissions::sentence(std::slice::from_ref(check)),
+        omissions::sentence(Results::of_model(check)),
         accept::blind_values(check),
     ]
     .iter()
@@ -188,7 +177,6 @@ pub(crate) fn of_property(
         .next
         .extend(fix::commands(check, Some(row.id), invocation));
     fix::add_to(&mut block, check, Some(row.id));
-    job::closing::add_advice_on(row, check, &mut block);
     block
 }
 
@@ -224,7 +212,7 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
         return "Nothing was checked.".to_owned();
     }
     if check.fails_by_warnings() {
-        return warning::denied(std::slice::from_ref(check));
+        return warning::denied(Results::of_model(check));
     }
     if check.conclusion() == Conclusion::Holds {
         return pass::result(check, is_brief);

@@ -8,5 +8,6 @@ pub mod omissions;
 pub mod outcome;
 pub(crate) mod pass;
 pub(crate) mod summary;
+pub(crate) mod tally;
 pub mod verdict;
 pub mod warning;

@@ -1,25 +1,41 @@
 //! What a model file must still say before a check of it can pass.
 
-use fencepost_check::CheckResult;
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::SpecError;
 use fencepost_document::wording::counted;
 
-/// The omissions of these checks. One that several variants share comes only once.
-pub fn distinct(checks: &[CheckResult]) -> Vec<(&CheckResult, &SpecError)> {
-    let mut all = Vec::<(&CheckResult, &SpecError)>::new();
-    for check in checks {
-        for omission in &check.plan.model.omissions {
+use crate::Results;
+use crate::output::annotation::Place;
+
+/// The omissions of these checks, each with the place of its variant. An omission that several variants share comes only once.
+pub fn distinct(results: Results<'_>) -> Vec<(Place<'_>, &SpecError)> {
+    let models = results
+        .models
+        .iter()
+        .map(|check| (variant_place(&check.plan), &check.plan.model.omissions));
+    let jobs = results
+        .jobs
+        .iter()
+        .map(|check| (check.plan.place(), &check.plan.jobs.omissions));
+    let mut all = Vec::<(Place<'_>, &SpecError)>::new();
+    for (place, omissions) in jobs.chain(models) {
+        for omission in omissions {
             if all.iter().all(|(_, known)| *known != omission) {
-                all.push((check, omission));
+                all.push((place, omission));
             }
         }
     }
     all
 }
 
+/// The file, the line and the column of the plan's variant.
+pub(crate) fn variant_place(plan: &CheckPlan) -> Place<'_> {
+    (&plan.origin, plan.line, plan.column)
+}
+
 /// The diagnostics, each followed by an empty line.
-pub(crate) fn text(checks: &[CheckResult], color: bool) -> String {
-    let all = distinct(checks).into_iter();
+pub(crate) fn text(results: Results<'_>, color: bool) -> String {
+    let all = distinct(results).into_iter();
     all.map(|(_, omission)| omission.render(color) + "\n\n")
         .collect()
 }
@@ -31,8 +47,8 @@ pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
 }
 
 /// The sentence of a closing block.
-pub(crate) fn sentence(checks: &[CheckResult]) -> Option<String> {
-    let all = distinct(checks);
+pub(crate) fn sentence(results: Results<'_>) -> Option<String> {
+    let all = distinct(results);
     let (_, first) = all.first()?;
     let place = first.origin().zip(first.line_and_column());
     let place = place.map(|(file, (line, _))| format!(" at {file}:{line}"));

@@ -164,16 +164,7 @@ fn sound(check: &CheckResult) -> String {
 /// " with pauses, within bounds": what the proofs cover.
 fn survived(check: &CheckResult) -> String {
     let program = &check.plan.model.program;
-    let faults = match &check.plan.model.jobs {
-        Some(jobs) => (jobs
-            .design
-            .faults
-            .iter()
-            .map(|fault| fault.word().to_owned()))
-        .collect(),
-        None => faults::on(program),
-    };
-    let faults = with(faults, program);
+    let faults = with(faults::on(program), program);
     match check.bounds().is_empty() {
         true => faults,
         false => faults + ", within bounds",

@@ -7,57 +7,77 @@ use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
 
 use crate::closing::answer::begins_with_fix;
+use crate::closing::tally::Tally;
 use crate::closing::{harm, omissions, outcome, verdict, warning};
 use crate::counterexample::explanation;
 use crate::hints::fix;
 use crate::output::block::Block;
 use crate::output::options::ReportOptions;
-use crate::storage;
 use crate::storage::table::deciding_row;
 use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
+use crate::{Results, job, storage};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
-pub fn summary(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
-    let gap = match checks.last() {
-        Some(last) if !last.plan.checks_expectations() => "\n",
-        _ => "",
+pub fn summary(results: Results<'_>, options: &ReportOptions, verbose: bool) -> String {
+    let gap = if tallies(results).last().is_some_and(|last| !last.is_variant) {
+        "\n"
+    } else {
+        ""
     };
     let text = |block: Block| gap.to_owned() + &block.text(options.color, verbose);
-    block(checks, options, verbose)
+    block(results, options, verbose)
         .map(text)
         .unwrap_or_default()
 }
 
+/// The jobs come first, as in the text report.
+fn tallies(results: Results<'_>) -> Vec<Tally<'_>> {
+    let models = results.models.iter().map(|check| Tally {
+        origin: &check.plan.origin,
+        is_variant: check.plan.checks_expectations(),
+        conclusion: check.conclusion(),
+        tone: outcome::tone_of_result(check),
+        statuses: check.rows().map(|row| row.status).collect(),
+        is_empty: check.empty_check().is_some(),
+        has_denied_warnings: check.has_denied_warnings(),
+    });
+    results
+        .jobs
+        .iter()
+        .map(job::summary::tally)
+        .chain(models)
+        .collect()
+}
+
 /// `None` for a single configuration.
-pub(crate) fn block(
-    checks: &[CheckResult],
-    options: &ReportOptions,
-    verbose: bool,
-) -> Option<Block> {
-    let (variants, others): (Vec<_>, Vec<_>) =
-        checks.iter().partition(|it| it.plan.checks_expectations());
-    if variants.is_empty() && others.len() < 2 {
+pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool) -> Option<Block> {
+    let (checks, all) = (results.models, tallies(results));
+    let (expected, others): (Vec<_>, Vec<_>) = all.iter().partition(|tally| tally.is_variant);
+    if expected.is_empty() && others.len() < 2 {
         return None;
     }
-    let conclusion = checks
-        .iter()
-        .map(CheckResult::conclusion)
-        .fold(Conclusion::Holds, Ord::max);
-    let is_one_model = checks
-        .iter()
-        .all(|it| it.plan.origin == checks[0].plan.origin);
-    let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
-    let has_no_table = checks.iter().all(|check| check.fault_table.is_none());
+    let variants = Vec::from_iter(
+        checks
+            .iter()
+            .filter(|check| check.plan.checks_expectations()),
+    );
+    let conclusion = results.conclusion();
+    let is_one_model =
+        results.jobs.is_empty() && all.iter().all(|tally| tally.origin == all[0].origin);
+    let is_denied = all.iter().any(|tally| tally.has_denied_warnings);
+    let has_no_table =
+        results.jobs.is_empty() && checks.iter().all(|check| check.fault_table.is_none());
     let untried = crate::closing::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
-    let violations = of_data(&variants, is_one_model && verbose);
+    let mut violations = of_data(&variants, is_one_model && verbose);
+    violations.extend(job::summary::expected_violations(results.jobs));
     let has_violations = !violations.is_empty();
     let sentences = of_configurations(&others)
         .into_iter()
-        .chain(of_expectations(&variants))
-        .chain(omissions::sentence(checks))
-        .chain(is_denied.then(|| warning::denied(checks)))
+        .chain(of_expectations(&expected))
+        .chain(omissions::sentence(results))
+        .chain(is_denied.then(|| warning::denied(results)))
         .chain(violations)
         .chain(untried.map(|faults| format!("No {faults} were tried.")));
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
@@ -65,19 +85,26 @@ pub(crate) fn block(
     if has_violations && conclusion == Conclusion::Holds {
         block.label = "AS EXPECTED";
     }
-    block.tone = checks
+    block.tone = all
         .iter()
-        .map(outcome::tone_of_result)
+        .map(|tally| tally.tone)
         .fold(block.tone, Ord::max);
-    let problems = checks
+    let is_alone = all
         .iter()
-        .filter(|it| it.conclusion() != Conclusion::Holds);
-    let is_alone = problems.count() == 1;
-    block.cause = checks
-        .iter()
-        .filter_map(|it| problem(it, is_alone))
-        .collect();
-    block.warnings = warning::in_brief(checks);
+        .filter(|tally| tally.conclusion != Conclusion::Holds)
+        .count()
+        == 1;
+    block.cause.extend(
+        results
+            .jobs
+            .iter()
+            .filter_map(|check| job::summary::problem(check, is_alone)),
+    );
+    block
+        .cause
+        .extend(checks.iter().filter_map(|check| problem(check, is_alone)));
+    block.warnings = warning::in_brief(results);
+    block.next = job::summary::commands(results.jobs, &options.invocation);
     // With several models, only an HTML report has asked for fixes.
     if is_one_model && (verbose || !begins_with_fix(&variants)) {
         block.fix = fixes(&variants);
@@ -85,13 +112,13 @@ pub(crate) fn block(
     block
         .fix
         .extend(checks.iter().find_map(verdict::way_out_of_vacuity));
-    if !verbose && !variants.is_empty() {
+    if !verbose && !expected.is_empty() {
         if is_one_model {
             block
                 .scope
                 .extend(variant_list::shared_assumptions(&variants));
         }
-        if variants.len() > 1 {
+        if expected.len() > 1 {
             block
                 .scope
                 .push("Each variant has its own assumptions and bounds.".to_owned());
@@ -119,10 +146,10 @@ pub(crate) fn block(
     Some(block)
 }
 
-fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
+fn of_configurations(checks: &[&Tally<'_>]) -> Option<String> {
     let passed = checks
         .iter()
-        .filter(|it| it.conclusion() == Conclusion::Holds);
+        .filter(|tally| tally.conclusion == Conclusion::Holds);
     (!checks.is_empty()).then(|| {
         format!(
             "{} of {} passed.",
@@ -132,9 +159,10 @@ fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
     })
 }
 
-fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
-    let (errors, variants): (Vec<&CheckResult>, Vec<_>) =
-        variants.iter().partition(|it| it.model_error().is_some());
+fn of_expectations(variants: &[&Tally<'_>]) -> Vec<String> {
+    let (errors, variants): (Vec<&Tally<'_>>, Vec<_>) = variants
+        .iter()
+        .partition(|tally| tally.conclusion == Conclusion::Mistaken);
     let mut sentences = match errors.len() {
         0 => Vec::new(),
         1 => vec!["One variant ends with a model error.".to_owned()],
@@ -143,11 +171,13 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
     if variants.is_empty() {
         return sentences;
     }
-    let rows = || variants.iter().flat_map(|it| it.rows());
-    let verdicts = rows().count();
-    let unexpected = rows().filter(|row| row.status.is_failure()).count();
-    let unknown = rows().filter(|row| row.status == Status::Unknown).count();
-    let empty = variants.iter().filter_map(|it| it.empty_check()).count();
+    let statuses = || variants.iter().flat_map(|tally| &tally.statuses);
+    let verdicts = statuses().count();
+    let unexpected = statuses().filter(|status| status.is_failure()).count();
+    let unknown = statuses()
+        .filter(|status| **status == Status::Unknown)
+        .count();
+    let empty = variants.iter().filter(|tally| tally.is_empty).count();
     let all = format!(
         "{} in {}",
         counted(verdicts, "verdict"),

@@ -5,7 +5,6 @@ use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
 use crate::hints::annotations;
-use crate::job::timeline::violation;
 use crate::scope::clients;
 
 /// Every verdict, in report order, with its symbol in the table of variants.
@@ -32,7 +31,7 @@ pub fn sentence(row: &PropertyResult) -> String {
                 row.info().word(expected.verdict.word())
             )
         }
-        Status::Violated => format!("{name} is {scoped}: {}", violation(row)),
+        Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
         Status::Unknown => match row.verdict {
             Verdict::Unknown(why @ (Undecided::Cutoff(_) | Undecided::AnyClients)) => format!(
                 "{name} is {scoped}: {}",

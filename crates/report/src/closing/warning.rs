@@ -8,6 +8,7 @@ use indexmap::IndexSet;
 
 use crate::output::annotation::is_option;
 use crate::output::options::{ReportOptions, wrapped};
+use crate::{Results, job};
 
 /// The cause and the fix, without a full stop.
 pub(crate) fn message(warning: Warning<'_>) -> String {
@@ -24,10 +25,6 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
                     .map(|set| format!(" {}", arguments::option(set)))
             )
         ),
-        Warning::HarmWithoutFault(row) => format!(
-            "the accepted {} needs no fault, so it happens in normal operation; `--property {0} --set only-fault=none` shows it",
-            row.name()
-        ),
     }
 }
 
@@ -36,7 +33,7 @@ pub(crate) fn place(warning: Warning<'_>) -> (&str, usize, usize) {
     let (plan, place) = match warning {
         Warning::Code(it) => return (&it.origin, it.line, it.column),
 
-        Warning::LoneRefusal(row) | Warning::HarmWithoutFault(row) => {
+        Warning::LoneRefusal(row) => {
             let expected = row.plan.expectation(row.id);
             (
                 &row.plan,
@@ -66,18 +63,29 @@ pub(crate) fn distinct<'a>(
 }
 
 /// Counts the warnings for a closing block. They are printed above it.
-pub(crate) fn in_brief(checks: &[CheckResult]) -> Vec<String> {
-    let count = distinct(checks).len();
+pub(crate) fn in_brief(results: Results<'_>) -> Vec<String> {
+    let count = count(results);
     Vec::from_iter((count > 0).then(|| format!("See {} above.", counted(count, "warning"))))
 }
 
-/// The result of checks that fail by their warnings.
-pub(crate) fn denied(checks: &[CheckResult]) -> String {
-    let count = counted(distinct(checks).len(), "warning");
-    format!("--deny-warnings fails on {count}.")
+fn count(results: Results<'_>) -> usize {
+    distinct(results.models).len() + job::warning::distinct(results.jobs).len()
 }
 
-fn paragraph(origin: &str, line: usize, message: &str, options: &ReportOptions) -> String {
+/// The result of checks that fail by their warnings.
+pub(crate) fn denied(results: Results<'_>) -> String {
+    format!(
+        "--deny-warnings fails on {}.",
+        counted(count(results), "warning")
+    )
+}
+
+pub(crate) fn paragraph(
+    origin: &str,
+    line: usize,
+    message: &str,
+    options: &ReportOptions,
+) -> String {
     let text = format!("warning: {}:{line}: {message}", printable(origin));
     options.paint().note(&wrapped(&text, "    ", "    ")) + "\n"
 }

@@ -6,7 +6,6 @@ use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, mermaid, timeline};
 
 use crate::counterexample::explanation::explain_row;
-use crate::job::timeline::Timeline;
 use crate::output::command::Invocation;
 
 /// A counterexample, or the example of a note or goal.
@@ -36,10 +35,7 @@ impl<'a> Replayed<'a> {
 
     /// A Mermaid sequence diagram.
     pub(crate) fn mermaid(&self) -> String {
-        match Timeline::of(self.row) {
-            Some(timeline) => mermaid::of_steps(&timeline.steps()),
-            None => mermaid::draw(&self.trace, self.row.check()),
-        }
+        mermaid::draw(&self.trace, self.row.check())
     }
 
     /// A prose explanation of the violation.
@@ -55,10 +51,7 @@ pub(crate) fn drawing(
     style: timeline::Style,
     verbose: bool,
 ) -> String {
-    match Timeline::of(row) {
-        Some(timeline) => timeline.text(style.width, usize::MAX),
-        None => view(row, verbose).draw(trace, row.check(), style),
-    }
+    view(row, verbose).draw(trace, row.check(), style)
 }
 
 /// The view of a timeline that refers to the lines of the model file.

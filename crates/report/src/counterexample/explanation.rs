@@ -9,16 +9,9 @@ use fencepost_trace::explanation::{Explanation, Symptom};
 use fencepost_trace::timeline::View;
 
 use crate::hints::annotations::advice;
-use crate::job::timeline::Timeline;
 use crate::output::options::wrapped;
 
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
-    let name = property.id(trace.program()).name();
-    if let Some(timeline) =
-        (model.jobs.as_ref()).and_then(|jobs| Timeline::of_path(jobs, trace, name))
-    {
-        return Explanation::new(timeline.story.cause());
-    }
     let view = View {
         sources: &model.sources,
         // With a storage, the user has not seen the lines.
@@ -129,7 +122,7 @@ pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> Str
 
 /// The file, line and column of the condition.
 pub(crate) fn condition<'a>(model: &'a Model, trace: &Trace) -> Option<(&'a str, usize, usize)> {
-    let evidence = trace.evidence().filter(|_| model.jobs.is_none())?;
+    let evidence = trace.evidence()?;
     let source = model.sources.get(usize::from(evidence.source))?;
     let (line, column) = source.line_and_column(&evidence.span);
     Some((source.origin(), line, column))

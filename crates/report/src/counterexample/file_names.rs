@@ -1,11 +1,14 @@
 //! Unique, path-safe names for counterexamples, used as file stems and HTML ids.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use fencepost_check::{CheckPlan, CheckResult, PropertyResult};
+use fencepost_check::job::JobPlan;
+use fencepost_check::{CheckResult, Plans};
 use fencepost_document::collections::IntoTree;
+use fencepost_job_line::Harm;
 use fencepost_semantics::property::PropertyId;
+
+use crate::Results;
 
 const MAX_NAME_LENGTH: usize = 40;
 
@@ -14,41 +17,87 @@ const RESERVED: [&str; 4] = ["report", "moves", "others", "words"];
 
 /// The stem of each property of one configuration.
 pub(crate) type Stems = BTreeMap<PropertyId, String>;
+pub(crate) type JobStems = BTreeMap<Harm, String>;
 
-/// A stem is the property, prefixed with model and variant if there are several configurations.
-pub(crate) fn stems(checks: &[CheckResult]) -> Vec<Stems> {
-    let mut taken = RESERVED.map(str::to_owned).into_set();
+/// Gives out the stems of one report: first those of the jobs, and then those of the models.
+struct Names {
+    taken: BTreeSet<String>,
+    /// Whether the report has several configurations. A stem then starts with the model and the variant.
+    has_several: bool,
+}
+
+impl Names {
+    fn new(configurations: usize) -> Names {
+        Names {
+            taken: RESERVED.map(str::to_owned).into_set(),
+            has_several: configurations > 1,
+        }
+    }
+
+    fn next(&mut self, model: &str, variant: Option<&str>, property: &str) -> String {
+        let prefix = [model]
+            .into_iter()
+            .chain(variant)
+            .filter(|_| self.has_several);
+        unique(
+            &mut self.taken,
+            &(String::from_iter(prefix.map(|part| path_safe(part) + "-")) + property),
+        )
+    }
+
+    fn of_jobs(&mut self, plan: &JobPlan) -> JobStems {
+        plan.properties
+            .iter()
+            .map(|harm| {
+                (
+                    harm,
+                    self.next(&plan.name, plan.variant.as_deref(), harm.name()),
+                )
+            })
+            .collect()
+    }
+}
+
+/// The stems of each check of jobs, and those of each check of a model.
+pub(crate) fn stems(results: Results<'_>) -> (Vec<JobStems>, Vec<Stems>) {
+    let mut names = Names::new(results.len());
+    let of_jobs = results
+        .jobs
+        .iter()
+        .map(|check| names.of_jobs(&check.plan))
+        .collect();
     let of_check = |check: &CheckResult| {
-        let stem = |row: &PropertyResult| {
-            let stem = stem(&row.plan, row.id, checks.len() > 1);
-            (row.id, unique(&mut taken, &stem))
-        };
-        check.rows().map(stem).collect()
+        check
+            .rows()
+            .map(|row| {
+                (
+                    row.id,
+                    names.next(&row.plan.name, row.plan.variant.as_deref(), row.name()),
+                )
+            })
+            .collect()
     };
-    checks.iter().map(of_check).collect()
+    (of_jobs, results.models.iter().map(of_check).collect())
 }
 
 /// The stems that the counterexamples of these plans can get. They are known before any search.
 #[must_use]
-pub fn planned_stems(plans: &[Arc<CheckPlan>]) -> Vec<String> {
-    let mut taken = RESERVED.map(str::to_owned).into_set();
-    let mut stems = Vec::new();
-    for plan in plans {
-        for &id in &plan.properties {
-            stems.push(unique(&mut taken, &stem(plan, id, plans.len() > 1)));
-        }
+pub fn planned_stems(plans: &Plans) -> Vec<String> {
+    let mut names = Names::new(plans.all.len() + plans.jobs.len());
+    let mut stems = Vec::from_iter(
+        plans
+            .jobs
+            .iter()
+            .flat_map(|plan| names.of_jobs(plan).into_values()),
+    );
+    for plan in &plans.all {
+        stems.extend(
+            plan.properties
+                .iter()
+                .map(|id| names.next(&plan.name, plan.variant.as_deref(), id.name())),
+        );
     }
     stems
-}
-
-fn stem(plan: &CheckPlan, property: PropertyId, several: bool) -> String {
-    let mut parts = Vec::new();
-    if several {
-        parts.push(path_safe(&plan.name));
-        parts.extend(plan.variant.as_deref().map(path_safe));
-    }
-    parts.push(property.name().to_string());
-    parts.join("-")
 }
 
 fn path_safe(name: &str) -> String {

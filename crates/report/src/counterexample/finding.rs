@@ -10,7 +10,6 @@ use crate::counterexample::address;
 use crate::counterexample::case::{Replayed, drawing};
 use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
-use crate::job::timeline::Timeline;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
 use crate::storage::table::deciding_row;
@@ -193,9 +192,6 @@ fn counterexample(
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
 pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
-    if let Some(timeline) = Timeline::of(row) {
-        return timeline.title();
-    }
     let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),

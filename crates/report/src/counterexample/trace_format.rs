@@ -4,8 +4,7 @@ use fencepost_trace::{itf, json, rounding, svg, timeline};
 
 use crate::counterexample::case::metadata;
 use crate::counterexample::{explanation, finding};
-use crate::job::timeline::Timeline;
-use crate::{Invocation, Replayed};
+use crate::{Invocation, Replayed, Results};
 
 /// An output format for counterexamples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,18 +87,13 @@ pub fn draw(
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
-        TraceFormat::Svg => match Timeline::of(case.row) {
-            Some(timeline) => svg::recorded::diagram(&timeline.steps()).svg,
-            None => {
-                let notes = crate::html::notes(case.check);
-                let trace = rounding::rounded(trace);
-                let drawing = svg::Drawing::new(&trace, Some(case.row.check()), &notes);
-                drawing.diagram("", svg::WIDTH).svg
-            }
-        },
-        TraceFormat::Html => {
-            crate::html::page::render(std::slice::from_ref(case.check), invocation)?
+        TraceFormat::Svg => {
+            let notes = crate::html::notes(case.check);
+            let trace = rounding::rounded(trace);
+            let drawing = svg::Drawing::new(&trace, Some(case.row.check()), &notes);
+            drawing.diagram("", svg::WIDTH).svg
         }
+        TraceFormat::Html => crate::html::page::render(Results::of_model(case.check), invocation)?,
         TraceFormat::Mermaid => case.mermaid(),
         TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation))?,
         TraceFormat::Json => json::draw_with_parameters(

@@ -4,13 +4,12 @@ use std::fs;
 use std::iter::once_with;
 use std::path::{Component, Path, PathBuf};
 
-use fencepost_check::{CheckResult, Conclusion};
-
 use super::json;
 pub use crate::counterexample::file_names::planned_stems;
 use crate::counterexample::file_names::stems;
 use crate::counterexample::trace_format;
-use crate::{Invocation, Replayed, TraceFormat, html};
+use crate::job::JobCase;
+use crate::{Invocation, Replayed, Results, TraceFormat, html};
 
 /// File name of the HTML report.
 pub const PAGE: &str = "index.html";
@@ -44,17 +43,16 @@ pub struct File {
 ///
 /// The JSON report is first, because it marks a directory as one that the next report may replace.
 pub fn everything<'a>(
-    checks: &'a [CheckResult],
-    conclusion: Conclusion,
+    results: Results<'a>,
     invocation: &'a Invocation,
 ) -> impl Iterator<Item = serde_json::Result<File>> + 'a {
-    let report = once_with(move || file(REPORT, json::report(checks, conclusion, invocation)));
+    let report = once_with(move || file(REPORT, json::report(results, invocation)));
     let formats = TraceFormat::ALL
         .into_iter()
         .filter(|format| *format != TraceFormat::Html);
     report
-        .chain(once_with(|| page(checks, invocation)))
-        .chain(formats.flat_map(|format| counterexamples(format, checks, invocation)))
+        .chain(once_with(move || page(results, invocation)))
+        .chain(formats.flat_map(move |format| counterexamples(format, results, invocation)))
 }
 
 /// One file per counterexample, named after its property. HTML gives a single file.
@@ -63,34 +61,49 @@ pub fn everything<'a>(
 /// If JSON serialisation fails.
 pub fn in_form(
     format: TraceFormat,
-    checks: &[CheckResult],
+    results: Results<'_>,
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
     if format == TraceFormat::Html {
-        return Ok(vec![page(checks, invocation)?]);
+        return Ok(vec![page(results, invocation)?]);
     }
-    counterexamples(format, checks, invocation).collect()
+    counterexamples(format, results, invocation).collect()
 }
 
-fn page(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<File> {
-    file(PAGE, html::page::render(checks, invocation))
+fn page(results: Results<'_>, invocation: &Invocation) -> serde_json::Result<File> {
+    file(PAGE, html::page::render(results, invocation))
 }
 
 fn counterexamples<'a>(
     format: TraceFormat,
-    checks: &'a [CheckResult],
+    results: Results<'a>,
     invocation: &'a Invocation,
 ) -> impl Iterator<Item = serde_json::Result<File>> + 'a {
-    checks
+    let (job_stems, model_stems) = stems(results);
+    let of_jobs = results
+        .jobs
         .iter()
-        .zip(stems(checks))
+        .zip(job_stems)
+        .flat_map(move |(check, stems)| {
+            JobCase::all(check).map(move |case| {
+                file(
+                    &format!("{}{}", stems[&case.story.harm], format.extension()),
+                    case.draw(format, invocation),
+                )
+            })
+        });
+    let of_models = results
+        .models
+        .iter()
+        .zip(model_stems)
         .flat_map(move |(check, stems)| {
             let cases = check.rows().filter_map(|row| Replayed::of(check, row));
             cases.map(move |case| {
                 let name = format!("{}{}", stems[&case.row.id], format.extension());
                 file(&name, trace_format::draw(format, &case, invocation))
             })
-        })
+        });
+    of_jobs.chain(of_models)
 }
 
 fn file(name: &str, content: serde_json::Result<String>) -> serde_json::Result<File> {

@@ -8,27 +8,26 @@ use fencepost_check::{
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
-use crate::Invocation;
+use crate::closing::omissions::variant_place;
 use crate::closing::{configuration, harm, omissions, pass, warning};
 use crate::counterexample::explanation;
-use crate::output::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
+use crate::output::annotation::{
+    Annotation, Place, Severity, is_option, with_command, workflow_command,
+};
 use crate::storage;
-
-/// A file, a line and a column.
-type Place<'a> = (&'a str, usize, usize);
+use crate::{Invocation, Results, job};
 
 /// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks. A model that
 /// passes, although every variant harms the data, gets a notice. So does each tolerated harm.
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
-pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> String {
+pub fn report(results: Results<'_>, base: &Path, invocation: &Invocation) -> String {
+    let checks = results.models;
     let errors = checks.iter().filter_map(|it| runtime_error(it, invocation));
-    let omissions = omissions::distinct(checks)
-        .into_iter()
-        .map(|(check, error)| {
-            Annotation::of_error(error, error.title().to_owned(), variant_place(&check.plan))
-        });
+    let omissions = omissions::distinct(results).into_iter();
+    let omissions = omissions
+        .map(|(place, error)| Annotation::of_error(error, error.title().to_owned(), place));
     let empty = checks.iter().filter_map(empty_check);
     let rows = checks.iter().flat_map(|check| {
         let rows = check.rows();
@@ -62,6 +61,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         workflow_command("notice", variant_place(&row.plan), &title, &message, base)
     });
     all.map(|it| it.render(base))
+        .chain(job::github::annotations(results.jobs, base, invocation))
         .chain(notices)
         .chain(tolerated)
         .collect()
@@ -195,15 +195,6 @@ fn violating_step<'a>(row: &'a PropertyResult, trace: &Trace) -> Option<Place<'a
         .flat_map(|it| it.line.into_iter().chain(it.lines.into_iter().rev()))
         .map(|it| (sources[usize::from(it.source)].origin(), it.line, 1))
         .find(|(origin, ..)| Path::new(origin).is_file())
-}
-
-fn variant_place(plan: &CheckPlan) -> Place<'_> {
-    let is_option = plan.argument == fencepost_loader::jobs::IDEAL_LOCK;
-    (
-        if is_option { "--job" } else { &plan.origin },
-        plan.line,
-        plan.column,
-    )
 }
 
 /// "study-guide, fenced: lost-update is violated"

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::{CheckResult, CheckedFix, Conclusion, PropertyResult, Status, Warning};
-use fencepost_document::SpecError;
+use fencepost_check::{CheckResult, CheckedFix, PropertyResult, Warning};
 use fencepost_loader::{ExpectedVerdict, Override};
 use fencepost_search::meter::Work;
 use fencepost_semantics::choice::Choice;
@@ -12,12 +11,13 @@ use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
+use super::parts::json::{ErrorView, error_view, standing};
 use crate::closing::warning;
 use crate::counterexample::address;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{clients, coverage};
 use crate::tables::fault_table::Table;
-use crate::{Invocation, Replayed};
+use crate::{Invocation, Replayed, Results, job};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -26,16 +26,24 @@ pub const FORMAT: u32 = 1;
 ///
 /// # Errors
 /// If JSON serialisation fails.
-pub fn report(
-    checks: &[CheckResult],
-    conclusion: Conclusion,
-    invocation: &Invocation,
-) -> Result<String, serde_json::Error> {
+pub fn report(results: Results<'_>, invocation: &Invocation) -> Result<String, serde_json::Error> {
+    let mut runs = Vec::from_iter(
+        results
+            .models
+            .iter()
+            .map(|check| Run::Model(Box::new(run_view(check, invocation)))),
+    );
+    for check in results.jobs.iter().rev() {
+        runs.insert(
+            check.plan.position.min(runs.len()),
+            Run::Jobs(job::json::run(check, invocation)),
+        );
+    }
     let report = Report {
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
-        exit_code: conclusion.exit_code(),
-        runs: checks.iter().map(|it| run_view(it, invocation)).collect(),
+        exit_code: results.conclusion().exit_code(),
+        runs,
     };
     serde_json::to_string_pretty(&report).map(|text| text + "\n")
 }
@@ -45,7 +53,14 @@ struct Report<'a> {
     format: u32,
     fencepost: &'static str,
     exit_code: u8,
-    runs: Vec<RunView<'a>>,
+    runs: Vec<Run<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Run<'a> {
+    Model(Box<RunView<'a>>),
+    Jobs(serde_json::Value),
 }
 
 #[derive(Serialize)]
@@ -86,8 +101,6 @@ struct RunView<'a> {
     tried_faults: Option<Table<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     single_faults: Option<serde_json::Value>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    job: Option<serde_json::Value>,
 }
 
 #[derive(Serialize)]
@@ -111,15 +124,6 @@ struct ComparisonView {
     step: Option<usize>,
     loop_from: Option<usize>,
     steps: Vec<StepWithTime>,
-}
-
-#[derive(Serialize)]
-struct ErrorView<'a> {
-    message: &'a str,
-    file: Option<&'a str>,
-    line: Option<usize>,
-    column: Option<usize>,
-    path: &'a [String],
 }
 
 #[derive(Serialize)]
@@ -157,9 +161,6 @@ struct CounterexampleView<'a> {
     loop_from: Option<usize>,
     choices: &'a [Choice],
     steps: Vec<StepWithTime>,
-    /// The steps of jobs, in the user's words.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    timeline: Option<serde_json::Value>,
     leases: Vec<LeaseView>,
     command: String,
     explorer: String,
@@ -209,7 +210,6 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .collect(),
         fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
         single_faults: crate::storage::table::json(check, invocation),
-        job: crate::job::json::of_check(check),
         tried_faults: Table::of(check, invocation),
     }
 }
@@ -259,17 +259,6 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
     })
 }
 
-fn error_view<'a>(error: &'a SpecError, path: &'a [String]) -> ErrorView<'a> {
-    let place = error.line_and_column();
-    ErrorView {
-        message: error.title(),
-        file: error.origin(),
-        line: place.map(|(line, _)| line),
-        column: place.map(|(_, column)| column),
-        path,
-    }
-}
-
 fn property_view<'a>(
     check: &'a CheckResult,
     row: &'a PropertyResult,
@@ -307,17 +296,6 @@ fn property_view<'a>(
     }
 }
 
-fn standing(standing: Status) -> &'static str {
-    match standing {
-        Status::Good => "good",
-        Status::Violated => "violated",
-        Status::Finding => "finding",
-        Status::Note => "note",
-        Status::Unknown => "unknown",
-        Status::Unexpected(_) => "unexpected",
-    }
-}
-
 fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
     let [explorer, _] = address::links(invocation.explorer, case.check, case.row, case.found);
     CounterexampleView {
@@ -330,7 +308,6 @@ fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> Coun
         loop_from: case.found.loop_from,
         choices: &case.found.choices,
         steps: view::steps_with_times(&case.trace),
-        timeline: crate::job::json::timeline(case.row),
         leases: view::leases(&case.trace),
         command: invocation.recheck(&case.row.plan, case.row.id),
         explorer,

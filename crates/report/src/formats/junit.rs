@@ -3,25 +3,42 @@
 use std::path::Path;
 use std::time::Duration;
 
-use fencepost_check::{CheckPlan, CheckResult, LoadError, PropertyResult, Status, rendered};
+use fencepost_check::{CheckResult, LoadError, PropertyResult, Status, rendered};
 use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
-use crate::closing::{configuration, omissions, pass, warning};
+use super::parts::junit::{class, empty_check, of_warnings, omitted};
+use crate::closing::{configuration, pass, warning};
 use crate::counterexample::finding;
 use crate::output::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::storage;
-use crate::{Invocation, wrapped};
+use crate::{Invocation, Results, job, wrapped};
 
 /// Renders the report, with a trailing newline.
 ///
 /// # Errors
 /// If XML serialisation fails.
-pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
-    let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
-    let suites = models.map(|model| suite(suite_name(&model[0].plan, checks), model, invocation));
-    xml(&suites.collect::<Vec<_>>())
+pub fn report(results: Results<'_>, invocation: &Invocation) -> Result<String, SerializeError> {
+    let of_jobs = results.job_files().map(|file| {
+        let plan = &file[0].plan;
+        job::junit::suite(
+            suite_name(&plan.name, &plan.file.origin, results),
+            file,
+            invocation,
+        )
+    });
+    let models = results
+        .models
+        .chunk_by(|one, next| one.plan.origin == next.plan.origin);
+    let of_models = models.map(|model| {
+        suite(
+            suite_name(&model[0].plan.name, &model[0].plan.origin, results),
+            model,
+            invocation,
+        )
+    });
+    xml(&Vec::from_iter(of_jobs.chain(of_models)))
 }
 
 /// A report with one case for each input that could not be loaded.
@@ -56,11 +73,14 @@ pub fn load_suites(failures: &[LoadError]) -> Vec<Suite> {
 }
 
 /// The model's name, and its path if another file has the same name.
-fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
-    let mut plans = all.iter().map(|check| &check.plan);
-    match plans.any(|other| other.name == plan.name && other.origin != plan.origin) {
-        true => format!("{} ({})", plan.name, without_extension(&plan.origin)),
-        false => plan.name.clone(),
+fn suite_name(name: &str, origin: &str, all: Results<'_>) -> String {
+    if all
+        .names()
+        .any(|(other_name, other_origin)| other_name == name && other_origin != origin)
+    {
+        format!("{name} ({})", without_extension(origin))
+    } else {
+        name.to_owned()
     }
 }
 
@@ -73,7 +93,7 @@ fn without_extension(origin: &str) -> String {
 
 fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite {
     let of_model = |check: &CheckResult, case: &str, outcome| Case {
-        class: class(&name, &check.plan),
+        class: class(&name, check.plan.variant.as_deref(), &check.plan.overrides),
         name: case.to_string(),
         time: None,
         outcome,
@@ -82,7 +102,9 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     for check in checks {
         cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
         cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
-        cases.extend(omitted(check).map(|outcome| of_model(check, "omissions", outcome)));
+        cases.extend(
+            omitted(Results::of_model(check)).map(|outcome| of_model(check, "omissions", outcome)),
+        );
         cases.extend(warnings(check).map(|it| of_model(check, "warnings", it)));
         cases.extend(pass::notices(check).map(|(row, message)| {
             let name = format!("{} is tolerated", row.name());
@@ -98,9 +120,14 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
         );
     }
     for check in checks {
-        cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));
+        cases.extend(
+            check
+                .empty_check()
+                .map(empty_check)
+                .map(|it| of_model(check, "model", it)),
+        );
     }
-    let tables = checks.iter().filter_map(configuration::table);
+    let tables = checks.iter().filter_map(storage::table::of);
     Suite {
         output: tables
             .map(|table| table.text())
@@ -111,33 +138,13 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     }
 }
 
-fn empty_check(check: &CheckResult) -> Option<Outcome> {
-    Some(Outcome::Error(Problem {
-        kind: "empty check".to_string(),
-        message: check.empty_check()?.to_string(),
-        details: None,
-    }))
-}
-
 fn warnings(check: &CheckResult) -> Option<Outcome> {
-    let lines = check.warnings().map(|it| printable(&warning::located(it)));
-    let text: String = lines.map(|it| format!("warning: {it}\n")).collect();
-    if check.has_denied_warnings() {
-        return Some(Outcome::Failure(Problem {
-            kind: "warning".to_string(),
-            message: warning::denied(std::slice::from_ref(check)),
-            details: Some(text),
-        }));
-    }
-    (!text.is_empty()).then_some(Outcome::Passed(text))
-}
-
-fn omitted(check: &CheckResult) -> Option<Outcome> {
-    Some(Outcome::Error(Problem {
-        kind: "omission".to_owned(),
-        message: check.plan.model.omissions.first()?.title().to_owned(),
-        details: Some(omissions::text(std::slice::from_ref(check), false)),
-    }))
+    of_warnings(
+        check.warnings().map(warning::located),
+        check
+            .has_denied_warnings()
+            .then_some(Results::of_model(check)),
+    )
 }
 
 fn model_error(check: &CheckResult) -> Option<Outcome> {
@@ -153,7 +160,7 @@ fn model_error(check: &CheckResult) -> Option<Outcome> {
 fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Invocation) -> Case {
     let share = u32::try_from(row.search.properties().count()).unwrap_or(u32::MAX);
     Case {
-        class: class(suite, &row.plan),
+        class: class(suite, row.plan.variant.as_deref(), &row.plan.overrides),
         name: row.name().to_string(),
         time: Some(row.search.found.statistics.time / share.max(1)),
         outcome: configuration::of_property(check, row, invocation).outcome(
@@ -165,17 +172,6 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
             &evidence(row),
         ),
     }
-}
-
-/// "study-guide.fenced", followed by overrides.
-fn class(suite: &str, plan: &CheckPlan) -> String {
-    let variant = plan.variant.as_ref().map(|name| format!(".{name}"));
-    let set: String = plan
-        .overrides
-        .iter()
-        .map(|set| format!(" {}", set.argument()))
-        .collect();
-    format!("{suite}{}{set}", variant.unwrap_or_default())
 }
 
 /// The place, the model and the timeline, unless the property passes.

@@ -3,51 +3,72 @@
 use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, Conclusion};
-use fencepost_trace::escape::printable;
 
+use super::parts::markdown::{
+    code_block, escaped, harm_table, problem, prose, table, variants, with_heading,
+};
 use super::text;
 use crate::closing::answer::Answer;
 use crate::closing::outcome::VariantOutcome;
 use crate::closing::{configuration, omissions, pass, verdict, warning};
 use crate::tables::fault_table::{TITLES, Table};
-use crate::tables::harm_table::HarmTable;
 use crate::tables::variant_table;
-use crate::{Replayed, ReportOptions};
+use crate::{Replayed, ReportOptions, Results, job, storage};
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
-pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
-    let block = match checks {
-        [only] if !only.plan.checks_expectations() => {
-            configuration::of_configuration(only, &options.invocation, false).text(false, true)
+pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
+    let (checks, invocation) = (results.models, &options.invocation);
+    let block = match (checks, results.jobs) {
+        ([only], []) if !only.plan.checks_expectations() => {
+            configuration::of_configuration(only, invocation, false).text(false, true)
         }
-        _ => text::summary(checks, options, false),
+        ([], [only]) if !only.plan.checks_expectations() => {
+            job::closing::with_commands(only, invocation).text(false, true)
+        }
+        _ => text::summary(results, options, false),
     };
     let models = || checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
-    let passes = checks.iter().all(|it| it.conclusion() == Conclusion::Holds);
+    let passes = results.conclusion() == Conclusion::Holds;
     let answered = models().filter(|it| passes && it[0].plan.checks_expectations());
     let mut page = String::from_iter(answered.map(|it| answer(it, it.len() == checks.len())))
         + &code_block(block.trim_start());
-    for (_, omission) in omissions::distinct(checks) {
+    for (_, omission) in omissions::distinct(results) {
         let _ = write!(page, "\n{}", code_block(&omission.render(false)));
     }
     for (row, message) in checks.iter().flat_map(pass::notices) {
         let name = escaped(&row.plan.configuration_name());
         let _ = writeln!(page, "\n**Notice** for {name}: {}", prose(&message));
     }
-    let warnings = warning::distinct(checks);
+    let of_jobs = job::warning::distinct(results.jobs)
+        .into_iter()
+        .map(|(_, warning)| warning.located());
+    let warnings = Vec::from_iter(
+        of_jobs.chain(
+            warning::distinct(checks)
+                .into_iter()
+                .map(|(_, own)| warning::located(own)),
+        ),
+    );
     if !warnings.is_empty() {
         page += "\n### Warnings\n\n";
     }
-    for (_, warning) in warnings {
-        let _ = writeln!(page, "- At {}.", prose(&warning::located(warning)));
-    }
+    page.extend(
+        warnings
+            .iter()
+            .map(|warning| format!("- At {}.\n", prose(warning))),
+    );
+    page.extend(
+        results
+            .job_files()
+            .map(|file| job::markdown::section(file, invocation)),
+    );
     for model in models() {
         page += &verdicts(model);
         let tables = model
             .iter()
             .filter_map(|it| Table::of(it, &options.invocation));
         page.extend(tables.map(|it| tried_faults(&it)));
-        let tables = model.iter().filter_map(configuration::table);
+        let tables = model.iter().filter_map(storage::table::of);
         page.extend(tables.map(|table| harm_table(&table)));
         page.extend(model.iter().map(|it| problems(it, options)));
     }
@@ -61,34 +82,27 @@ fn answer(model: &[CheckResult], is_only_model: bool) -> String {
     format!("**{headline}**\n\n{details}")
 }
 
-/// Indented, because no text can end such a block, as it could a fenced one.
-pub fn code_block(text: &str) -> String {
-    let lines = text.lines().map(|it| format!("    {}", printable(it)));
-    lines.map(|it| it.trim_end().to_owned() + "\n").collect()
-}
-
 fn verdicts(model: &[CheckResult]) -> String {
-    let plan = &model[0].plan;
-    let mut table = format!(
-        "\n### {}\n\n| Variant | Answer | Result | Verdicts |\n|---|---|---|---|\n",
-        escaped(&format!("{} ({})", plan.name, plan.origin))
-    );
-    for check in model {
+    let row = |check: &CheckResult| {
         let groups = verdict::names_by(check, |row| match row.vacuity() {
             Some(_) => Some("vacuous"),
             None if row.is_tolerated() => Some(row.label()),
             None => Some(row.predicate()),
         });
-        let _ = writeln!(
-            table,
-            "| {} | {} | {} | {} |",
-            escaped(&variant_table::name(check)),
-            escaped(&VariantOutcome::of(check).text),
-            text::result_word(check),
-            Vec::from_iter(groups.iter().map(|it| escaped(it))).join("<br>")
-        );
-    }
-    table
+        (
+            [
+                variant_table::name(check),
+                VariantOutcome::of(check).text,
+                text::result_word(check).to_owned(),
+            ],
+            groups,
+        )
+    };
+    variants(
+        &model[0].plan.name,
+        &model[0].plan.origin,
+        model.iter().map(row),
+    )
 }
 
 fn tried_faults(faults: &Table<'_>) -> String {
@@ -99,23 +113,6 @@ fn tried_faults(faults: &Table<'_>) -> String {
         text += &table(&lines);
     }
     text
-}
-
-fn harm_table(harms: &HarmTable) -> String {
-    let paragraph = |text: &Option<String>| {
-        String::from_iter(text.iter().map(|text| format!("\n{}\n", prose(text))))
-    };
-    paragraph(&harms.assumptions) + &table(&harms.lines()) + &paragraph(&harms.hint)
-}
-
-/// The first line has the headings.
-fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
-    let mut rows = Vec::from_iter(lines.iter().map(|line| {
-        let cells = Vec::from_iter(line.iter().map(|cell| escaped(cell.as_ref())));
-        format!("| {} |\n", cells.join(" | "))
-    }));
-    rows.insert(1, "|---".repeat(lines[0].len()) + "|\n");
-    format!("\n{}", rows.concat())
 }
 
 /// Each verdict that does not pass with its cause, and a diagram of the first counterexample.
@@ -133,62 +130,9 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
         .filter(|it| !verdict::is_among_stopped(check, it));
     for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
         let block = configuration::of_property(check, row, &options.invocation);
-        let _ = writeln!(text, "\n**{}**", prose(&block.result));
-        for (label, items) in [
-            ("Cause", &block.cause),
-            ("Fix", &block.fix),
-            ("Needs", &block.needs),
-            ("Or", &block.questions),
-        ] {
-            text.extend(items.iter().map(|it| format!("\n{label}: {}\n", prose(it))));
-        }
-        let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));
-        if !has_diagram && let Some(case) = Replayed::of(check, row) {
-            has_diagram = true;
-            let diagram = case.mermaid();
-            let _ = write!(text, "\n```mermaid\n{diagram}```\n");
-        }
+        let case = (!has_diagram).then(|| Replayed::of(check, row)).flatten();
+        has_diagram |= case.is_some();
+        text += &problem(&block, case.map(|case| case.mermaid()));
     }
-    if text.is_empty() {
-        return text;
-    }
-    format!(
-        "\n#### {}\n{text}",
-        escaped(&check.plan.configuration_name())
-    )
-}
-
-/// As [`escaped`], but quoted code stays code, if its backticks are in simple pairs. Not for a table.
-fn prose(text: &str) -> String {
-    if text.contains("``") || text.matches('`').count() % 2 == 1 {
-        return escaped(text);
-    }
-    let parts = text
-        .split('`')
-        .zip([escaped, printable].into_iter().cycle());
-    Vec::from_iter(parts.map(|(part, escape)| escape(part))).join("`")
-}
-
-/// For the middle of a line.
-fn escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for character in printable(text).chars() {
-        if r"\`*_[]<>&|~$#".contains(character) {
-            escaped.push('\\');
-        }
-        escaped.push(character);
-    }
-    escaped
-}
-
-#[cfg(test)]
-mod tests {
-    use super::prose;
-
-    #[test]
-    fn only_paired_backticks_stay_markup() {
-        assert_eq!(prose("a < `b < c`"), r"a \< `b < c`");
-        assert_eq!(prose("`<b>"), r"\`\<b\>");
-        assert_eq!(prose("`<b>```"), r"\`\<b\>\`\`\`");
-    }
+    with_heading(&check.plan.configuration_name(), text)
 }

@@ -7,6 +7,7 @@ pub mod json;
 pub mod junit;
 pub mod links;
 pub mod markdown;
+pub mod parts;
 pub mod run;
 pub mod schedules;
 pub mod text;

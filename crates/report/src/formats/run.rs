@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use fencepost_check::verdict::story::playback;
 use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_document::SpecError;
-use fencepost_job::Frame;
 use fencepost_language::settings::Override;
 use fencepost_schedule::{Execution, ScheduleFile};
 use fencepost_semantics::property::CheckId;
@@ -15,7 +13,6 @@ use fencepost_trace::{time, timeline};
 use crate::Invocation;
 use crate::counterexample::explanation::explain;
 use crate::hints::advice::advice;
-use crate::job::timeline::Timeline;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
 use crate::tables::property_table::verdict_columns;
@@ -30,14 +27,22 @@ pub fn search(
     execution: &Execution,
     invocation: &Invocation,
 ) -> Result<String, SpecError> {
-    // `check` refuses a key that is set twice.
-    let mut changes = file.overrides(&[])?;
-    changes.retain(|own| overrides.iter().all(|given| given.key() != own.key()));
-    changes.extend_from_slice(overrides);
+    let mut changes = changes(file, overrides)?;
     if file.variant().is_none() {
         changes = with_fencing(changes, execution);
     }
     Ok(invocation.check_variant(file.model.argument(), file.variant(), &changes))
+}
+
+/// The schedule's settings and the overrides. Each key comes once, because `check` rejects a key that is set twice.
+pub(crate) fn changes(
+    file: &ScheduleFile,
+    overrides: &[Override],
+) -> Result<Vec<Override>, SpecError> {
+    let mut changes = file.overrides(&[])?;
+    changes.retain(|own| overrides.iter().all(|given| given.key() != own.key()));
+    changes.extend_from_slice(overrides);
+    Ok(changes)
 }
 
 /// Renders the report. `name` is the schedule's command-line argument; `search` comes from [`search`].
@@ -63,7 +68,7 @@ pub fn run(
     let all = || [execution].into_iter().chain(&execution.others);
     format!(
         "{}\n{}\n{value}{}{}\n{}\n\n  {search}\n",
-        heading(name, file, execution, options),
+        heading(name, file, &execution.model.line(), options),
         drawing(execution, &view, options),
         all().map(|it| verdicts(it, options)).collect::<String>(),
         all()
@@ -92,6 +97,14 @@ pub fn json(
             }));
         }
     }
+    document(file, &properties, exit_code)
+}
+
+pub(crate) fn document(
+    file: &ScheduleFile,
+    properties: &[serde_json::Value],
+    exit_code: u8,
+) -> serde_json::Result<String> {
     let report = serde_json::json!({
         "format": 1,
         "fencepost": env!("CARGO_PKG_VERSION"),
@@ -102,7 +115,7 @@ pub fn json(
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
-const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
+pub(crate) const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
                       nothing about other schedules. To explore them all:";
 
 /// Without any override, `check` would run all variants.
@@ -116,10 +129,10 @@ fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Over
     overrides
 }
 
-fn heading(
+pub(crate) fn heading(
     name: &str,
     file: &ScheduleFile,
-    execution: &Execution,
+    model: &str,
     options: &ReportOptions,
 ) -> String {
     let paint = options.paint();
@@ -127,19 +140,12 @@ fn heading(
     for line in [&file.summary, &file.source].into_iter().flatten() {
         let _ = writeln!(text, "{}", wrapped(line, "", "  "));
     }
-    let model_line = format!("Model {}: {}", file.model.name, execution.model.line());
+    let model_line = format!("Model {}: {model}", file.model.name);
     let _ = writeln!(text, "{}", wrapped(&model_line, "", ""));
     text
 }
 
 fn drawing(execution: &Execution, view: &timeline::View<'_>, options: &ReportOptions) -> String {
-    if let Some(jobs) = &execution.model.jobs {
-        let frames = playback(jobs, &execution.trace).frames;
-        let row = |(number, frame): (usize, &Frame)| {
-            wrapped(&frame.label(), &format!("{number:>3}  "), "       ") + "\n"
-        };
-        return (1..).zip(&frames).map(row).collect();
-    }
     let style = timeline::Style {
         width: width(),
         color: options.color,
@@ -177,20 +183,12 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
     } else {
         TOLERATED
     };
-    let story = (execution.model.jobs.as_ref())
-        .and_then(|jobs| Timeline::of_path(jobs, &execution.trace, info.name()));
-    let (word, meaning) = match story {
-        Some(timeline) => (word.to_owned(), timeline.story.finding.possibility),
-        None => (
-            format!("{word}, {}", time::instant(&execution.model.program, tick)),
-            info.meaning(true),
-        ),
-    };
+    let word = format!("{word}, {}", time::instant(&execution.model.program, tick));
     let style = |word: &str| match decides {
         true => paint.bad(word),
         false => paint.note(word),
     };
-    verdict_columns(info.name(), &word, style, &meaning)
+    verdict_columns(info.name(), &word, style, &info.meaning(true))
 }
 
 /// One explanation per tick in which a property is first violated.

@@ -2,13 +2,13 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use fencepost_check::{CheckPlan, CheckResult};
-use fencepost_schedule::save;
+use fencepost_schedule::{jobs, save};
 
 use super::files::{File, resolved};
-use crate::Replayed;
 use crate::counterexample::file_names::stems;
 use crate::counterexample::finding;
+use crate::job::JobCase;
+use crate::{Replayed, Results};
 
 /// The extension of a schedule file.
 pub const EXTENSION: &str = ".toml";
@@ -18,9 +18,23 @@ pub const EXTENSION: &str = ".toml";
 ///
 /// # Errors
 /// If a counterexample is no path of its model, which is a defect of the checker.
-pub fn files(checks: &[CheckResult], directory: &Path) -> Result<Vec<File>, String> {
-    let mut files = Vec::new();
-    for (check, stems) in checks.iter().zip(stems(checks)) {
+pub fn files(results: Results<'_>, directory: &Path) -> Result<Vec<File>, String> {
+    let (mut files, (job_stems, model_stems)) = (Vec::new(), stems(results));
+    for (check, stems) in results.jobs.iter().zip(job_stems) {
+        let plan = &check.plan;
+        let name = model(plan.file.argument(), &plan.file.origin, directory);
+        files.extend(JobCase::all(check).map(|case| File {
+            name: format!("{}{EXTENSION}", stems[&case.story.harm]),
+            content: jobs::text(
+                &name,
+                plan.variant.as_deref(),
+                &plan.overrides,
+                &fencepost_trace::capital(&case.story.title()),
+                case.execution,
+            ),
+        }));
+    }
+    for (check, stems) in results.models.iter().zip(model_stems) {
         for case in check.rows().filter_map(|row| Replayed::of(check, row)) {
             let summary = fencepost_trace::capital(&finding::title(case.row, &case.trace));
             let plan = &case.row.plan;
@@ -28,7 +42,7 @@ pub fn files(checks: &[CheckResult], directory: &Path) -> Result<Vec<File>, Stri
                 name: format!("{}{EXTENSION}", stems[&case.row.id]),
                 content: save::text(
                     &plan.model,
-                    &model(plan, directory),
+                    &model(&plan.argument, &plan.origin, directory),
                     plan.variant.as_deref(),
                     &plan.overrides,
                     &summary,
@@ -41,11 +55,11 @@ pub fn files(checks: &[CheckResult], directory: &Path) -> Result<Vec<File>, Stri
 }
 
 /// The name of a built-in model, or the path of a file as seen from the directory.
-fn model(plan: &CheckPlan, directory: &Path) -> String {
-    if plan.argument != plan.origin {
-        return plan.argument.clone();
+fn model(argument: &str, origin: &str, directory: &Path) -> String {
+    if argument != origin {
+        return argument.to_owned();
     }
-    let (file, directory) = (resolved(Path::new(&plan.origin)), resolved(directory));
+    let (file, directory) = (resolved(Path::new(origin)), resolved(directory));
     let common = file
         .components()
         .zip(directory.components())

@@ -19,13 +19,14 @@ use crate::closing::outcome::tone_of_result;
 use crate::closing::verdict::{VERDICTS, names_by};
 use crate::closing::{configuration, omissions, verdict, warning};
 use crate::counterexample::finding::{Detail, findings};
-use crate::job;
+use crate::output::block::word_of_result;
 use crate::output::colour::{Paint, Tone};
 use crate::output::options::{ReportOptions, wrapped};
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{clients, coverage, searches};
 use crate::tables::fault_table::Table;
 use crate::tables::{property_table, variant_list, variant_table};
+use crate::{Results, storage};
 
 pub use crate::closing::summary::summary;
 
@@ -77,10 +78,9 @@ pub fn verdicts(
     options: &ReportOptions,
     verbose: bool,
 ) -> String {
-    omissions::text(model, options.color)
+    omissions::text(Results::of_models(model), options.color)
         + &match model[0].plan.checks_expectations() {
             true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
-            false if model[0].job_answer.is_some() => of_jobs(&model[0], options, verbose).answer,
             false if verbose => body(&model[0], options, Detail::Verbose),
             false => body(&model[0], options, Detail::BeforeBlock),
         }
@@ -88,28 +88,17 @@ pub fn verdicts(
 
 /// The rest: the faults that were tried, the work, and the closing block of a single configuration.
 pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
-    if let [check] = model
-        && check.job_answer.is_some()
-    {
-        return of_jobs(check, options, verbose).rest;
-    }
     let tables = model
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
-    tables.extend(configuration::table(&model[0]).map(|table| table.text()));
+    tables.extend(storage::table::of(&model[0]).map(|table| table.text()));
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan.checks_expectations() {
         return tables;
     }
     let block = configuration::of_configuration(&model[0], &options.invocation, verbose);
     format!("\n{tables}{}", block.text(options.color, verbose))
-}
-
-fn of_jobs(check: &CheckResult, options: &ReportOptions, verbose: bool) -> job::text::Parts {
-    let heading = format!("{}: {}", title(check), result(check));
-    let block = configuration::of_configuration(check, &options.invocation, verbose);
-    job::text::report(check, &heading, &block, options, verbose)
 }
 
 /// "as expected in 9 of 9 variants", and its tone.
@@ -192,15 +181,11 @@ fn variants(
 }
 
 pub(crate) fn result_word(check: &CheckResult) -> &'static str {
-    match (check.conclusion(), check.plan.checks_expectations()) {
-        _ if check.fails_by_warnings() => "FAILED BY WARNINGS",
-        (Conclusion::Holds, true) => "as expected",
-        (Conclusion::Holds, false) => "passed",
-        (Conclusion::Fails, true) => "NOT AS EXPECTED",
-        (Conclusion::Fails, false) => "FAILED",
-        (Conclusion::Unknown, _) => "UNKNOWN",
-        (Conclusion::Mistaken, _) => "MODEL ERROR",
-    }
+    word_of_result(
+        check.conclusion(),
+        check.plan.checks_expectations(),
+        check.fails_by_warnings(),
+    )
 }
 
 /// "FAILED (violated: lost-update)". A pass lists what qualifies it.
@@ -208,9 +193,6 @@ pub(crate) fn result(check: &CheckResult) -> String {
     let conclusion = check.conclusion();
     let has_passed = conclusion == Conclusion::Holds;
     let mut text = result_word(check).to_owned();
-    if let Some(verdict) = job::closing::verdict(check) {
-        return format!("{text} ({verdict})");
-    }
     if check.empty_check().is_some() {
         return text + " (empty check)";
     }

@@ -16,12 +16,11 @@ use super::parts::{cell, prose, table};
 use super::severity::{is_failure, notes};
 use crate::counterexample::{explanation, finding};
 use crate::hints::advice;
-use crate::job::timeline::Timeline;
 use crate::tables::property_table;
 use crate::{Invocation, Replayed};
 
 /// Two drawings of this width fill the page.
-const WIDTH: f64 = 690.0;
+pub(super) const WIDTH: f64 = 690.0;
 
 /// With `is_in_block`, the closing block above it has its cause.
 pub(super) fn section(
@@ -53,43 +52,6 @@ pub(super) fn section(
         "</section>\n".to_string(),
     ]
     .concat()
-}
-
-/// A drawing of jobs is short, and says all that its states would. So it is always shown, and has no steps to select.
-pub(super) fn of_jobs(
-    case: &Replayed<'_>,
-    timeline: &Timeline,
-    id: &str,
-    is_in_block: bool,
-) -> String {
-    let (check, model) = (case.check, case.row.model());
-    let cause = (!is_in_block).then(|| format!("<p>{}</p>", prose(&timeline.story.cause())));
-    let comparison = Comparison::of_jobs(check, case.row, &case.trace);
-    let panels = Panels {
-        id,
-        trace: &case.trace,
-        width: WIDTH,
-        notes: &notes(check),
-        violated: Some(case.row.check()),
-        sources: &model.sources,
-        jobs: model.jobs.as_deref(),
-        steps: Steps {
-            ranges: &[],
-            link: &|_| String::new(),
-        },
-        comparison: comparison.as_ref(),
-    };
-    format!(
-        "<section class=\"job\" id=\"{id}\"><h2>{} <small class=\"hint\">{}</small></h2>{}{}</section>\n",
-        markup(&capital(&timeline.title())),
-        markup(&format!(
-            "{} · {}",
-            check.plan.configuration_name(),
-            model.line()
-        )),
-        cause.unwrap_or_default(),
-        panels.html()
-    )
 }
 
 /// The script fills it with the selected step and the buttons.
@@ -137,7 +99,6 @@ fn execution(
         notes: &notes(case.check),
         violated: Some(check),
         sources: &case.row.model().sources,
-        jobs: None,
         steps: Steps {
             ranges: &trace.episodes(),
             link: &|taken| format!("#{id}/{taken}"),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_job::Job;
+use fencepost_job_line::Job;
 use fencepost_trace::code_listing::{CodeBlock, CodeLine, CodeListing};
 use fencepost_trace::escape::markup;
 

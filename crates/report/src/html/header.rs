@@ -12,7 +12,9 @@ use super::severity::class_of_tone;
 use crate::closing::answer::Answer;
 use crate::closing::{configuration, summary};
 use crate::output::block::Block;
-use crate::{Invocation, ReportOptions};
+use crate::tables::harm_table::HarmTable;
+use crate::{Invocation, ReportOptions, Results, job, storage};
+use fencepost_check::job::JobCheck;
 
 /// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
 pub fn of_check(
@@ -23,49 +25,73 @@ pub fn of_check(
         &check.plan,
         configuration::without_commands(check, true, compare),
     );
-    let jobs = plan
-        .model
-        .jobs
-        .as_ref()
-        .map(|_| format!("{} `{}`", plan.summary, plan.model.line()));
-    html(
+    of_block(
         &plan.configuration_name(),
-        jobs.as_deref().unwrap_or(&plan.summary).trim_start(),
-        &(fields(&block, None) + &table(check).unwrap_or_default()),
+        &plan.summary,
+        &block,
+        storage::table::of(check),
     )
 }
 
-fn table(check: &CheckResult) -> Option<String> {
-    configuration::table(check).as_ref().map(harm_table::html)
+/// The header for one configuration of jobs.
+pub fn of_jobs(check: &JobCheck) -> String {
+    let plan = &check.plan;
+    let summary = format!("{} `{}`", plan.summary, plan.jobs.design.line());
+    of_block(
+        &plan.configuration_name(),
+        &summary,
+        &job::closing::block(check),
+        job::table::of(check),
+    )
+}
+
+fn of_block(name: &str, summary: &str, block: &Block, table: Option<HarmTable>) -> String {
+    let table = table.as_ref().map(harm_table::html);
+    html(
+        name,
+        summary.trim_start(),
+        &(fields(block, None) + &table.unwrap_or_default()),
+    )
 }
 
 /// The header of a report, which may have several configurations.
 pub(super) fn of_report(
-    checks: &[CheckResult],
+    results: Results<'_>,
     answer: Option<&Answer>,
     comparison: Option<Comparison>,
     invocation: &Invocation,
 ) -> String {
-    match summary::block(checks, &ReportOptions::plain(invocation.clone()), true) {
-        Some(block) => {
-            let tables = checks.iter().filter_map(|check| {
-                let (name, table) = (markup(&check.plan.configuration_name()), table(check)?);
-                Some(format!(
-                    "<section class=\"faults\"><h2>{name}</h2>{table}</section>\n"
-                ))
-            });
-            html(&models(checks), "", &fields(&block, answer)) + &String::from_iter(tables)
-        }
-        None => checks
+    let Some(block) = summary::block(results, &ReportOptions::plain(invocation.clone()), true)
+    else {
+        let model = results
+            .models
             .first()
-            .map(|it| of_check(it, |_| comparison))
-            .unwrap_or_default(),
-    }
+            .map(|check| of_check(check, |_| comparison));
+        return model
+            .or_else(|| results.jobs.first().map(of_jobs))
+            .unwrap_or_default();
+    };
+    let of_jobs = results
+        .jobs
+        .iter()
+        .map(|check| (check.plan.configuration_name(), job::table::of(check)));
+    let of_models = results
+        .models
+        .iter()
+        .map(|check| (check.plan.configuration_name(), storage::table::of(check)));
+    let tables = of_jobs.chain(of_models).filter_map(|(name, table)| {
+        Some(format!(
+            "<section class=\"faults\"><h2>{}</h2>{}</section>\n",
+            markup(&name),
+            harm_table::html(&table?)
+        ))
+    });
+    html(&models(results), "", &fields(&block, answer)) + &String::from_iter(tables)
 }
 
 /// The names of the models, as text.
-pub(super) fn models(checks: &[CheckResult]) -> String {
-    let mut models = Vec::from_iter(checks.iter().map(|it| it.plan.name.as_str()));
+pub(super) fn models(results: Results<'_>) -> String {
+    let mut models = Vec::from_iter(results.names().map(|(name, _)| name));
     models.dedup();
     models.join(", ")
 }

@@ -6,6 +6,7 @@ pub mod figure;
 pub mod findings;
 mod harm_table;
 pub mod header;
+pub mod jobs;
 mod moves;
 pub mod overview;
 pub mod page;

@@ -4,15 +4,17 @@ use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
 
 use super::parts::{cell, prose, table};
-use super::{header, severity, verdicts};
+use super::{header, jobs, severity, verdicts};
+use crate::Results;
 use crate::closing::outcome::{VariantOutcome, tone_of_result, worst_row};
-use crate::counterexample::file_names::Stems;
+use crate::counterexample::file_names::{JobStems, Stems};
 use crate::formats::text;
 use crate::tables::variant_table;
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
-pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
-    let are_variants = header::are_variants(checks);
+pub(super) fn configurations(results: Results<'_>, job_ids: &[JobStems], ids: &[Stems]) -> String {
+    let checks = results.models;
+    let are_variants = results.jobs.is_empty() && header::are_variants(checks);
     let row = |(index, (check, ids)): (usize, (&CheckResult, &Stems))| {
         let name = match are_variants {
             true => variant_table::name(check),
@@ -25,7 +27,7 @@ pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
         });
         format!(
             "<tr><th scope=\"row\"><a href=\"#{}\">{}</a> <small>{}</small></th><td><b class=\"{}\">{}</b> <small>{}</small></td>{}</tr>",
-            verdicts::anchor(index),
+            verdicts::anchor(results.jobs.len() + index),
             markup(&name),
             prose(outcome.summary.unwrap_or("")),
             severity::class_of_tone(outcome.tone),
@@ -37,7 +39,13 @@ pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
             ),
         )
     };
-    let rows = Vec::from_iter(checks.iter().zip(ids).enumerate().map(row));
+    let of_jobs = results
+        .jobs
+        .iter()
+        .zip(job_ids)
+        .enumerate()
+        .map(|(index, (check, ids))| jobs::overview_row(index, check, ids));
+    let rows = Vec::from_iter(of_jobs.chain(checks.iter().zip(ids).enumerate().map(row)));
     let name = if are_variants {
         "Variant"
     } else {

@@ -3,17 +3,15 @@
 //! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
+use fencepost_check::CheckResult;
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::{CheckResult, Conclusion};
-use fencepost_loader::Model;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
-use super::{case, header, overview, panels, tried_faults, verdicts};
+use super::{case, header, jobs, overview, panels, tried_faults, verdicts};
 use crate::counterexample::file_names::stems;
 use crate::counterexample::finding;
-use crate::job::timeline::Timeline;
-use crate::{Invocation, Replayed};
+use crate::{Invocation, Replayed, Results};
 
 const TEMPLATE: &str = include_str!("page.html");
 const KEYS: &str = include_str!("keys.html");
@@ -28,19 +26,25 @@ const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 ///
 /// # Errors
 /// If JSON serialisation fails.
-pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
-    let ids = stems(checks);
-    let sections = checks.iter().zip(&ids).enumerate();
-    let sections = sections
-        .map(|(index, (check, ids))| verdicts::section(index, check, ids, checks.len() == 1));
-    let in_block = match checks {
-        [check] if !check.plan.checks_expectations() => finding::first_drawn(check),
-        _ => None,
+pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Result<String> {
+    let (checks, (job_ids, ids), is_alone) = (results.models, stems(results), results.len() == 1);
+    let of_jobs = || results.jobs.iter().zip(&job_ids);
+    let job_sections = of_jobs()
+        .enumerate()
+        .map(|(index, (check, ids))| jobs::section(index, check, ids, is_alone));
+    let sections = (results.jobs.len()..).zip(checks.iter().zip(&ids));
+    let sections = job_sections.chain(
+        sections.map(|(index, (check, ids))| verdicts::section(index, check, ids, is_alone)),
+    );
+    let in_block = checks
+        .first()
+        .filter(|check| is_alone && !check.plan.checks_expectations())
+        .and_then(finding::first_drawn);
+    let answer = header::answer(checks).filter(|_| results.jobs.is_empty());
+    let job_cases = |are_failures| {
+        of_jobs().map(move |(check, ids)| jobs::cases(check, ids, are_failures, is_alone))
     };
-    let answer = header::answer(checks);
-    let mut cases = String::new();
-    // The accepted and expected harms of jobs come after all failures.
-    let mut accepted = String::new();
+    let mut cases = String::from_iter(job_cases(true));
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
@@ -49,39 +53,31 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
             let Some(case) = Replayed::of(check, row) else {
                 continue;
             };
-            if let Some(timeline) = Timeline::of(row) {
-                let list = if row.is_tolerated() || check.conclusion() == Conclusion::Holds {
-                    &mut accepted
-                } else {
-                    &mut cases
-                };
-                *list += &case::of_jobs(&case, &timeline, id, is_in_block);
-            } else {
-                let comparison = Comparison::of(check, row, &case.trace);
-                cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
-                moves.push(Moves::of(
-                    &case,
-                    id,
-                    answer
-                        .as_ref()
-                        .is_some_and(|it| it.variant == check.plan.variant),
-                ));
-                if is_in_block {
-                    comparison_in_block = comparison;
-                }
+            let comparison = Comparison::of(check, row, &case.trace);
+            cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
+            moves.push(Moves::of(
+                &case,
+                id,
+                answer
+                    .as_ref()
+                    .is_some_and(|it| it.variant == check.plan.variant),
+            ));
+            if is_in_block {
+                comparison_in_block = comparison;
             }
         }
     }
-    cases += &accepted;
-    let mut opening = header::of_report(checks, answer.as_ref(), comparison_in_block, invocation);
+    cases.extend(job_cases(false));
+    let mut opening = header::of_report(results, answer.as_ref(), comparison_in_block, invocation);
     opening.extend(
         checks
             .iter()
-            .filter_map(|it| tried_faults::section(it, checks.len() == 1, invocation)),
+            .filter_map(|it| tried_faults::section(it, is_alone, invocation)),
     );
-    opening += &match checks {
-        [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
-        _ => overview::configurations(checks, &ids),
+    opening += &if is_alone {
+        "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned()
+    } else {
+        overview::configurations(results, &job_ids, &ids)
     };
     let has_steps = !moves.is_empty();
     let moves = serde_json::to_string(&{ moves })?;
@@ -90,12 +86,12 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     Ok(fill(
         TEMPLATE,
         &[
-            ("title", &markup(&header::models(checks))),
+            ("title", &markup(&header::models(results))),
             ("style", &STYLE.concat()),
             ("opening", &opening),
             ("worlds", &String::from_iter(sections)),
             ("cases", &cases),
-            ("terms", &terms(checks)),
+            ("terms", &terms(results)),
             ("keys", if has_steps { KEYS } else { "" }),
             ("moves", &moves),
             ("script", &SCRIPT.concat()),
@@ -105,12 +101,8 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
 }
 
 /// The glossary entries for the kinds of model and of time that occur.
-fn terms(checks: &[CheckResult]) -> String {
-    let (jobs, models): (Vec<_>, Vec<_>) = checks
-        .iter()
-        .map(|check| &check.plan.model)
-        .partition(|model| model.jobs.is_some());
-    let is_timed = |model: &&Model| model.program.timing.is_some();
+fn terms(Results { models, jobs }: Results<'_>) -> String {
+    let is_timed = |check: &CheckResult| check.plan.model.program.timing.is_some();
     let mut html = String::new();
     if !jobs.is_empty() {
         html += include_str!("job_terms.html");

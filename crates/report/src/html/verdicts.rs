@@ -15,16 +15,32 @@ use crate::tables::property_table;
 
 /// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
 pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: bool) -> String {
+    let plan = &check.plan;
+    let body = of_check(check, &|row| Some(format!("#{}", ids[&row.id]))) + &never_taken(check);
+    folded(
+        index,
+        is_alone,
+        &plan.configuration_name(),
+        [&text::result(check), &plan.summary, &plan.model.line()],
+        &body,
+    )
+}
+
+pub(super) fn folded(
+    index: usize,
+    is_alone: bool,
+    name: &str,
+    [result, summary, model]: [&str; 3],
+    body: &str,
+) -> String {
     format!(
-        "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}</details>\n",
+        "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{body}</details>\n",
         anchor(index),
         if is_alone { " open" } else { "" },
-        markup(&check.plan.configuration_name()),
-        markup(&text::result(check)),
-        prose(&check.plan.summary),
-        markup(&check.plan.model.line()),
-        of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
-        never_taken(check),
+        markup(name),
+        markup(result),
+        prose(summary),
+        markup(model),
     )
 }
 
@@ -79,17 +95,30 @@ fn never_taken(check: &CheckResult) -> String {
 }
 
 fn line(check: &CheckResult, row: &PropertyResult, link: Option<String>) -> String {
-    let word = row.label();
-    let class = severity::class(check, row);
+    table_row(
+        row.name(),
+        row.label(),
+        &severity::class(check, row),
+        link,
+        &in_words(row),
+    )
+}
+
+pub(super) fn table_row(
+    name: &str,
+    word: &str,
+    class: &str,
+    link: Option<String>,
+    meaning: &str,
+) -> String {
     let strong = format!("<strong class=\"{class}\">{word}</strong>");
     let verdict = match link {
         Some(link) => format!("<a href=\"{link}\">{strong} <small>show</small></a>"),
         None => strong,
     };
     format!(
-        "<tr><th scope=\"row\">{}</th><td>{verdict}</td><td>{}</td></tr>",
-        row.name(),
-        prose(&in_words(row))
+        "<tr><th scope=\"row\">{name}</th><td>{verdict}</td><td>{}</td></tr>",
+        prose(meaning)
     )
 }
 

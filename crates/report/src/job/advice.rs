@@ -1,18 +1,17 @@
 //! The fields `Fix`, `Needs` and `Or` of a check of jobs.
 
-use fencepost_check::{CheckResult, Conclusion, JobAnswer, JobQuestion};
+use fencepost_check::Conclusion;
+use fencepost_check::job::{JobCheck, JobQuestion};
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Need};
+use fencepost_job_line::Need;
 use fencepost_loader::jobs;
 
+use super::fix;
 use super::lines::Lines;
-use super::{design_and_answer, fix};
 use crate::output::block::Block;
 
-pub(super) fn add(check: &CheckResult, block: &mut Block) {
-    let Some((design, answer)) = design_and_answer(check) else {
-        return;
-    };
+pub(super) fn add(check: &JobCheck, block: &mut Block) {
+    let advice = &check.advice;
     let mut lines = Lines {
         is_option: check
             .plan
@@ -22,18 +21,11 @@ pub(super) fn add(check: &CheckResult, block: &mut Block) {
         written: Vec::new(),
     };
     block.fix.extend(fix::sentences(check, &mut lines));
-    let needs = needs(check, design, answer);
+    let needs = needs(check);
     block
         .needs
         .extend((!needs.is_empty()).then(|| needs.join(" ")));
-    // A question about the fix itself would only repeat it.
-    let is_new = |question: &&JobQuestion| {
-        answer
-            .fix
-            .as_ref()
-            .is_none_or(|fix| fix.jobs != question.restatement.jobs)
-    };
-    if let Some(JobQuestion { restatement, ends }) = answer.questions.iter().find(is_new) {
+    if let Some(JobQuestion { restatement, ends }) = advice.questions.first() {
         let harms = joined(
             ends.iter().map(|harm| harm.name().to_owned()).collect(),
             "or",
@@ -47,12 +39,18 @@ pub(super) fn add(check: &CheckResult, block: &mut Block) {
     block.pasted = lines.written;
 }
 
-/// Those of the fix, or of jobs that pass.
-pub(super) fn needs(check: &CheckResult, design: &Design, answer: &JobAnswer) -> Vec<&'static str> {
-    let passed = (check.conclusion() == Conclusion::Holds).then_some(&design.jobs);
-    let jobs = answer.fix.as_ref().map(|fix| &fix.jobs).or(passed);
-    jobs.into_iter()
-        .flat_map(|jobs| Need::all_of(jobs))
-        .map(Need::sentence)
-        .collect()
+/// The conditions of the fix, or of jobs that pass.
+pub(super) fn needs(check: &JobCheck) -> Vec<&'static str> {
+    let passed = (check.conclusion() == Conclusion::Holds)
+        .then_some((&check.plan.jobs.design.jobs, &check.assessment));
+    let proved = check
+        .advice
+        .fix
+        .as_ref()
+        .map(|fix| (&fix.jobs, &check.advice.with_fix))
+        .or(passed);
+    let needs = proved
+        .into_iter()
+        .flat_map(|(jobs, assessment)| Need::all_of(jobs, assessment.relies_on_next_run));
+    needs.map(Need::sentence).collect()
 }

@@ -1,18 +1,20 @@
 //! The closing block of a check of jobs.
 
-use fencepost_check::{Cell, CheckResult, Conclusion, JobAnswer, PropertyResult, Status};
-use fencepost_document::wording::joined;
-use fencepost_job::{Design, Harm, Job};
+use std::slice;
+
+use fencepost_check::job::{JobCheck, JobVerdict, LostLock};
+use fencepost_check::{Conclusion, Status};
+use fencepost_document::wording::{counted, joined};
+use fencepost_job_line::{Harm, Harms, Job, Operation};
 use fencepost_search::Limit;
 use fencepost_trace::capital;
+use indexmap::IndexSet;
 
-use super::timeline::Timeline;
-use super::{advice, design_and_answer, fix, lock};
-use crate::closing::{outcome, warning};
-use crate::counterexample::finding::first_drawn;
-use crate::output::block::Block;
-use crate::output::command::Invocation;
-use crate::scope::jobs;
+use super::{JobCase, advice, fix, lock, scope, verdicts, warning};
+use crate::closing::omissions;
+use crate::output::block::{Block, word_of_result};
+use crate::output::colour::Tone;
+use crate::{Invocation, Results};
 
 /// What the checked faults do to the jobs.
 #[derive(Clone, Copy)]
@@ -21,7 +23,7 @@ enum Verdict {
     BrokenWhileNothingFails,
     /// The row without a fault is undecided.
     NotSafe,
-    /// A fault does harm, and the named lock needs none to be lost.
+    /// A fault causes a violation, and the named lock needs none to be lost.
     LockTooShort,
     SafeOnlyWhileNothingFails,
     SafeWhileNothingFails,
@@ -31,26 +33,33 @@ enum Verdict {
 }
 
 impl Verdict {
-    fn of(check: &CheckResult, design: &Design, answer: &JobAnswer) -> Verdict {
-        let without_fault = &answer.rows[0];
-        let fails_without_fault =
-            (check.job_failures().iter()).any(|row| without_fault.has(row.name()));
-        // That is no fault of the job, but its user would not expect it.
-        let is_lock_short = (answer.lock.as_ref())
-            .is_some_and(|lost| matches!(lost.rows[0].as_it_is, Cell::Violates(_)));
-        let needs_lock =
-            (answer.rows.iter()).any(|row| row.is_of_lost_lock() && !row.violations.is_empty());
+    fn of(check: &JobCheck) -> Verdict {
+        let (design, rows) = (&check.plan.jobs.design, &check.assessment.rows);
+        let fails_without_fault = check
+            .failures()
+            .iter()
+            .any(|violation| violation.execution.faults().is_empty());
+        // That is not a defect of the job, but its user would not expect it.
+        let is_lock_short = check
+            .lock
+            .as_ref()
+            .is_some_and(LostLock::is_lost_without_fault);
+        let needs_lock = rows
+            .iter()
+            .any(|row| row.is_of_lost_lock() && !row.violations.is_empty());
         match check.conclusion() {
             Conclusion::Fails if fails_without_fault && design.jobs.iter().any(Job::takes_lock) => {
                 Verdict::BrokenWhileLockHolds
             }
             Conclusion::Fails if fails_without_fault => Verdict::BrokenWhileNothingFails,
-            Conclusion::Fails if without_fault.is_undecided => Verdict::NotSafe,
+            Conclusion::Fails if rows.first().is_none_or(|row| row.is_undecided) => {
+                Verdict::NotSafe
+            }
             Conclusion::Fails if is_lock_short && needs_lock => Verdict::LockTooShort,
             Conclusion::Fails => Verdict::SafeOnlyWhileNothingFails,
             Conclusion::Holds if design.faults.is_empty() => Verdict::SafeWhileNothingFails,
             Conclusion::Holds => Verdict::Safe,
-            Conclusion::Unknown | Conclusion::Mistaken if check.empty_check().is_some() => {
+            Conclusion::Unknown | Conclusion::Mistaken if check.plan.properties.is_empty() => {
                 Verdict::NothingToCheck
             }
             Conclusion::Unknown | Conclusion::Mistaken => Verdict::Undecided,
@@ -77,125 +86,192 @@ impl Verdict {
     }
 }
 
-/// "safe only while nothing fails". `None` if warnings or omissions decide the check.
-pub(crate) fn verdict(check: &CheckResult) -> Option<String> {
-    let (design, answer) = design_and_answer(check)?;
-    let is_incomplete =
-        !check.plan.model.omissions.is_empty() && check.conclusion() != Conclusion::Fails;
-    if check.fails_by_warnings() || is_incomplete {
-        return None;
-    }
-    let exception = if check.plan.asked_by_name {
+/// "safe only while nothing fails". `None` if warnings, omissions or expectations decide the check.
+pub(crate) fn verdict(check: &JobCheck) -> Option<String> {
+    let plan = &check.plan;
+    let is_incomplete = !plan.jobs.omissions.is_empty() && check.conclusion() != Conclusion::Fails;
+    let exception = if plan.asked_by_name {
         ", for the named properties"
-    } else if check.rows().any(PropertyResult::is_tolerated) {
+    } else if check.verdicts().iter().any(JobVerdict::is_tolerated) {
         ", apart from what you accept"
     } else {
         ""
     };
-    Some(Verdict::of(check, design, answer).words(exception))
+    (!check.fails_by_warnings() && !is_incomplete && !plan.checks_expectations())
+        .then(|| Verdict::of(check).words(exception))
 }
 
-/// Without commands.
-pub(crate) fn block(check: &CheckResult) -> Option<Block> {
-    let (design, answer) = design_and_answer(check)?;
-    let mut block = Block::new(check.conclusion(), result(check, answer));
-    block.tone = outcome::tone_of_result(check);
-    let shown = check.job_failures().first().copied().and_then(Timeline::of);
+pub(crate) fn result_word(check: &JobCheck) -> &'static str {
+    word_of_result(
+        check.conclusion(),
+        check.plan.checks_expectations(),
+        check.fails_by_warnings(),
+    )
+}
+
+/// "FAILED (safe only while nothing fails)".
+pub(crate) fn result_in_brief(check: &JobCheck) -> String {
+    let errors = check.plan.jobs.omissions.len();
+    let reason = verdict(check)
+        .or_else(|| (errors > 0).then(|| format!("{} in the jobs", counted(errors, "error"))));
+    result_word(check).to_owned()
+        + &reason
+            .map(|reason| format!(" ({reason})"))
+            .unwrap_or_default()
+}
+
+/// The colour of the result, which is never green over a violation.
+pub(crate) fn tone(check: &JobCheck) -> Tone {
+    let least = if check.assessment.violations.is_empty() {
+        Tone::Good
+    } else {
+        Tone::Caution
+    };
+    least.max(check.conclusion().into())
+}
+
+/// The block of one configuration, without commands.
+pub(crate) fn block(check: &JobCheck) -> Block {
+    let mut block = Block::new(check.conclusion(), result(check));
+    block.tone = tone(check);
     block
         .cause
-        .extend(shown.map(|timeline| timeline.story.cause()));
+        .extend(JobCase::first_failure(check).map(|case| case.story.cause()));
     block.lock.extend(
-        answer
+        check
             .lock
             .as_ref()
-            .map(|lost| lock::sentence(lost, design)),
+            .map(|lost| lock::sentence(lost, &check.plan.jobs.design)),
     );
     advice::add(check, &mut block);
-    let warnings = check.warnings().map(warning::message);
-    block.warnings = warnings.map(|message| capital(&message) + ".").collect();
-    block.scope.push(scope(check, design));
-    Some(block)
+    block.warnings = warning::all(check)
+        .map(|warning| capital(&warning.message) + ".")
+        .collect();
+    block.scope.push(scope::text(check));
+    block
 }
 
-fn result(check: &CheckResult, answer: &JobAnswer) -> String {
-    let series = |phrases: Vec<String>| (!phrases.is_empty()).then(|| phrases.join("; "));
-    let harms = |rows: Vec<&PropertyResult>| {
-        let timelines = rows.into_iter().filter_map(Timeline::of);
-        series(
-            timelines
-                .map(|timeline| timeline.story.finding.possibility)
-                .collect(),
-        )
+/// Adds the recipes of the fix and the Explorer, or after a pass the first step to test the real code.
+pub(crate) fn with_commands(check: &JobCheck, invocation: &Invocation) -> Block {
+    let (mut block, plan) = (block(check), &check.plan);
+    let topics = check.advice.fix.iter().flat_map(fix::topics);
+    block
+        .next
+        .extend(topics.map(|topic| format!("{} explain {topic}", invocation.program)));
+    let named = if plan.asked_by_name {
+        plan.properties
+    } else {
+        Harms::NONE
     };
-    let failures = check.job_failures();
-    let (without_fault, with_fault) = failures
-        .iter()
-        .partition(|row| answer.rows[0].has(row.name()));
-    let (without_fault, mut with_fault) = (harms(without_fault), harms(with_fault));
-    let proved = check.rows().filter(|row| row.verdict.is_proof());
-    let promises = proved.filter_map(|row| Some(Harm::named(row.name())?.promise().to_owned()));
+    block.next.extend(
+        (!check.assessment.violations.is_empty())
+            .then(|| invocation.of_jobs("explore", plan, named)),
+    );
+    block.next.extend(
+        (block.conclusion == Conclusion::Holds)
+            .then(|| format!("{} new my-job --application", invocation.program)),
+    );
+    block
+}
+
+fn result(check: &JobCheck) -> String {
+    let (all, own) = (check.verdicts(), Results::of_jobs(slice::from_ref(check)));
+    let meanings = |test: &dyn Fn(&JobVerdict<'_>) -> bool| {
+        let phrases = IndexSet::<_>::from_iter(
+            all.iter()
+                .filter(|verdict| test(verdict))
+                .map(|verdict| verdicts::meaning(check, verdict)),
+        );
+        (!phrases.is_empty()).then(|| Vec::from_iter(phrases).join("; "))
+    };
+    let failures = |has_fault: bool| {
+        meanings(&|verdict| {
+            verdict.status.is_failure()
+                && verdict
+                    .violation
+                    .is_some_and(|own| own.execution.faults().is_empty() != has_fault)
+        })
+    };
+    let mut with_fault = failures(true);
     let detail = match check.conclusion() {
-        _ if check.empty_check().is_some() => {
-            Some("no job changes a row, calls or fills the cache".to_owned())
+        Conclusion::Fails => failures(false).or_else(|| with_fault.take()),
+        Conclusion::Holds => {
+            rule(check).or_else(|| meanings(&|verdict| verdict.violation.is_none()))
         }
-        Conclusion::Fails => without_fault.or_else(|| with_fault.take()),
-        Conclusion::Holds => series(promises.collect()),
-        Conclusion::Unknown | Conclusion::Mistaken => None,
+        Conclusion::Unknown | Conclusion::Mistaken => {
+            verdicts::empty_check(check).map(String::from)
+        }
     };
     let detail = detail.map(|text| format!(": {text}")).unwrap_or_default();
-    let open = check.rows().filter(|row| {
-        row.status == Status::Unknown && failures.iter().all(|failure| failure.id != row.id)
-    });
-    let open = joined(open.map(|row| row.name().to_owned()).collect(), "and");
-    let gap = match check.cut_off() {
-        Some(limit @ Limit::States(_)) => {
-            format!(
-                "The search for {open} was CUT OFF by {limit}. Raise --max-states, or check fewer jobs or workers."
-            )
-        }
-        Some(limit) => format!("The search for {open} was CUT OFF by {limit}."),
-        None => format!("--verbose also decides {open}."),
-    };
     let sentences = [
         verdict(check).map(|verdict| format!("{}{detail}.", capital(&verdict))),
         with_fault.map(|text| format!("After a fault, {text}.")),
-        (check.fails_by_warnings()).then(|| warning::denied(std::slice::from_ref(check))),
-        crate::closing::omissions::sentence(std::slice::from_ref(check)),
-        harms(check.rows().filter(|row| row.is_tolerated()).collect())
-            .map(|text| format!("Accepted: {text}.")),
-        (!open.is_empty()).then_some(gap),
+        check
+            .fails_by_warnings()
+            .then(|| crate::closing::warning::denied(own)),
+        omissions::sentence(own),
+        meanings(&|verdict| verdict.is_tolerated()).map(|text| format!("Accepted: {text}.")),
+        gap(check, &all),
     ];
     Vec::from_iter(sentences.into_iter().flatten()).join(" ")
 }
 
-fn scope(check: &CheckResult, design: &Design) -> String {
-    let mut parts = [vec![jobs::assumptions(design)], check.bounds()].concat();
-    if check.conclusion() == Conclusion::Holds {
-        parts.extend(design.blind_writes());
-    }
-    parts.join("; ")
+/// What a pass without any violation proves: the rule, and the properties beside it.
+fn rule(check: &JobCheck) -> Option<String> {
+    let (plan, design) = (&check.plan, &check.plan.jobs.design);
+    let unit = design.jobs[0].trigger.unit();
+    let unit = match unit {
+        _ if design.jobs.iter().any(|job| job.trigger.unit() != unit) => "unit of work",
+        "run" => "scheduled run",
+        _ => unit,
+    };
+    let is_inexact = |operation: &Operation| {
+        operation.may_be_lost()
+            || matches!(
+                operation,
+                Operation::Call {
+                    at_least_once: true,
+                    ..
+                }
+            )
+    };
+    let exception = if design.operations().any(is_inexact) {
+        ", apart from the calls that may be repeated or lost"
+    } else {
+        ""
+    };
+    let beside = [Harm::StaleOverwrite, Harm::StaleCache, Harm::StuckLock]
+        .into_iter()
+        .filter(|harm| plan.properties.contains(*harm));
+    (!plan.asked_by_name && check.assessment.violations.is_empty()).then(|| {
+        let others = String::from_iter(beside.map(|harm| format!("; {}", harm.promise())));
+        let once = format!("each {unit} had been handled exactly once, one after another");
+        format!("every execution ends as if {once}{exception}{others}")
+    })
 }
 
-/// The Explorer for a failure and the recipes of its fix, or after a pass the first step to test the real code.
-pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
-    let (_, answer) = design_and_answer(check)?;
-    let browse = first_drawn(check)
-        .map(|_| invocation.with_accepted("explore", &check.plan, check.plan.named_properties()));
-    let topics = answer.fix.iter().flat_map(fix::topics);
-    let test = (check.conclusion() == Conclusion::Holds)
-        .then(|| format!("{} new my-job --application", invocation.program));
-    Some(
-        topics
-            .map(|topic| format!("{} explain {topic}", invocation.program))
-            .chain(browse)
-            .chain(test)
-            .collect(),
-    )
-}
-
-/// For the block of one property.
-pub(crate) fn add_advice_on(row: &PropertyResult, check: &CheckResult, block: &mut Block) {
-    if row.status.is_failure() {
-        advice::add(check, block);
-    }
+/// The sentence about the properties that are not decided.
+fn gap(check: &JobCheck, all: &[JobVerdict<'_>]) -> Option<String> {
+    let open = all
+        .iter()
+        .filter(|verdict| verdict.status == Status::Unknown && !check.plan.jobs.is_ambiguous);
+    let open = Some(joined(
+        open.map(|verdict| verdict.harm.name().to_owned()).collect(),
+        "and",
+    ))
+    .filter(|names| !names.is_empty())?;
+    let covered = match check.assessment.covered_workers {
+        0 => "No number of workers was covered.".to_owned(),
+        count => format!("It has covered up to {}.", counted(count, "worker")),
+    };
+    Some(match check.assessment.cut_off {
+        None if !check.failures().is_empty() => format!("--property also decides {open}."),
+        None => format!(
+            "The search for {open} was CUT OFF, because the workers have too many serial orders. {covered} Check fewer jobs or workers."
+        ),
+        Some(limit @ Limit::States(_)) => format!(
+            "The search for {open} was CUT OFF by {limit}. {covered} Raise --max-states, or check fewer jobs or workers."
+        ),
+        Some(limit) => format!("The search for {open} was CUT OFF by {limit}. {covered}"),
+    })
 }

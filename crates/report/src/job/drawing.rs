@@ -1,40 +1,69 @@
-//! Draws a path of jobs for a page, with a lane for each worker and for each thing that the jobs touch.
+//! The rows of a sequence diagram of jobs, which has a lane for each worker and for each thing that the jobs touch.
 
-use fencepost_job::{Frame, LineKind, Playback};
-use fencepost_trace::svg::Diagram;
-use fencepost_trace::svg::recorded::{Kind, Step, diagram_within};
+use fencepost_check::verdict::verdict_words::TOLERATED;
+use fencepost_job_story::{Line, LineKind, Playback, Story, names};
+use fencepost_trace::svg::recorded::{Kind, Step};
 
-pub(super) fn kind(kind: LineKind) -> Kind {
-    match kind {
-        LineKind::Plain => Kind::Plain,
+fn row(line: &Line) -> Step {
+    let kind = match line.kind {
+        LineKind::Routine | LineKind::Plain => Kind::Plain,
         LineKind::Lock => Kind::Hold,
         LineKind::Unlock => Kind::Drop,
         LineKind::Refused => Kind::Refused,
         LineKind::Fault => Kind::Fault,
+    };
+    // A fault changes the lock without a request.
+    let mut lanes = line
+        .cells
+        .iter()
+        .filter(|_| kind != Kind::Fault)
+        .map(|(thing, _)| thing.to_string());
+    Step {
+        client: Some(names::worker(line.worker)),
+        server: lanes.next(),
+        further_servers: lanes.collect(),
+        ends_hold: line.ends_attempt,
+        ..Step::new(kind, line.with_effects())
     }
 }
 
-/// One numbered row for each frame, and then the `ending`.
-pub(crate) fn diagram(playback: &Playback, ending: &[Step], width: f64) -> Diagram {
-    let row = |(number, frame): (usize, &Frame)| {
-        // A fault changes the lock without a request.
-        let touched = frame
-            .touched
-            .iter()
-            .filter(|_| frame.kind != LineKind::Fault);
-        let mut lanes = touched.map(|(thing, _)| thing.clone());
-        Step {
+/// The steps up to the violation, and any later faults.
+pub(super) fn of_timeline(story: &Story) -> Vec<Step> {
+    let (lines, marked) = story.timeline(true, false);
+    let mut rows = Vec::from_iter(lines.into_iter().map(row));
+    rows.insert(
+        marked,
+        Step::new(Kind::Violation, story.finding.words.to_owned()),
+    );
+    rows
+}
+
+/// One numbered row for each choice of a path.
+pub(crate) fn of_path(playback: &Playback) -> Vec<Step> {
+    let start = Step::new(Kind::Plain, playback.labels().swap_remove(0));
+    let rows = [start]
+        .into_iter()
+        .chain(playback.lines[playback.starts..].iter().map(row));
+    (1..)
+        .zip(rows)
+        .map(|(number, row): (usize, _)| Step {
             time: number.to_string(),
-            client: frame.worker.clone(),
-            server: lanes.next(),
-            further_servers: lanes.collect(),
-            ends_hold: frame.ends_attempt,
-            ..Step::new(kind(frame.kind), frame.with_effects())
-        }
+            ..row
+        })
+        .collect()
+}
+
+/// The rows that follow the step that has done the damage: what does not happen, and the violation.
+pub(crate) fn mark(story: &Story, is_tolerated: bool) -> Vec<Step> {
+    let words = story.finding.words;
+    let missing = story.last_lines().iter().map(|line| Step {
+        client: Some(names::worker(line.worker)),
+        ..Step::new(Kind::Plain, line.text.clone())
+    });
+    let violation = if is_tolerated {
+        Step::new(Kind::Tolerated, format!("{TOLERATED}: {words}"))
+    } else {
+        Step::new(Kind::Violation, words.to_owned())
     };
-    let rows = (1..)
-        .zip(&playback.frames)
-        .map(row)
-        .chain(ending.iter().cloned());
-    diagram_within(&Vec::from_iter(rows), &playback.things, width)
+    missing.chain([violation]).collect()
 }

@@ -1,11 +1,10 @@
-//! The field `Fix` of a check of jobs: the corrected lines, what to change, and the usual cure if no edit is enough.
+//! The field `Fix` of a check of jobs: the corrected lines, what to change, and the usual pattern if no edit is enough.
 
-use fencepost_check::{CheckResult, JobFix};
+use fencepost_check::job::{JobCheck, JobFix};
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Edit, Harm, Job, Operation};
+use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Trigger};
 use indexmap::IndexSet;
 
-use super::design_and_answer;
 use super::lines::Lines;
 
 /// What to change. The field `Needs` has the conditions.
@@ -35,6 +34,8 @@ fn instruction(edit: Edit) -> &'static str {
         Edit::SortKeys => "Take the keys in the same order in every job.",
         Edit::MoveUnderLock => "Take the same lock in every job, around these steps.",
         Edit::ReadPrimary => "Read from the primary.",
+        Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",
+        Edit::ExpireEntries => "Let each entry of the cache expire. It can be stale until then.",
         Edit::DeleteAfterWrite => "Delete the entry after the commit.",
     }
 }
@@ -50,7 +51,7 @@ pub(super) fn topics(fix: &JobFix) -> IndexSet<&'static str> {
     fix.edits.iter().filter_map(topic).collect()
 }
 
-/// The usual cure for a harm that no edit ends.
+/// The usual pattern against a violation that no edit ends.
 fn pattern(harm: Harm, design: &Design) -> &'static str {
     let calls = (design.operations()).any(Operation::is_call);
     match harm {
@@ -63,8 +64,11 @@ fn pattern(harm: Harm, design: &Design) -> &'static str {
         Harm::StaleDecision => {
             "Read in the transaction of the change that the read decides. See docs/jobs/booking.md."
         }
+        Harm::InterleavedWrites => {
+            "Make the changes in one transaction, or give each unit of work rows of its own, as in `write file per message`."
+        }
         Harm::StaleCache => {
-            "Let each entry expire, and accept stale-cache for that long. See docs/jobs/cache.md."
+            "Let each entry expire, as in `fill cache with ttl`. See docs/jobs/cache.md."
         }
         Harm::StaleOverwrite => {
             "Fence the write with the token of a single key. `--storage sql --fencing reads` checks the tokens of a real lock."
@@ -73,12 +77,10 @@ fn pattern(harm: Harm, design: &Design) -> &'static str {
     }
 }
 
-pub(super) fn sentences(check: &CheckResult, lines: &mut Lines) -> Vec<String> {
-    let Some((design, answer)) = design_and_answer(check) else {
-        return Vec::new();
-    };
-    let failures = check.job_failures().into_iter();
-    let Some(worst) = failures.filter_map(|row| Harm::named(row.name())).max() else {
+pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
+    let (design, answer) = (&check.plan.jobs.design, &check.advice);
+    let failures = check.failures().into_iter().map(|violation| violation.harm);
+    let Some(worst) = failures.max().filter(|_| answer.was_sought) else {
         return Vec::new();
     };
     let mut sentences = Vec::new();
@@ -92,14 +94,10 @@ pub(super) fn sentences(check: &CheckResult, lines: &mut Lines) -> Vec<String> {
         return vec![format!("The limits ended the search for an edit. {advice}")];
     }
     if let Some(fix) = &answer.fix {
-        sentences.extend(fix.remaining.map(|harm| {
-            if fix.rows.iter().any(|row| row.has(harm.name())) {
-                "This edit helps, but is no fix:".to_owned()
-            } else {
-                "This edit passes with your faults, but not with those that are turned off:"
-                    .to_owned()
-            }
-        }));
+        sentences.extend(
+            fix.remaining
+                .map(|_| "This edit helps, but is no fix:".to_owned()),
+        );
         sentences.extend(lines.of(&fix.jobs));
         let edits = IndexSet::<_>::from_iter(fix.edits.iter().copied());
         let instructions = Vec::from_iter(edits.into_iter().map(instruction));
@@ -109,7 +107,7 @@ pub(super) fn sentences(check: &CheckResult, lines: &mut Lines) -> Vec<String> {
     let remaining = answer.fix.as_ref().map_or(Some(worst), |fix| fix.remaining);
     sentences.extend(remaining.map(|harm| {
         format!(
-            "No edit that was tried ends {} without another harm. {}",
+            "No edit that was tried ends {} without another violation. {}",
             harm.name(),
             pattern(harm, design)
         )
@@ -125,7 +123,7 @@ fn without_key(design: &Design, choices: &[JobFix], lines: &mut Lines) -> Vec<St
     let unkeyed = design
         .jobs
         .iter()
-        .filter(|job| job.trigger.retries())
+        .filter(|job| job.trigger != Trigger::Request)
         .flat_map(Job::operations);
     let receivers = IndexSet::<_>::from_iter(unkeyed.filter_map(|operation| match operation {
         Operation::Call {

@@ -1,6 +1,6 @@
 //! [`Lines`]: the jobs that a report prints to be pasted.
 
-use fencepost_job::Job;
+use fencepost_job_line::Job;
 
 /// Writes jobs as the user has given them: as options, or as entries of `jobs` in a file.
 pub(super) struct Lines {

@@ -1,8 +1,9 @@
 //! The field `Lock`: which faults lose a named lock, at the user's durations.
 
-use fencepost_check::{Cell, LostLock};
+use fencepost_check::Cell;
+use fencepost_check::job::LostLock;
 use fencepost_document::wording::joined;
-use fencepost_job::{Design, Job};
+use fencepost_job_line::{Design, Job};
 use fencepost_loader::Override;
 
 use crate::counterexample::explanation;

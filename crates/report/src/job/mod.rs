@@ -1,23 +1,25 @@
-//! The report on jobs, which speaks in the user's steps and never shows a name of their translation.
+//! The reports on jobs. Their HTML is in [`html::jobs`](crate::html::jobs).
 
 mod advice;
+mod case;
 pub(crate) mod closing;
 pub(crate) mod drawing;
+mod export;
 mod fix;
+pub(crate) mod github;
 pub(crate) mod json;
+pub(crate) mod junit;
 mod lines;
 mod lock;
+pub(crate) mod markdown;
+pub mod run;
+pub(crate) mod scope;
+pub(crate) mod summary;
 pub(crate) mod table;
-pub(crate) mod text;
-pub mod timeline;
+pub mod text;
+mod timeline;
+pub(crate) mod variants;
+pub mod verdicts;
+pub(crate) mod warning;
 
-use fencepost_check::{CheckResult, JobAnswer};
-use fencepost_job::Design;
-
-/// `None` unless the check is of one configuration with jobs.
-fn design_and_answer(check: &CheckResult) -> Option<(&Design, &JobAnswer)> {
-    Some((
-        &check.plan.model.jobs.as_ref()?.design,
-        check.job_answer.as_ref()?,
-    ))
-}
+pub use case::JobCase;

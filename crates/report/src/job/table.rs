@@ -1,11 +1,11 @@
 //! What each fault does to the jobs, as they are and with the fix.
 
-use fencepost_check::{CheckResult, JobRow};
-use fencepost_job::{Design, Fault, Job};
+use fencepost_check::job::{JobCheck, JobRow, Violation};
+use fencepost_job_line::{Design, Fault, Job};
+use fencepost_job_story::Story;
 use fencepost_trace::capital;
+use indexmap::IndexSet;
 
-use super::design_and_answer;
-use super::timeline::Timeline;
 use crate::output::colour::Tone;
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
 
@@ -20,16 +20,15 @@ pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {
     }
 }
 
-/// "safe", or "loses an update, deadlocks".
+/// "safe", or "loses an update, deadlocks". A row that is not safe does not mention what else is undecided.
 pub(super) fn words(row: &JobRow) -> String {
-    let harms = row.violations.iter().map(|violation| {
-        Timeline::of(violation).map_or(violation.name(), |timeline| timeline.story.finding.words)
-    });
-    let all = Vec::from_iter(harms.chain(row.is_undecided.then_some("undecided")));
-    if all.is_empty() {
-        "safe".to_owned()
-    } else {
-        all.join(", ")
+    let words = |Violation { harm, execution }: &Violation| {
+        Story::of(execution, *harm).map_or(harm.name(), |story| story.finding.words)
+    };
+    match Vec::from_iter(IndexSet::<_>::from_iter(row.violations.iter().map(words))) {
+        all if !all.is_empty() => all.join(", "),
+        _ if row.is_undecided => "undecided".to_owned(),
+        _ => "safe".to_owned(),
     }
 }
 
@@ -47,24 +46,40 @@ fn cell(row: &JobRow) -> HarmCell {
     }
 }
 
-/// `None` without jobs, or if they have nothing to check.
-pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
-    let (design, answer) = design_and_answer(check).filter(|_| check.empty_check().is_none())?;
-    let fix = answer.fix.as_ref();
+/// Each row, and the same row with the fix. The row of all faults together is left out if it only repeats the other rows.
+pub(super) fn rows(check: &JobCheck) -> Vec<(&JobRow, Option<&JobRow>)> {
+    let (own, fixed) = (&check.assessment.rows, &check.advice.with_fix.rows);
+    let adds_nothing = |rows: &[JobRow]| {
+        rows.split_last().is_none_or(|(all, others)| {
+            let is_known = |harm| others.iter().any(|row| row.violated().contains(harm));
+            let is_open = |row: &JobRow| row.is_undecided && row.violations.is_empty();
+            all.violated().iter().all(is_known) && (!is_open(all) || others.iter().any(is_open))
+        })
+    };
+    let is_repeat =
+        check.plan.jobs.design.faults.len() > 1 && adds_nothing(own) && adds_nothing(fixed);
+    let count = own.len().saturating_sub(usize::from(is_repeat));
+    own[..count]
+        .iter()
+        .enumerate()
+        .map(|(index, row)| (row, fixed.get(index)))
+        .collect()
+}
+
+/// `None` if the check has no table.
+pub(crate) fn of(check: &JobCheck) -> Option<HarmTable> {
+    let (design, fix) = (&check.plan.jobs.design, check.advice.fix.as_ref());
     let with = fix.map(|fix| fix.remaining.map_or("With the fix", |_| "With the edit"));
     let has_lock = Fault::LostLock.applies_to(&design.jobs)
         || fix.is_some_and(|fix| Fault::LostLock.applies_to(&fix.jobs));
-    let mut rows = Vec::new();
-    for (index, row) in answer.rows.iter().enumerate() {
-        if has_lock || !row.is_of_lost_lock() {
-            let fixed = fix.map(|fix| &fix.rows[index]);
-            rows.push(HarmRow {
-                fault: capital(label(design, row)),
-                cells: [row].into_iter().chain(fixed).map(cell).collect(),
-            });
-        }
-    }
-    Some(HarmTable {
+    let shown = rows(check)
+        .into_iter()
+        .filter(|(row, _)| has_lock || !row.is_of_lost_lock());
+    let rows = Vec::from_iter(shown.map(|(row, fixed)| HarmRow {
+        fault: capital(label(design, row)),
+        cells: [row].into_iter().chain(fixed).map(cell).collect(),
+    }));
+    (!rows.is_empty()).then(|| HarmTable {
         assumptions: None,
         headings: Vec::from_iter([AS_IT_IS].into_iter().chain(with).map(String::from)),
         rows,

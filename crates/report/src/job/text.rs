@@ -1,18 +1,18 @@
-//! The text report on one configuration with jobs.
+//! The text report on jobs.
 
-use fencepost_check::CheckResult;
+use fencepost_check::job::JobCheck;
+use fencepost_document::wording::{counted, grouped};
 use fencepost_trace::escape::printable;
 
-use super::table;
-use super::timeline::Timeline;
-use crate::closing::outcome::tone_of_result;
+use super::{JobCase, closing, table, timeline, variants, verdicts};
+use crate::Results;
+use crate::closing::omissions;
 use crate::output::block::Block;
-use crate::output::options::{ReportOptions, ruled, wrapped};
+use crate::output::options::{ReportOptions, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
 use crate::scope::searches;
-use crate::tables::property_table;
 
-/// The lines of a report without `--verbose`, in a pipe. Commands and steps that do not bear on the harm are left out to keep it.
+/// The lines of a report without `--verbose`, in a pipe. Commands and steps that do not matter for the violation are left out to keep it.
 const USUAL_LINES: usize = 40;
 
 /// Only beyond this many are words of the closing block left out.
@@ -25,63 +25,96 @@ const MIN_TIMELINE: usize = 8;
 const LOCK_LINES: usize = 3;
 
 /// A report in the two parts in which it is printed.
-pub(crate) struct Parts {
+pub struct Parts {
     /// It does not depend on the rows of a named lock.
     pub answer: String,
     /// From the field `Lock` on, or with `--verbose`, the work and the whole closing block.
     pub rest: String,
 }
 
-/// `heading` is the first line, and `block` the closing block.
-pub(crate) fn report(
-    check: &CheckResult,
-    heading: &str,
-    block: &Block,
-    options: &ReportOptions,
-    verbose: bool,
-) -> Parts {
-    let opening = || {
-        let heading = wrapped(&printable(heading), "", "  ");
-        options.paint().by_result(tone_of_result(check), &heading) + "\n\n"
+/// The report on the checks of one file: either its variants, or one configuration.
+pub fn of_file(checks: &[JobCheck], options: &ReportOptions, verbose: bool) -> Parts {
+    let mut parts = match checks {
+        [check] if !check.plan.checks_expectations() => of_configuration(check, options, verbose),
+        _ => Parts {
+            answer: variants::text(checks, options, verbose),
+            rest: String::new(),
+        },
     };
-    let table = || {
-        table::of(check)
-            .map(|table| table.text())
-            .unwrap_or_default()
-    };
-    let timeline = |timeline: Timeline, height: usize| {
-        format!(
-            "{}\n{}\n",
-            options.paint().bad(&ruled(&timeline.title())),
-            timeline.text(width(), height)
-        )
-    };
-    if verbose {
-        let timelines = check.rows().filter_map(Timeline::of).map(|own| {
-            let cause = wrapped(&own.story.cause(), "", "");
-            timeline(own, usize::MAX) + &cause + "\n\n"
+    parts
+        .answer
+        .insert_str(0, &omissions::text(Results::of_jobs(checks), options.color));
+    parts
+}
+
+/// The total work, and the work for each part of the report.
+fn work(check: &JobCheck) -> String {
+    let parts = check
+        .searches
+        .iter()
+        .filter(|part| part.searches > 0)
+        .map(|part| {
+            let states = counted(grouped(part.states), "state");
+            format!(
+                "  for {}: {states}, {:.2} s\n",
+                part.purpose,
+                part.time.as_secs_f64()
+            )
         });
-        let properties = property_table::render(check, options.paint(), false);
+    searches::total(check.work()) + &String::from_iter(parts)
+}
+
+fn of_configuration(check: &JobCheck, options: &ReportOptions, verbose: bool) -> Parts {
+    let variant = check
+        .plan
+        .variant
+        .as_ref()
+        .map(|name| format!(", variant {name}"));
+    let heading = format!(
+        "{}{}: {}",
+        check.plan.name,
+        variant.unwrap_or_default(),
+        closing::result_in_brief(check)
+    );
+    let mut block = closing::with_commands(check, &options.invocation);
+    let opening = || {
+        options
+            .paint()
+            .by_result(block.tone, &wrapped(&printable(&heading), "", "  "))
+            + "\n\n"
+    };
+    let table = table::of(check)
+        .map(|table| table.text())
+        .unwrap_or_default();
+    if verbose {
+        let timelines = String::from_iter(
+            JobCase::all(check).map(|case| timeline::with_cause(&case.story, options)),
+        );
         return Parts {
-            answer: opening() + &properties + "\n" + &String::from_iter(timelines) + &table(),
-            rest: searches::in_full(check) + "\n" + &block.text(options.color, true),
+            answer: opening()
+                + &verdicts::table(check, options.paint())
+                + "\n"
+                + &timelines
+                + &table,
+            rest: work(check) + "\n" + &block.text(options.color, true),
         };
     }
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
-    let mut block = block.clone();
+    let (above, opening) = (height(&|| opening() + &table), opening());
     let lock = std::mem::take(&mut block.lock);
     let for_lock = lock.len() * LOCK_LINES;
-    let above = height(&|| opening() + &table()) + MIN_TIMELINE + for_lock;
-    let [usual_room, room] = [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above));
+    let [usual_room, room] =
+        [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above + MIN_TIMELINE + for_lock));
     // The commands go before any word of the cause or the fix does.
     while height(&|| block.text(false, true)) > usual_room && block.next.pop().is_some() {}
     let is_cut = height(&|| block.text(false, true)) > room;
-    let closing = || table() + &block.text_within(options.color, is_cut.then_some(room));
-    let taken = height(&|| opening() + &closing()) + for_lock;
+    let taken = above + height(&|| block.text_within(false, is_cut.then_some(room))) + for_lock;
     // A narrow terminal gets the same steps in more rows.
     let rows = USUAL_LINES.saturating_sub(taken + 2) * WIDTH.div_ceil(width());
-    let first = check.job_failures().first().copied().and_then(Timeline::of);
-    let middle = first.map(|own| timeline(own, rows)).unwrap_or_default();
+    let first = JobCase::first_failure(check);
+    let middle = first.map(|JobCase { story, .. }| {
+        timeline::titled(&story, &timeline::folded(&story, width(), rows), options)
+    });
     let ending = Block {
         warnings: std::mem::take(&mut block.warnings),
         scope: std::mem::take(&mut block.scope),
@@ -90,9 +123,9 @@ pub(crate) fn report(
     };
     let room = room.saturating_sub(height(&|| ending.text(false, true)));
     Parts {
-        answer: opening()
-            + &middle
-            + &table()
+        answer: opening
+            + &middle.unwrap_or_default()
+            + &table
             + &block.text_within(options.color, is_cut.then_some(room)),
         rest: Block { lock, ..ending }.text(options.color, true),
     }

@@ -9,6 +9,9 @@ use fencepost_trace::escape::printable;
 /// The runner truncates a message to this many UTF-16 code units.
 const MAX_MESSAGE: usize = 4096;
 
+/// A file, a line and a column.
+pub type Place<'a> = (&'a str, usize, usize);
+
 /// How GitHub marks an annotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severity {

@@ -214,6 +214,23 @@ impl Block {
     }
 }
 
+/// The result in the first line of a report, such as "FAILED" or "as expected".
+pub(crate) fn word_of_result(
+    conclusion: Conclusion,
+    checks_expectations: bool,
+    fails_by_warnings: bool,
+) -> &'static str {
+    match (conclusion, checks_expectations) {
+        _ if fails_by_warnings => "FAILED BY WARNINGS",
+        (Conclusion::Holds, true) => "as expected",
+        (Conclusion::Holds, false) => "passed",
+        (Conclusion::Fails, true) => "NOT AS EXPECTED",
+        (Conclusion::Fails, false) => "FAILED",
+        (Conclusion::Unknown, _) => "UNKNOWN",
+        (Conclusion::Mistaken, _) => "MODEL ERROR",
+    }
+}
+
 fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
     let texts = texts.into_iter().map(str::trim_end);
     let filled: Vec<_> = texts.filter(|it| !it.is_empty()).collect();

@@ -1,8 +1,10 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
+use fencepost_check::job::JobPlan;
 use fencepost_check::plan::arguments::all_arguments;
 use fencepost_check::{CheckPlan, Query};
 use fencepost_document::wording::for_a_shell;
+use fencepost_job_line::Harms;
 use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
 use fencepost_semantics::property::PropertyId;
 
@@ -107,6 +109,28 @@ impl Invocation {
         let compare = compare.unwrap_or_default();
         let command = format!("{} {subcommand} {model}{compare}{properties}", self.program);
         command.trim_end().to_string()
+    }
+
+    /// The command for these jobs. Unless it names `properties`, it has the plan's `--accept`.
+    pub fn of_jobs(&self, subcommand: &str, plan: &JobPlan, properties: Harms) -> String {
+        let model = arguments(
+            plan.file.argument(),
+            plan.variant.as_deref(),
+            &plan.overrides,
+        );
+        let (option, names) = if properties.is_empty() {
+            ("accept", plan.accepted)
+        } else {
+            ("property", properties)
+        };
+        let options = String::from_iter(
+            names
+                .iter()
+                .map(|harm| format!("--{option} {} ", harm.name())),
+        );
+        format!("{} {subcommand} {model}{options}", self.program)
+            .trim_end()
+            .to_owned()
     }
 
     /// The command that checks one property of the plan.

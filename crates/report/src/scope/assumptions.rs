@@ -12,7 +12,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
-use crate::scope::{jobs, semantic_rules};
+use crate::scope::semantic_rules;
 
 /// What a verdict assumes. `docs/report.schema.json` describes the fields.
 #[derive(Serialize)]
@@ -21,9 +21,6 @@ pub(crate) struct Assumptions {
     /// Whether some verdicts are about other numbers of clients.
     #[serde(skip)]
     clients_vary: bool,
-    /// Whether the clients are the workers of jobs.
-    #[serde(skip)]
-    has_workers: bool,
     pace: String,
     message_delays: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -46,17 +43,6 @@ impl Assumptions {
             all.clients_vary = true;
             all.rules.extend(any.views.assumptions.iter().cloned());
         }
-        if let Some(translation) = &check.plan.model.jobs {
-            let design = &translation.design;
-            (all.clients, all.pace) = (design.workers, "steps at any pace".to_owned());
-            all.message_delays = if design.faults.contains(&fencepost_job::Fault::LateRequest) {
-                "a request can be late for any time"
-            } else {
-                "no request is late"
-            }
-            .to_owned();
-            (all.rules, all.faults_off) = (jobs::rules(design), jobs::faults_off(design));
-        }
         all
     }
 
@@ -71,7 +57,6 @@ impl Assumptions {
         Assumptions {
             clients: program.clients.len(),
             clients_vary: false,
-            has_workers: model.jobs.is_some(),
             pace: paces(program),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
@@ -97,9 +82,6 @@ pub(crate) fn in_brief(check: &CheckResult) -> String {
 /// The parts of [`in_brief`].
 pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
     let (model, program) = (&check.plan.model, &*check.plan.model.program);
-    if let Some(translation) = &model.jobs {
-        return vec![jobs::assumptions(&translation.design)];
-    }
     let mut clients = counted(program.clients.len(), "client");
     if check.any_clients.is_some() {
         clients += " unless a verdict says otherwise";
@@ -135,10 +117,7 @@ impl fmt::Display for Assumptions {
         if self.clients == 0 {
             f.write_str("no clients")?;
         } else {
-            f.write_str(&counted(
-                self.clients,
-                if self.has_workers { "worker" } else { "client" },
-            ))?;
+            f.write_str(&counted(self.clients, "client"))?;
             if self.clients_vary {
                 f.write_str(" unless a verdict says otherwise")?;
             }
@@ -156,9 +135,6 @@ impl fmt::Display for Assumptions {
         }
         if !self.faults_off.is_empty() {
             write!(f, "; faults off: {}", self.faults_off.join(", "))?;
-        }
-        if self.has_workers {
-            return Ok(());
         }
         write!(f, "; fairness: {}", self.fairness)
     }

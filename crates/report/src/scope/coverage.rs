@@ -5,12 +5,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
 pub(crate) fn lines(check: &CheckResult) -> Vec<String> {
-    // The user has not written the code of jobs.
-    let Some(first) = check
-        .searches
-        .first()
-        .filter(|_| check.plan.model.jobs.is_none())
-    else {
+    let Some(first) = check.searches.first() else {
         return Vec::new();
     };
     let model = &first.query.model;

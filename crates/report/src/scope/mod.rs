@@ -3,7 +3,6 @@
 pub(crate) mod assumptions;
 pub mod clients;
 pub(crate) mod coverage;
-pub(crate) mod jobs;
 pub mod pace;
 pub mod searches;
 pub(crate) mod semantic_rules;

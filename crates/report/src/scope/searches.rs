@@ -17,11 +17,6 @@ pub(crate) fn summary(checks: &[CheckResult]) -> String {
     summary_where(checks, is_for_advice)
 }
 
-/// The work of a check, with all its searches.
-pub(crate) fn in_full(check: &CheckResult) -> String {
-    summary_where(std::slice::from_ref(check), |_| true)
-}
-
 fn summary_where(checks: &[CheckResult], is_listed: fn(&Entry) -> bool) -> String {
     let each = checks.iter().map(|check| check.plan.meter.total());
     let mut text = total(each.fold(Work::default(), |sum, work| sum + work));
@@ -73,9 +68,7 @@ fn line(check: &CheckResult, entry: &Entry) -> String {
     let names = match names.len() {
         0 => "no property".to_owned(),
         1..=3 => names.join(", "),
-        _ if check.plan.model.jobs.is_none() && built_in.all(|id| entry.asked.contains(id)) => {
-            "built-in properties".to_owned()
-        }
+        _ if built_in.all(|id| entry.asked.contains(id)) => "built-in properties".to_owned(),
         count => format!("{count} properties"),
     };
     let unit = match entry.unit {

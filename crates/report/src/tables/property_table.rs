@@ -11,7 +11,6 @@ use indexmap::IndexMap;
 use crate::closing::verdict;
 use crate::counterexample::explanation;
 use crate::hints::annotations;
-use crate::job::timeline::violation;
 use crate::scope::clients;
 use crate::{Paint, wrapped};
 
@@ -215,9 +214,8 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
             } else {
                 "the model accepts this"
             };
-            format!("{} ({reason})", violation(row))
+            format!("{} ({reason})", row.info().violation())
         }
-        Verdict::Violated(_) if row.model().jobs.is_some() => violation(row),
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
         Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),
         Verdict::Unknown(_) => annotations::obstacle(row)

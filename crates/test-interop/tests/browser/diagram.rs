@@ -1,6 +1,7 @@
 //! Sequence diagrams, parsed and drawn by Mermaid itself.
 
 use fencepost_check::CheckResult;
+use fencepost_report::Results;
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::files;
 
@@ -26,7 +27,13 @@ fn page(text: &str) -> String {
 
 /// Has Mermaid draw every counterexample of the run.
 fn draw(chrome: &Chrome, run: CheckResult, name: &str) {
-    for diagram in files::in_form(TraceFormat::Mermaid, &[run], &invocation()).unwrap() {
+    for diagram in files::in_form(
+        TraceFormat::Mermaid,
+        Results::of_models(&[run]),
+        &invocation(),
+    )
+    .unwrap()
+    {
         let file = tempfile::Builder::new().suffix(".html").tempfile().unwrap();
         std::fs::write(file.path(), page(&diagram.content)).unwrap();
         chrome.visit(

@@ -1,6 +1,7 @@
 //! The HTML report in Chromium: content, navigation, printing and small screens.
 
 use fencepost_check::CheckResult;
+use fencepost_report::Results;
 use fencepost_report::formats::files;
 use fencepost_report::{TraceFormat, html};
 use tempfile::NamedTempFile;
@@ -16,7 +17,10 @@ const TINY: &str = "[...document.querySelectorAll('.shown svg')]
 
 /// The page on disk, and its address.
 fn on_disk(runs: &[CheckResult]) -> (NamedTempFile, String) {
-    written(".html", &html::render(runs, &invocation()).unwrap())
+    written(
+        ".html",
+        &html::render(Results::of_models(runs), &invocation()).unwrap(),
+    )
 }
 
 fn written(suffix: &str, text: &str) -> (NamedTempFile, String) {
@@ -277,7 +281,13 @@ fn hostile_names_run_no_script_in_html_or_svg() {
     assert_eq!(chrome.text("document.scripts.length"), "2");
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
 
-    for picture in files::in_form(TraceFormat::Svg, &[hostile()], &invocation()).unwrap() {
+    for picture in files::in_form(
+        TraceFormat::Svg,
+        Results::of_models(&[hostile()]),
+        &invocation(),
+    )
+    .unwrap()
+    {
         // A picture alone, and as a part of a page.
         let (_file, address) = written(".svg", &picture.content);
         chrome.visit(&address, "document.documentElement.localName === 'svg'");
@@ -301,7 +311,8 @@ fn a_standalone_svg_has_all_text_within_its_width() {
         checked("study-guide", &["resource.fencing=off"]),
         long_run(&["resource.fencing=on"], 200),
     ] {
-        let pictures = files::in_form(TraceFormat::Svg, &[run], &invocation()).unwrap();
+        let pictures =
+            files::in_form(TraceFormat::Svg, Results::of_models(&[run]), &invocation()).unwrap();
         let (_file, address) = written(".svg", &pictures[0].content);
         chrome.visit(&address, "document.documentElement.localName === 'svg'");
         // Every text lies inside the picture.

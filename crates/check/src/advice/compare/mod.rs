@@ -3,13 +3,12 @@
 //!
 //! `actor` and `facts` describe a step in terms that both configurations share, and `rerun` executes the other one.
 //! `replay` follows the `schedule` there, with a `detour` for further steps and a `surplus` of further facts.
-//! `postponed` follows a step that has moved, and `wording` states the `difference`. Jobs have no actors, so `jobs` compares their steps.
+//! `postponed` follows a step that has moved, and `wording` states the `difference`.
 
 mod actor;
 mod detour;
 mod difference;
 mod facts;
-mod jobs;
 mod narration;
 mod other;
 mod postponed;
@@ -20,9 +19,6 @@ mod surplus;
 pub(crate) mod variant;
 mod wording;
 
-use std::sync::Arc;
-
-use fencepost_job::Translation;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo};
@@ -41,8 +37,6 @@ pub struct Comparison {
     pub is_fix: bool,
     /// The schedule in the other configuration, as far as it can happen.
     pub trace: Trace,
-    /// The jobs of the other configuration.
-    pub jobs: Option<Arc<Translation>>,
     /// The position of the first differing or impossible step in the original trace.
     pub original_step: Option<usize>,
     /// Its position in `trace`, unless it cannot happen.
@@ -124,7 +118,6 @@ impl Comparison {
             step: difference.and_then(|it| it.kind.position()),
             options: other.options,
             is_fix: other.is_fix,
-            jobs: None,
             verdict: other.verdict,
             trace: with_monitors_of(trace, replayed.trace, &model),
         }

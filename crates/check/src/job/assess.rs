@@ -1,0 +1,187 @@
+//! [`Assessment`]: the verdicts on one design under all its faults, and what each fault does alone.
+
+use std::sync::Arc;
+
+use fencepost_job::{Execution, Findings};
+use fencepost_job_line::{Design, Fault, Harm, Harms};
+use fencepost_search::Limit;
+
+use super::searcher::{FOR_PART, Goal, Searcher};
+
+/// The states in which a search that has failed looks for the other violations, for each number of workers.
+const AFTER_FAILURE: usize = 20_000;
+const AFTER_FAILURE_IN_ROW: usize = 8_000;
+
+#[derive(Clone, Debug, Default)]
+pub struct Assessment {
+    /// One counterexample for each violated property. Those with the fewest faults come first.
+    pub violations: Vec<Violation>,
+    /// The properties that cannot be violated.
+    pub proved: Harms,
+    /// The largest number of workers for which every state was visited.
+    pub covered_workers: usize,
+    /// The limit that has left a property undecided. There is none if the search has ended because the check has failed.
+    pub cut_off: Option<Limit>,
+    pub relies_on_next_run: bool,
+    /// The rows of [`Design::rows`], and then all faults together if there are several.
+    pub rows: Vec<JobRow>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Violation {
+    pub harm: Harm,
+    /// It runs until all workers have ended.
+    pub execution: Arc<Execution>,
+}
+
+#[derive(Clone, Debug)]
+pub struct JobRow {
+    pub faults: Vec<Fault>,
+    /// Each counterexample needs only these faults.
+    pub violations: Vec<Violation>,
+    /// Whether a limit has left some other property open.
+    pub is_undecided: bool,
+}
+
+impl Assessment {
+    pub fn violation(&self, harm: Harm) -> Option<&Violation> {
+        self.violations
+            .iter()
+            .find(|violation| violation.harm == harm)
+    }
+
+    pub fn violated(&self) -> Harms {
+        self.violations
+            .iter()
+            .map(|violation| violation.harm)
+            .collect()
+    }
+}
+
+impl JobRow {
+    /// For a message, that row has a redelivery too.
+    pub fn is_of_lost_lock(&self) -> bool {
+        matches!(
+            self.faults[..],
+            [Fault::LostLock] | [Fault::LostLock, Fault::Redelivery]
+        )
+    }
+
+    pub fn violated(&self) -> Harms {
+        self.violations
+            .iter()
+            .map(|violation| violation.harm)
+            .collect()
+    }
+}
+
+/// Replays each path with full symbolic values, which must confirm its violation.
+fn confirmed(design: &Design, findings: &Findings) -> Vec<Violation> {
+    let confirm = |(&harm, (_, path)): (&Harm, &(usize, fencepost_job::Path))| {
+        let mut execution = path.replay();
+        assert!(
+            execution.violations().contains(harm),
+            "the replay of `{}` does not confirm the counterexample to {}",
+            design.line(),
+            harm.name()
+        );
+        execution.finish();
+        Violation {
+            harm,
+            execution: Arc::new(execution),
+        }
+    };
+    findings.paths.iter().map(confirm).collect()
+}
+
+/// For each property, the best of the counterexamples that need only these faults.
+fn best(all: &[Violation], faults: &[Fault]) -> Vec<Violation> {
+    let mut best = all.to_vec();
+    best.retain(|violation| {
+        violation
+            .execution
+            .faults()
+            .iter()
+            .all(|fault| faults.contains(fault))
+    });
+    // Among equally many faults, a lost lock comes first, because it is what users of a lock expect least.
+    best.sort_by_cached_key(|Violation { harm, execution }| {
+        let faults = execution.faults();
+        (faults.len(), *harm, faults, execution.team.members.len())
+    });
+    let mut seen = Harms::NONE;
+    best.retain(|violation| {
+        let is_first = !seen.contains(violation.harm);
+        seen |= violation.harm.into();
+        is_first
+    });
+    best
+}
+
+impl Searcher {
+    /// An assessment without rows. After a violation of a `decisive` property, the others get only a short search.
+    pub(super) fn verdicts(
+        &mut self,
+        design: &Design,
+        wanted: Harms,
+        decisive: Harms,
+    ) -> Assessment {
+        let found = self.search(design, Goal::of_report(wanted, decisive, AFTER_FAILURE));
+        let (open, covered_workers) = (
+            wanted - found.findings.violated(),
+            found.findings.covered_workers,
+        );
+        let is_complete = covered_workers >= design.workers;
+        Assessment {
+            violations: best(&confirmed(design, &found.findings), &design.faults),
+            proved: if is_complete { open } else { Harms::NONE },
+            covered_workers,
+            cut_off: found.limit.filter(|_| !is_complete && !open.is_empty()),
+            relies_on_next_run: found.findings.relies_on_next_run,
+            rows: Vec::new(),
+        }
+    }
+
+    /// The verdicts and the table. The small search of a row can find a counterexample that the verdicts have missed.
+    pub(super) fn assess(&mut self, design: &Design, wanted: Harms, decisive: Harms) -> Assessment {
+        let mut assessment = self.verdicts(design, wanted, decisive);
+        self.begin_part("the table of faults", FOR_PART);
+        // More faults only add executions, so a row can violate only what all faults together can violate.
+        let possible = wanted - assessment.proved;
+        let has_passed =
+            (assessment.violated() & decisive).is_empty() && assessment.cut_off.is_none();
+        let sought = if has_passed { possible } else { wanted };
+        let (mut all, mut rows) = (assessment.violations.clone(), Vec::new());
+        for faults in design.rows() {
+            let mut is_complete = sought.is_empty();
+            if !is_complete {
+                let of_row = design.with_faults(&faults);
+                let decisive = if has_passed { Harms::NONE } else { decisive };
+                let findings = self
+                    .search(
+                        &of_row,
+                        Goal::of_report(sought, decisive, AFTER_FAILURE_IN_ROW),
+                    )
+                    .findings;
+                all.extend(confirmed(design, &findings));
+                is_complete = findings.covered_workers >= design.workers;
+            }
+            rows.push((faults, is_complete));
+        }
+        rows.extend((design.faults.len() > 1).then(|| (design.faults.clone(), false)));
+        assessment.violations = best(&all, &design.faults);
+        assessment.proved = assessment.proved - assessment.violated();
+        let row = |(faults, is_complete): (Vec<Fault>, bool)| {
+            let mut row = JobRow {
+                violations: best(&all, &faults),
+                faults,
+                is_undecided: false,
+            };
+            row.violations.sort_by_key(|violation| violation.harm);
+            row.is_undecided = !is_complete && !(possible - row.violated()).is_empty();
+            row
+        };
+        assessment.rows = rows.into_iter().map(row).collect();
+        assessment
+    }
+}

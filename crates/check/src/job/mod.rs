@@ -1,0 +1,80 @@
+//! The check of jobs. It shares the options and the limits of a model's check, but has its own plan, search and result.
+//!
+//! 1. `plan`: a [`JobPlan`] for each configuration of a file, which the crate's module `plan` makes.
+//! 2. `assess`: the verdicts and the table of faults, from the searches of `searcher`. They make a [`JobCheck`].
+//! 3. `fix`, `questions` and `lost_lock`: the advice, which changes no exit code.
+
+mod assess;
+mod fix;
+mod lost_lock;
+pub(crate) mod plan;
+mod questions;
+mod result;
+mod searcher;
+
+use std::sync::Arc;
+
+use fencepost_job_line::{Fault, Harms};
+use fencepost_loader::{Override, jobs};
+
+pub use assess::{Assessment, JobRow, Violation};
+pub use lost_lock::LostLock;
+pub use plan::JobPlan;
+pub use result::{JobAdvice, JobCheck, JobFix, JobQuestion, JobVerdict};
+pub use searcher::Searched;
+
+use crate::run::session::Session;
+use crate::verdict::status::Conclusion;
+use searcher::Searcher;
+
+/// Checks one configuration. It leaves out the slow part of the advice, which is [`complete_lock_rows`].
+pub fn check_jobs(plan: &JobPlan, wants_fix: bool, session: &mut Session) -> JobCheck {
+    let mut plan = plan.clone();
+    let lock = (plan.named_lock.as_ref()).map(|lock| lost_lock::without_fault(lock, session));
+    // `only-fault` cannot turn off a loss of the lock that needs no fault.
+    let faults = &mut plan.jobs.design.faults;
+    if lock
+        .as_ref()
+        .is_some_and(|lock| !lock.holds_without_fault())
+        && !faults.contains(&Fault::LostLock)
+    {
+        faults.insert(0, Fault::LostLock);
+        // The commands and schedules of the report do not name the lock, but must have this fault too.
+        plan.overrides.retain(|own| own.key() != jobs::ONLY_FAULT);
+        plan.overrides
+            .push(Override::new(jobs::ONLY_FAULT, &jobs::only_fault(faults)));
+    }
+    let plan = Arc::new(plan);
+    let mut searcher = Searcher::new(session, &plan.jobs);
+    let assessment = if plan.jobs.is_ambiguous || plan.properties.is_empty() {
+        Assessment::default()
+    } else if plan.checks_expectations() {
+        searcher.verdicts(&plan.jobs.design, plan.properties, Harms::NONE)
+    } else {
+        searcher.assess(&plan.jobs.design, plan.properties, plan.decisive())
+    };
+    let mut check = JobCheck {
+        plan,
+        assessment,
+        advice: JobAdvice::default(),
+        lock,
+        searches: Vec::new(),
+    };
+    if wants_fix
+        && !check.plan.checks_expectations()
+        && check.conclusion_without_warnings() == Conclusion::Fails
+    {
+        let mut advice = fix::search(&check, &mut searcher);
+        advice.questions = questions::search(&check, advice.fix.as_ref(), &mut searcher);
+        check.advice = advice;
+    }
+    check.searches = searcher.searches;
+    check
+}
+
+/// Adds the rows of the faults, if a lock is named beside the jobs.
+pub fn complete_lock_rows(check: &mut JobCheck, session: &mut Session) {
+    if let Some(lock) = &mut check.lock {
+        lock.add_rows(session);
+    }
+}

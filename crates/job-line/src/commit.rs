@@ -1,0 +1,80 @@
+//! The step `commit`, which turns the earlier changes of the main database into one transaction at its own place.
+
+use crate::job::{Job, Position, Step};
+use crate::operation::Operation;
+use crate::problem::{Problem, problem};
+use crate::stores::with_stores;
+
+/// The jobs with their steps in the order of execution. Every analysis of what a job does uses this form.
+pub(crate) fn as_executed(jobs: &[Job]) -> Vec<Job> {
+    let of_job = |job: Job| {
+        let (mut steps, mut waiting) = (Vec::new(), Vec::new());
+        for (index, step) in job.steps.iter().enumerate() {
+            if job.commit_of(index).is_some() {
+                waiting.extend_from_slice(&step.operations);
+            } else if step.is_commit() {
+                waiting.push(Operation::Commit);
+                steps.push(Step {
+                    operations: std::mem::take(&mut waiting),
+                });
+            } else {
+                steps.push(step.clone());
+            }
+        }
+        Job { steps, ..job }
+    };
+    with_stores(jobs).into_iter().map(of_job).collect()
+}
+
+impl Step {
+    fn is_commit(&self) -> bool {
+        self.operations[0] == Operation::Commit
+    }
+}
+
+impl Job {
+    /// The index of the `commit` for which this step waits.
+    fn commit_of(&self, step: usize) -> Option<usize> {
+        let waits = self.steps[step].has(|operation| {
+            operation.uses_database() && (operation.is_change() || operation.sets_record())
+        });
+        (step..self.steps.len()).find(|later| waits && self.steps[*later].is_commit())
+    }
+}
+
+/// Rejects a `commit` that has nothing to commit, and a step whose reads would change because other steps wait for a `commit`.
+pub(crate) fn problem_at(job: &Job, position: Position) -> Option<Problem> {
+    let operation = job.at(position);
+    let is_waiting = |other: &Position| job.commit_of(other.step) >= Some(position.step);
+    let waiting = || job.before(position).filter(is_waiting);
+    if *operation == Operation::Commit && waiting().next().is_none() {
+        return problem(
+            "`commit` has nothing to commit",
+            "put it after a change of the main database, or leave it out",
+        );
+    }
+    if job.commit_of(position.step).is_some() {
+        return None;
+    }
+    let needed_read = waiting().find(|other| job.at(*other).is_read() && operation.uses_reads());
+    if let Some(read) = needed_read.map(|other| job.at(other)) {
+        let row = &read.read_rows()[0];
+        return problem(
+            format!("`{operation}` depends on `{read}`, which happens only at the `commit`"),
+            format!(
+                "make the read a step of its own. If it locks the row, as `FOR UPDATE` does, put `lock {row} in database` \
+                 before the read and `unlock` after the `commit`"
+            ),
+        );
+    }
+    let is_in_use = |row: &&String| {
+        waiting().any(|other| {
+            job.at(other).rows().any(|own| own == *row) || job.last_read(row, other).is_some()
+        })
+    };
+    let row = operation.read_rows().iter().find(is_in_use)?;
+    problem(
+        format!("`{row}` is read while a change that uses it is waiting for the `commit`"),
+        "leave this read out, join it to a change with `and`, or move it after the `commit`",
+    )
+}

@@ -1,0 +1,177 @@
+//! [`Design`]: jobs with their workers and faults.
+
+use std::collections::BTreeSet;
+
+use fencepost_document::wording::listed;
+use indexmap::IndexSet;
+
+use crate::commit::as_executed;
+use crate::harm::{Harm, Harms};
+use crate::job::Job;
+use crate::operation::Operation;
+use crate::trigger::Trigger;
+use crate::{omissions, workers};
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Design {
+    pub jobs: Vec<Job>,
+    /// Each runs any one of the jobs, for one unit of work.
+    pub workers: usize,
+    /// They can happen together, any number of times.
+    pub faults: Vec<Fault>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Fault {
+    LostLock,
+    Crash,
+    LostAnswer,
+    LateRequest,
+    Redelivery,
+}
+
+impl Fault {
+    pub const ALL: [Fault; 5] = [
+        Fault::LostLock,
+        Fault::Crash,
+        Fault::LostAnswer,
+        Fault::LateRequest,
+        Fault::Redelivery,
+    ];
+
+    /// Its value of `only-fault`.
+    pub fn word(self) -> &'static str {
+        match self {
+            Fault::LostLock => "lost-lock",
+            Fault::Crash => "crash",
+            Fault::LostAnswer => "lost-answer",
+            Fault::LateRequest => "late-request",
+            Fault::Redelivery => "redelivery",
+        }
+    }
+
+    /// Its row in the table, in lower case.
+    pub fn label(self) -> &'static str {
+        match self {
+            Fault::LostLock => "the lock is lost",
+            Fault::Crash => "a worker crashes",
+            Fault::LostAnswer => "a request or its answer is lost",
+            Fault::LateRequest => "a request arrives late",
+            Fault::Redelivery => "a message is delivered twice",
+        }
+    }
+
+    /// Those of a check without `only-fault`. Jobs without a lock keep its row, since an edit can add one.
+    pub fn possible(jobs: &[Job]) -> Vec<Fault> {
+        let is_possible = |fault: &Fault| *fault != Fault::Redelivery || fault.applies_to(jobs);
+        Fault::ALL.into_iter().filter(is_possible).collect()
+    }
+
+    /// Whether the jobs have what it affects.
+    pub fn applies_to(self, jobs: &[Job]) -> bool {
+        match self {
+            Fault::LostLock => jobs.iter().any(Job::takes_lock),
+            Fault::Redelivery => jobs.iter().any(|job| job.trigger == Trigger::Message),
+            Fault::Crash | Fault::LostAnswer | Fault::LateRequest => true,
+        }
+    }
+}
+
+impl Design {
+    /// Two, unless a deadlock or a stale decision can take more.
+    pub fn usual_workers(jobs: &[Job]) -> usize {
+        let jobs = &as_executed(jobs);
+        workers::for_deadlock(jobs)
+            .max(workers::for_decision(jobs))
+            .max(2)
+    }
+
+    pub fn with_jobs(&self, jobs: &[Job]) -> Design {
+        Design {
+            jobs: jobs.to_vec(),
+            workers: self.workers,
+            faults: self.faults.clone(),
+        }
+    }
+
+    pub fn with_workers(&self, workers: usize) -> Design {
+        Design {
+            workers,
+            ..self.clone()
+        }
+    }
+
+    pub fn with_faults(&self, faults: &[Fault]) -> Design {
+        Design {
+            faults: faults.to_vec(),
+            ..self.clone()
+        }
+    }
+
+    /// Whether it has a read or a cache that no search can judge, and that the other design has not.
+    pub fn omits_more_than(&self, other: &Design) -> bool {
+        let titles = |design: &Design| {
+            let all = omissions::all(&design.jobs).into_iter();
+            BTreeSet::from_iter(all.map(|omission| omission.problem.title))
+        };
+        !titles(self).is_subset(&titles(other))
+    }
+
+    /// The faults of each row of the table, apart from the last, which has them all.
+    pub fn rows(&self) -> Vec<Vec<Fault>> {
+        let row = |fault: &Fault| {
+            // A slow consumer loses its lock and its message at once.
+            let is_implied =
+                |other: &Fault| *fault == Fault::LostLock && *other == Fault::Redelivery;
+            let faults = self.faults.iter().copied();
+            faults
+                .filter(|other| other == fault || is_implied(other))
+                .collect()
+        };
+        [Vec::new()]
+            .into_iter()
+            .chain(self.faults.iter().map(row))
+            .collect()
+    }
+
+    /// What the steps may hide from their author: "the writes of `log` build on no read".
+    pub fn blind_writes(&self) -> Option<String> {
+        let mut blind = IndexSet::new();
+        for job in &self.jobs {
+            blind.extend(
+                job.positions()
+                    .flat_map(|position| job.blind_rows(position)),
+            );
+        }
+        (!blind.is_empty())
+            .then(|| format!("the writes of {} build on no read", listed(blind, "and")))
+    }
+
+    /// The properties that apply to the jobs.
+    pub fn harms(&self) -> Harms {
+        let jobs = as_executed(&self.jobs);
+        let applies = |harm: &Harm| harm.why_inapplicable(&jobs).is_none();
+        Harm::ALL.into_iter().filter(applies).collect()
+    }
+
+    /// What the jobs do not have, if nothing in them can violate this property.
+    pub fn why_inapplicable(&self, harm: Harm) -> Option<&'static str> {
+        harm.why_inapplicable(&as_executed(&self.jobs))
+    }
+
+    /// The lines, separated by ` | `.
+    pub fn line(&self) -> String {
+        Vec::from_iter(self.jobs.iter().map(Job::to_string)).join(" | ")
+    }
+
+    pub fn operations(&self) -> impl Iterator<Item = &Operation> {
+        self.jobs.iter().flat_map(Job::operations)
+    }
+
+    /// A worker that makes only one attempt has at most one late request anyway.
+    pub fn bound(&self) -> Option<&'static str> {
+        let is_reached = self.faults.contains(&Fault::LateRequest)
+            && self.jobs.iter().any(|job| job.trigger.retries());
+        is_reached.then_some("at most one late request of each worker at a time")
+    }
+}

@@ -1,0 +1,212 @@
+//! [`Harm`]: the properties of jobs, and when each applies.
+
+use std::ops::{BitAnd, BitOr, BitOrAssign, Sub};
+
+use crate::job::{Job, Position};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Harm {
+    LostUpdate,
+    StaleOverwrite,
+    StaleDecision,
+    InterleavedWrites,
+    DuplicateEffect,
+    LostWork,
+    StaleCache,
+    StuckLock,
+}
+
+impl Harm {
+    pub const ALL: [Harm; 8] = [
+        Harm::LostUpdate,
+        Harm::StaleOverwrite,
+        Harm::StaleDecision,
+        Harm::InterleavedWrites,
+        Harm::DuplicateEffect,
+        Harm::LostWork,
+        Harm::StaleCache,
+        Harm::StuckLock,
+    ];
+
+    /// The name of its property.
+    pub fn name(self) -> &'static str {
+        match self {
+            Harm::LostUpdate => "lost-update",
+            Harm::StaleOverwrite => "stale-overwrite",
+            Harm::StaleDecision => "stale-decision",
+            Harm::InterleavedWrites => "interleaved-writes",
+            Harm::DuplicateEffect => "duplicate-effect",
+            Harm::LostWork => "lost-work",
+            Harm::StaleCache => "stale-cache",
+            Harm::StuckLock => "stuck-lock",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Harm> {
+        Harm::ALL.into_iter().find(|harm| harm.name() == name)
+    }
+
+    /// What a proof of its property says.
+    pub fn promise(self) -> &'static str {
+        match self {
+            Harm::LostUpdate => "no update is lost",
+            Harm::StaleOverwrite => "no blind write replaces one under a newer grant",
+            Harm::StaleDecision => "nothing is decided on old data",
+            Harm::InterleavedWrites => "the changes of different units of work are never mixed",
+            Harm::DuplicateEffect => "nothing is called or updated twice for one unit of work",
+            Harm::LostWork => "no work is lost or left half done",
+            Harm::StaleCache => "the cache does not stay stale",
+            Harm::StuckLock => "the workers never wait for each other's keys",
+        }
+    }
+
+    /// What a violation of its property says.
+    pub fn violation(self) -> &'static str {
+        match self {
+            Harm::LostUpdate => "an update can be lost",
+            Harm::StaleOverwrite => "an earlier holder can overwrite newer data",
+            Harm::StaleDecision => "a call or a change can depend on old data",
+            Harm::InterleavedWrites => "the changes of different units of work can be mixed",
+            Harm::DuplicateEffect => "a call or an update can happen twice",
+            Harm::LostWork => "work can be lost or left half done",
+            Harm::StaleCache => "the cache can stay stale",
+            Harm::StuckLock => "the workers can deadlock",
+        }
+    }
+
+    /// What the jobs do not have, if nothing in them can violate this property. Their steps must be in the order of execution.
+    pub(crate) fn why_inapplicable(self, jobs: &[Job]) -> Option<&'static str> {
+        let occurs = |test: &dyn Fn(&Job, Position) -> bool| {
+            let mut all = jobs.iter();
+            all.any(|job| job.positions().any(|position| test(job, position)))
+        };
+        let unless = |applies: bool, reason| (!applies).then_some(reason);
+        match self {
+            Harm::LostUpdate => unless(
+                occurs(&|job, position| {
+                    job.replaced_after_read(position).next().is_some()
+                        || job.at(position).has_verb(&["ensure"])
+                            && !job.known_rows(position).is_empty()
+                }),
+                "no write or delete builds on a read",
+            ),
+            Harm::StaleOverwrite => unless(
+                occurs(&|job, position| {
+                    !job.overwritten_rows(position).is_empty()
+                        && job.granted_keys(position.step).next().is_some()
+                }),
+                "no blind write follows a `lock`",
+            ),
+            Harm::StaleDecision => unless(
+                occurs(&|job, position| {
+                    job.at(position).is_effect() && !job.known_rows(position).is_empty()
+                        || !job.at(position).pending_rows().is_empty()
+                }),
+                "no call or change follows a read",
+            ),
+            Harm::InterleavedWrites => unless(
+                occurs(&|job, position| {
+                    job.at(position).is_change() && job.known_rows(position).is_empty()
+                }),
+                "no change comes before its job's first read",
+            ),
+            Harm::DuplicateEffect => unless(
+                occurs(&|job, position| {
+                    job.at(position).is_call() || job.must_not_repeat(position)
+                }),
+                "there is no call or insert, and no write builds on a read",
+            ),
+            Harm::LostWork => unless(
+                occurs(&|job, position| job.at(position).is_effect()),
+                "there is no change and no call",
+            ),
+            Harm::StaleCache => unless(
+                occurs(&|job, position| job.at(position).fills_cache()),
+                "no job fills the cache",
+            ),
+            Harm::StuckLock => unless(
+                jobs.iter().any(Job::nests_locks),
+                "no job waits for a key while it holds another",
+            ),
+        }
+    }
+}
+
+/// A set of properties.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Harms(u8);
+
+impl Harms {
+    pub const NONE: Harms = Harms(0);
+    pub const ALL: Harms = Harms(u8::MAX);
+
+    #[inline]
+    pub fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+
+    #[inline]
+    pub fn contains(self, harm: Harm) -> bool {
+        !(self & harm.into()).is_empty()
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = Harm> + Clone {
+        Harm::ALL
+            .into_iter()
+            .filter(move |harm| self.contains(*harm))
+    }
+
+    #[inline]
+    pub fn add_if(&mut self, condition: bool, harm: Harm) {
+        self.0 |= u8::from(condition) << harm as u8;
+    }
+}
+
+impl From<Harm> for Harms {
+    #[inline]
+    fn from(harm: Harm) -> Harms {
+        Harms(1 << harm as u8)
+    }
+}
+
+impl FromIterator<Harm> for Harms {
+    fn from_iter<I: IntoIterator<Item = Harm>>(harms: I) -> Harms {
+        harms
+            .into_iter()
+            .fold(Harms::NONE, |all, harm| all | harm.into())
+    }
+}
+
+impl BitOr for Harms {
+    type Output = Harms;
+
+    #[inline]
+    fn bitor(self, other: Harms) -> Harms {
+        Harms(self.0 | other.0)
+    }
+}
+
+impl BitOrAssign for Harms {
+    #[inline]
+    fn bitor_assign(&mut self, other: Harms) {
+        self.0 |= other.0;
+    }
+}
+
+impl BitAnd for Harms {
+    type Output = Harms;
+
+    #[inline]
+    fn bitand(self, other: Harms) -> Harms {
+        Harms(self.0 & other.0)
+    }
+}
+
+impl Sub for Harms {
+    type Output = Harms;
+
+    #[inline]
+    fn sub(self, other: Harms) -> Harms {
+        Harms(self.0 & !other.0)
+    }
+}

@@ -1,0 +1,57 @@
+//! How many workers the harms of some jobs can take.
+
+use std::collections::BTreeMap;
+
+use petgraph::algo::tarjan_scc;
+use petgraph::graph::DiGraph;
+
+use crate::job::Job;
+
+/// Two that copy a row, and one that changes it between their reads.
+const FOR_OLD_COPY: usize = 3;
+
+/// One for each key of the largest group of keys that can wait for each other. A shorter cycle in that group is not enough,
+/// since an outer lock may keep it from closing.
+pub(crate) fn for_deadlock(jobs: &[Job]) -> usize {
+    let mut waits = Vec::new();
+    for job in jobs {
+        for (index, step) in job.steps.iter().enumerate() {
+            let held = job.held_keys(index).into_iter();
+            waits.extend(held.filter_map(|held| Some([held, step.awaited_key()?])));
+        }
+    }
+    largest_group(waits)
+}
+
+/// Those for an old copy, or one for each job of the largest group of jobs that can miss each other. Both count only the rows
+/// that a job reads and leaves to others: if it changes a row itself, two of its workers compete for that.
+pub(crate) fn for_decision(jobs: &[Job]) -> usize {
+    let (mut misses, mut for_copy) = (Vec::new(), 0);
+    for (index, job) in jobs.iter().enumerate() {
+        for position in job
+            .positions()
+            .filter(|position| job.at(*position).is_effect())
+        {
+            let known = job.known_rows(position).into_iter();
+            for row in known.filter(|row| !job.changes(row)) {
+                for rival in (0..jobs.len()).filter(|other| jobs[*other].changes(row)) {
+                    misses.push([index, rival]);
+                    if !job.overwritten_rows(position).is_empty() {
+                        for_copy = FOR_OLD_COPY;
+                    }
+                }
+            }
+        }
+    }
+    largest_group(misses).max(for_copy)
+}
+
+/// The number of nodes in the largest strongly connected component of the graph with these edges.
+fn largest_group<Node: Ord>(edges: Vec<[Node; 2]>) -> usize {
+    let (mut graph, mut nodes) = (DiGraph::<(), ()>::new(), BTreeMap::new());
+    for edge in edges {
+        let [from, to] = edge.map(|node| *nodes.entry(node).or_insert_with(|| graph.add_node(())));
+        graph.add_edge(from, to, ());
+    }
+    tarjan_scc(&graph).iter().map(Vec::len).max().unwrap_or(0)
+}

@@ -1,0 +1,118 @@
+//! [`Line`]: one row of a timeline.
+
+use std::fmt;
+
+use fencepost_job_line::{Harms, with_key_name};
+
+use crate::names;
+
+/// What a step touches. The order is that of the columns.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Thing {
+    Lock(String),
+    /// The deduplication record. It has the name of a worker if there are several units of work.
+    Record(Option<String>),
+    /// Its name, and for a row per message the name of the first worker with that message.
+    Row(String, Option<String>),
+    Receiver(String),
+    Cache,
+}
+
+impl Thing {
+    /// Its name in the user's line, in backquotes.
+    pub(crate) fn quoted(&self) -> String {
+        match self {
+            Thing::Row(name, _) => format!("`{name}`"),
+            other => format!("`{other}`"),
+        }
+    }
+}
+
+impl fmt::Display for Thing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Thing::Lock(key) => f.write_str(&with_key_name("lock", key)),
+            Thing::Record(Some(owner)) => write!(f, "{owner}'s record"),
+            Thing::Record(None) => f.write_str("record"),
+            Thing::Row(name, Some(owner)) => write!(f, "{owner}'s {name}"),
+            Thing::Row(name, None) | Thing::Receiver(name) => f.write_str(name),
+            Thing::Cache => f.write_str("cache"),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LineKind {
+    /// The start or the end of a worker. A timeline leaves it out.
+    Routine,
+    Plain,
+    Lock,
+    Unlock,
+    Refused,
+    Fault,
+}
+
+#[derive(Clone, Debug)]
+pub struct Line {
+    pub worker: usize,
+    /// The cell of the worker: its step, or what happens to it.
+    pub text: String,
+    pub kind: LineKind,
+    pub cells: Vec<(Thing, String)>,
+    pub ends_attempt: bool,
+    /// What the state after it violates.
+    pub violated: Harms,
+    /// The subject of a sentence about it: "A", "A's retry" or "A's late request".
+    pub(crate) subject: String,
+    /// The rest of that sentence. It is empty if a cause never mentions the line.
+    pub(crate) phrase: String,
+    /// Its step, if the job takes that step without any key.
+    pub(crate) outside_lock: Option<String>,
+}
+
+impl Line {
+    /// A line that no cause mentions.
+    pub(crate) fn new(worker: usize, kind: LineKind, text: String) -> Line {
+        Line {
+            worker,
+            text,
+            kind,
+            cells: Vec::new(),
+            ends_attempt: false,
+            violated: Harms::NONE,
+            subject: names::worker(worker),
+            phrase: String::new(),
+            outside_lock: None,
+        }
+    }
+
+    /// A transaction shows the last state of what it touches twice.
+    pub(crate) fn put(&mut self, thing: Thing, text: impl Into<String>) {
+        self.cells.retain(|(other, _)| *other != thing);
+        self.cells.push((thing, text.into()));
+    }
+
+    /// "row: v1, record: done".
+    pub fn effects(&self) -> String {
+        Vec::from_iter(
+            self.cells
+                .iter()
+                .map(|(thing, text)| format!("{thing}: {text}")),
+        )
+        .join(", ")
+    }
+
+    /// "call mail (mail: sent)".
+    pub fn with_effects(&self) -> String {
+        if self.cells.is_empty() {
+            self.text.clone()
+        } else {
+            format!("{} ({})", self.text, self.effects())
+        }
+    }
+
+    /// "A: call mail (mail: sent)".
+    pub fn label(&self) -> String {
+        format!("{}: {}", names::worker(self.worker), self.with_effects())
+    }
+}

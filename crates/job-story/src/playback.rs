@@ -1,0 +1,147 @@
+//! [`Playback`]: any execution, with a line and a state for each event.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use fencepost_job::{Execution, Worker};
+use fencepost_job_line::Operation;
+
+use crate::history::History;
+use crate::line::{Line, Thing};
+use crate::names;
+
+/// A worker or what it touches, and its state: "lock" and "held by B".
+pub type Fact = (String, String);
+
+#[derive(Clone, Debug)]
+pub struct Playback {
+    /// The index of each worker's job.
+    pub jobs: Vec<usize>,
+    /// The start of each member of the team, and then one line for each event.
+    pub lines: Vec<Line>,
+    /// The number of lines before that of the first event.
+    pub starts: usize,
+    /// The state after the starts, and then the state after each event.
+    pub states: Vec<Snapshot>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Snapshot {
+    /// The keys, the records, the rows, the receivers and the cache, in this order.
+    pub things: Vec<Fact>,
+    pub workers: Vec<Fact>,
+}
+
+impl Playback {
+    pub fn of(execution: &Execution) -> Playback {
+        Playback::with_history(execution).0
+    }
+
+    pub(crate) fn with_history(execution: &Execution) -> (Playback, History<'_>) {
+        let (mut history, starts) = (History::new(execution), execution.team.members.len());
+        let mut playback = Playback {
+            jobs: execution
+                .state()
+                .workers
+                .iter()
+                .map(|worker| worker.member.job)
+                .collect(),
+            lines: (0..starts).map(|worker| history.start(worker)).collect(),
+            starts,
+            states: vec![history.snapshot()],
+        };
+        for _ in &execution.events {
+            playback.lines.push(history.follow());
+            playback.states.push(history.snapshot());
+        }
+        (playback, history)
+    }
+
+    /// The lines of each choice of the model. The first choice starts all workers.
+    pub fn choices(&self) -> impl Iterator<Item = Range<usize>> + use<> {
+        std::iter::once(0..self.starts)
+            .chain((self.starts..self.lines.len()).map(|line| line..line + 1))
+    }
+
+    /// The description of each choice.
+    pub fn labels(&self) -> Vec<String> {
+        let label = |lines: Range<usize>| {
+            Vec::from_iter(self.lines[lines].iter().map(Line::label)).join("; ")
+        };
+        self.choices().map(label).collect()
+    }
+}
+
+impl History<'_> {
+    fn snapshot(&self) -> Snapshot {
+        let (state, mut things) = (self.state(), BTreeMap::new());
+        for member in self.team.members.iter().copied() {
+            for operation in self.team.job(member).source.operations() {
+                things.extend(
+                    operation
+                        .locked_key()
+                        .map(|key| self.lock(state, member, key)),
+                );
+                let rows = operation.rows().map(|name| self.row(member, name));
+                things.extend(rows.map(|row| (row.clone(), format!("v{}", self.version(&row)))));
+                things.extend(
+                    operation
+                        .uses_cache()
+                        .then(|| (Thing::Cache, self.cache_entry())),
+                );
+                let record = if state.units[member.unit].is_recorded {
+                    "done"
+                } else {
+                    "not done"
+                };
+                things.extend(
+                    operation
+                        .uses_record()
+                        .then(|| (self.record(member), record.to_owned())),
+                );
+                if let Operation::Call { receiver, .. } = operation {
+                    let thing = Thing::Receiver(receiver.clone());
+                    let text = match self.calls.get(&thing).copied().unwrap_or(0) {
+                        0 => "not sent".to_owned(),
+                        1 => "sent".to_owned(),
+                        count => format!("sent {count} times"),
+                    };
+                    things.insert(thing, text);
+                }
+            }
+        }
+        let progress = |(index, worker)| (names::worker(index), self.progress(index, worker));
+        Snapshot {
+            things: things
+                .into_iter()
+                .map(|(thing, text)| (thing.to_string(), text))
+                .collect(),
+            workers: state.workers.iter().enumerate().map(progress).collect(),
+        }
+    }
+
+    /// "next: write row; has read row v0".
+    fn progress(&self, index: usize, worker: &Worker) -> String {
+        let steps = &self.team.job(worker.member).source.steps;
+        let mut parts = vec![
+            match worker.attempt.map(|attempt| steps.get(attempt.step)) {
+                Some(Some(step)) => format!("next: {step}"),
+                Some(None) => "about to end".to_owned(),
+                None if worker.has_failed => "has failed".to_owned(),
+                None => "has succeeded".to_owned(),
+            },
+        ];
+        let reads = self
+            .attempts
+            .get(&index)
+            .into_iter()
+            .flat_map(|memory| &memory.reads);
+        parts.extend(reads.map(|(row, version)| format!("has read {row} v{version}")));
+        parts.extend(
+            worker
+                .late
+                .map(|late| format!("in flight: {}", steps[late.step])),
+        );
+        parts.join("; ")
+    }
+}

@@ -1,0 +1,272 @@
+//! [`Action`]: what a worker or a fault can do next, and how an attempt ends.
+
+use fencepost_job_line::program::{Keys, Step, members};
+use fencepost_job_line::{Fault, Trigger};
+
+use crate::request::{Answer, Effects, Request};
+use crate::state::{Attempt, State, Worker};
+use crate::team::Team;
+use crate::value::{OTHER, Values};
+
+/// The first number is the index of a worker.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// The worker takes its next step, or reports its success after the last step.
+    Step(usize),
+    /// Its step is a read from a replica, which returns the earlier values with this index.
+    ReadOld(usize, usize),
+    /// Its late request arrives.
+    Deliver(usize),
+    /// The key with this index, which has outlived one of its attempts, expires.
+    Expire(usize, usize),
+    /// All workers have ended, and the next run of a job that polls starts as this new worker.
+    NextRun(usize),
+    LoseLock(usize, usize),
+    Crash(usize),
+    /// The worker gets an error. Either its last answer or its next request was lost.
+    LoseAnswer(usize),
+    /// The worker gets an error, but its request is still in flight.
+    Delay(usize),
+    /// Likewise, but the request arrives before the worker has released its lock in the database, which would refuse it.
+    TimeOut(usize),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum End {
+    Success,
+    Failure,
+    Crash,
+}
+
+impl Action {
+    pub fn worker(self) -> usize {
+        use Action::*;
+        match self {
+            Step(worker)
+            | ReadOld(worker, _)
+            | Deliver(worker)
+            | Expire(worker, _)
+            | NextRun(worker)
+            | LoseLock(worker, _)
+            | Crash(worker)
+            | LoseAnswer(worker)
+            | Delay(worker)
+            | TimeOut(worker) => worker,
+        }
+    }
+
+    pub fn fault(self) -> Option<Fault> {
+        match self {
+            Action::LoseLock(..) => Some(Fault::LostLock),
+            Action::Crash(_) => Some(Fault::Crash),
+            Action::LoseAnswer(_) => Some(Fault::LostAnswer),
+            Action::Delay(_) | Action::TimeOut(_) => Some(Fault::LateRequest),
+            _ => None,
+        }
+    }
+}
+
+impl Team {
+    /// The step that the worker takes next. `None` if it has ended or has taken all its steps.
+    pub fn next_step(&self, worker: &Worker) -> Option<&Step> {
+        self.job(worker.member)
+            .steps
+            .get(worker.attempt.as_ref()?.step)
+    }
+
+    /// Adds the actions that are enabled with these faults.
+    pub fn actions(&self, state: &State, faults: &[Fault], actions: &mut Vec<Action>) {
+        for (index, worker) in state.workers.iter().enumerate() {
+            actions.extend(worker.late.map(|_| Action::Deliver(index)));
+            actions.extend(members(worker.abandoned).map(|key| Action::Expire(index, key)));
+            let Some(attempt) = &worker.attempt else {
+                continue;
+            };
+            let step = self.next_step(worker);
+            if step.is_none() || self.answer(state, index, attempt, false, None) != Answer::Waits {
+                actions.push(Action::Step(index));
+            }
+            // A next run has no faults, and its replica is up to date.
+            if index >= self.members.len() {
+                continue;
+            }
+            if step.is_some_and(|step| step.replicated_rows != 0) {
+                actions.extend((0..worker.past.len()).map(|old| Action::ReadOld(index, old)));
+            }
+            let can_be_late = worker.late.is_none() && step.is_some_and(|step| !step.uses_lock);
+            for fault in faults {
+                match fault {
+                    Fault::LostLock => {
+                        actions
+                            .extend(members(worker.held).map(|key| Action::LoseLock(index, key)));
+                    }
+                    Fault::Crash => actions.push(Action::Crash(index)),
+                    Fault::LostAnswer => actions.push(Action::LoseAnswer(index)),
+                    Fault::LateRequest if can_be_late => {
+                        actions.push(Action::Delay(index));
+                        actions.extend(
+                            step.is_some_and(Step::is_guarded)
+                                .then_some(Action::TimeOut(index)),
+                        );
+                    }
+                    Fault::LateRequest | Fault::Redelivery => {}
+                }
+            }
+        }
+        if state.is_quiet() && !self.has_ended(state) {
+            actions.push(Action::NextRun(state.workers.len()));
+        }
+    }
+
+    /// Whether the state has an outcome.
+    pub fn has_ended(&self, state: &State) -> bool {
+        state.is_quiet() && state.workers.len() == self.members.len() + self.pollers.len()
+    }
+
+    /// Executes an action that is enabled. This is the only function that changes a state.
+    pub(crate) fn apply(
+        &self,
+        state: &mut State,
+        action: Action,
+        values: &mut Values<'_>,
+    ) -> Effects {
+        let mut effects = Effects::default();
+        match action {
+            Action::Step(worker) => effects = self.take_step(state, worker, None, values),
+            Action::ReadOld(worker, old) => {
+                effects = self.take_step(state, worker, Some(old), values);
+            }
+            Action::Deliver(worker) => {
+                let mut late = state.workers[worker]
+                    .late
+                    .take()
+                    .expect("a request is in flight");
+                effects.answer = self.answer(state, worker, &late, true, None);
+                if effects.answer == Answer::Executed {
+                    effects = Request::new(self, state, worker, &mut late, values).execute(None);
+                }
+            }
+            Action::Expire(worker, key) => state.workers[worker].abandoned &= !(1 << key),
+            Action::NextRun(worker) => {
+                state
+                    .workers
+                    .iter_mut()
+                    .for_each(|earlier| earlier.abandoned = 0);
+                state
+                    .workers
+                    .push(Worker::new(self.pollers[worker - self.members.len()]));
+            }
+            Action::LoseLock(worker, key) => state.workers[worker].held &= !(1 << key),
+            Action::Crash(worker) => self.end_attempt(state, worker, End::Crash),
+            Action::LoseAnswer(worker) => self.end_attempt(state, worker, End::Failure),
+            Action::Delay(worker) => {
+                state.workers[worker].late = state.workers[worker].attempt;
+                self.end_attempt(state, worker, End::Failure);
+            }
+            Action::TimeOut(worker) => {
+                effects = self.take_step(state, worker, None, values);
+                if effects.answer != Answer::Refused {
+                    self.end_attempt(state, worker, End::Failure);
+                }
+            }
+        }
+        state.violated = effects.violated;
+        self.forget_repeated_views(state);
+        state.rank_stamps(&self.program, &self.row_of_slot);
+        effects
+    }
+
+    fn take_step(
+        &self,
+        state: &mut State,
+        worker: usize,
+        old: Option<usize>,
+        values: &mut Values<'_>,
+    ) -> Effects {
+        let own = &mut state.workers[worker];
+        let (member, old) = (own.member, old.map(|index| own.past[index]));
+        let (mut attempt, end) = (
+            own.attempt.take().expect("the worker runs"),
+            self.job(member).steps.len(),
+        );
+        let mut effects = Effects::default();
+        if attempt.step == end {
+            self.end_attempt(state, worker, End::Success);
+            return effects;
+        }
+        effects.answer = self.answer(state, worker, &attempt, false, old.as_ref());
+        match effects.answer {
+            Answer::Executed => {
+                effects =
+                    Request::new(self, state, worker, &mut attempt, values).execute(old.as_ref());
+                attempt.step += 1;
+            }
+            Answer::Skipped | Answer::Finished => {
+                state.units[member.unit].was_skipped |= effects.answer == Answer::Finished;
+                attempt.step = end;
+            }
+            Answer::Refused | Answer::Waits => {
+                self.end_attempt(state, worker, End::Failure);
+                return effects;
+            }
+        }
+        // No later step uses the reads, so keeping them would only multiply the states.
+        if self.job(member).steps[attempt.step..]
+            .iter()
+            .all(Step::is_unlock)
+        {
+            attempt.reads = Default::default();
+        }
+        state.workers[worker].attempt = Some(attempt);
+        effects
+    }
+
+    fn end_attempt(&self, state: &mut State, worker: usize, end: End) {
+        let own = &mut state.workers[worker];
+        let job = self.job(own.member);
+        let kept = if end == End::Crash {
+            Keys::MAX
+        } else {
+            job.kept_keys
+        };
+        own.abandoned |= std::mem::take(&mut own.held) & kept & self.program.tried_keys;
+        if end != End::Success && job.trigger.retries() {
+            own.attempt = Some(Attempt::default());
+            return;
+        }
+        (own.attempt, own.has_failed) = (None, end != End::Success);
+        // The caller gets the error, and does not learn that the request was skipped.
+        if own.has_failed && job.trigger == Trigger::Request {
+            state.units[own.member.unit].was_skipped = false;
+        }
+    }
+
+    /// A replica keeps only the oldest of equal views. A replay with full values drops the same views as the search,
+    /// so that [`Action::ReadOld`] means the same in both.
+    fn forget_repeated_views(&self, state: &mut State) {
+        let known = |value| {
+            if usize::from(value) > self.known.len() {
+                OTHER
+            } else {
+                value
+            }
+        };
+        for Worker { attempt, past, .. } in &mut state.workers {
+            if attempt.is_none() {
+                past.clear();
+            }
+            for index in (1..past.len()).rev() {
+                let key = |index: usize| {
+                    (
+                        past[index].values.map(known),
+                        past[index].current,
+                        past[index].finished,
+                    )
+                };
+                if (0..index).any(|earlier| key(earlier) == key(index)) {
+                    past.remove(index);
+                }
+            }
+        }
+    }
+}

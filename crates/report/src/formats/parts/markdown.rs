@@ -1,0 +1,116 @@
+//! The tables, blocks and escapes of the Markdown report.
+
+use std::fmt::Write as _;
+
+use fencepost_trace::escape::printable;
+
+use crate::output::block::Block;
+use crate::tables::harm_table::HarmTable;
+
+/// Indented, because no text can end such a block, as it could a fenced one.
+pub fn code_block(text: &str) -> String {
+    let lines = text.lines().map(|it| format!("    {}", printable(it)));
+    lines.map(|it| it.trim_end().to_owned() + "\n").collect()
+}
+
+/// The heading of a file and the table of its variants. Each row has three cells, and then the groups of its verdicts.
+pub(crate) fn variants(
+    name: &str,
+    origin: &str,
+    rows: impl Iterator<Item = ([String; 3], Vec<String>)>,
+) -> String {
+    let mut table = format!(
+        "\n### {}\n\n| Variant | Answer | Result | Verdicts |\n|---|---|---|---|\n",
+        escaped(&format!("{name} ({origin})"))
+    );
+    for (cells, groups) in rows {
+        let groups = Vec::from_iter(groups.iter().map(|group| escaped(group))).join("<br>");
+        let _ = writeln!(
+            table,
+            "| {} | {groups} |",
+            cells.map(|cell| escaped(&cell)).join(" | ")
+        );
+    }
+    table
+}
+
+pub(crate) fn harm_table(harms: &HarmTable) -> String {
+    let paragraph = |text: &Option<String>| {
+        String::from_iter(text.iter().map(|text| format!("\n{}\n", prose(text))))
+    };
+    paragraph(&harms.assumptions) + &table(&harms.lines()) + &paragraph(&harms.hint)
+}
+
+/// The first line has the headings.
+pub(crate) fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
+    let mut rows = Vec::from_iter(lines.iter().map(|line| {
+        let cells = Vec::from_iter(line.iter().map(|cell| escaped(cell.as_ref())));
+        format!("| {} |\n", cells.join(" | "))
+    }));
+    rows.insert(1, "|---".repeat(lines[0].len()) + "|\n");
+    format!("\n{}", rows.concat())
+}
+
+/// The block of one property, and perhaps its Mermaid diagram.
+pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
+    let mut text = format!("\n**{}**\n", prose(&block.result));
+    for (label, items) in [
+        ("Cause", &block.cause),
+        ("Fix", &block.fix),
+        ("Needs", &block.needs),
+        ("Or", &block.questions),
+    ] {
+        text.extend(
+            items
+                .iter()
+                .map(|item| format!("\n{label}: {}\n", prose(item))),
+        );
+    }
+    let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));
+    text.extend(diagram.map(|diagram| format!("\n```mermaid\n{diagram}```\n")));
+    text
+}
+
+/// The problems of a configuration under its name, or nothing if it has none.
+pub(crate) fn with_heading(name: &str, problems: String) -> String {
+    if problems.is_empty() {
+        problems
+    } else {
+        format!("\n#### {}\n{problems}", escaped(name))
+    }
+}
+
+/// As [`escaped`], but quoted code stays code, if its backticks are in simple pairs. Not for a table.
+pub(crate) fn prose(text: &str) -> String {
+    if text.contains("``") || text.matches('`').count() % 2 == 1 {
+        return escaped(text);
+    }
+    let parts = text
+        .split('`')
+        .zip([escaped, printable].into_iter().cycle());
+    Vec::from_iter(parts.map(|(part, escape)| escape(part))).join("`")
+}
+
+/// For the middle of a line.
+pub(crate) fn escaped(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in printable(text).chars() {
+        if r"\`*_[]<>&|~$#".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
+}
+
+#[cfg(test)]
+mod tests {
+    use super::prose;
+
+    #[test]
+    fn only_paired_backticks_stay_markup() {
+        assert_eq!(prose("a < `b < c`"), r"a \< `b < c`");
+        assert_eq!(prose("`<b>"), r"\`\<b\>");
+        assert_eq!(prose("`<b>```"), r"\`\<b\>\`\`\`");
+    }
+}

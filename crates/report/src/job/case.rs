@@ -1,0 +1,110 @@
+//! [`JobCase`]: one counterexample of jobs, with its story.
+
+use fencepost_check::job::JobCheck;
+use fencepost_job::Execution;
+use fencepost_job_line::Harm;
+use fencepost_job_story::{Rerun, Story, names};
+use fencepost_search::Counterexample;
+use fencepost_semantics::choice::Choice;
+use fencepost_trace::mermaid;
+
+use super::{drawing, timeline};
+use crate::Invocation;
+use crate::output::terminal::WIDTH;
+
+#[derive(Debug)]
+pub struct JobCase<'a> {
+    pub check: &'a JobCheck,
+    pub execution: &'a Execution,
+    pub story: Story,
+}
+
+impl<'a> JobCase<'a> {
+    /// `None` if the property has no counterexample.
+    pub fn of(check: &'a JobCheck, harm: Harm) -> Option<JobCase<'a>> {
+        let execution = &check.assessment.violation(harm)?.execution;
+        Some(JobCase {
+            check,
+            execution,
+            story: Story::of(execution, harm)?,
+        })
+    }
+
+    /// The counterexamples with the fewest faults come first.
+    pub fn all(check: &'a JobCheck) -> impl Iterator<Item = JobCase<'a>> {
+        check
+            .assessment
+            .violations
+            .iter()
+            .filter_map(|violation| JobCase::of(check, violation.harm))
+    }
+
+    /// The counterexample that the closing block explains.
+    pub fn first_failure(check: &'a JobCheck) -> Option<JobCase<'a>> {
+        JobCase::of(check, check.failures().first()?.harm)
+    }
+
+    /// Its path in [`JobCheck::model`].
+    pub fn path(&self) -> Counterexample {
+        let indexes = self
+            .check
+            .model()
+            .indexes(self.execution)
+            .expect("a counterexample is a path of its model");
+        Counterexample {
+            choices: indexes.into_iter().map(|index| index as Choice).collect(),
+            loop_from: None,
+        }
+    }
+
+    /// The same schedule with the fix. `None` unless a search has proved that the fix prevents this violation.
+    pub fn rerun(&self) -> Option<Rerun> {
+        let advice = &self.check.advice;
+        let fix = advice.fix.as_ref().filter(|fix| {
+            fix.remaining.is_none() && advice.with_fix.proved.contains(self.story.harm)
+        })?;
+        Rerun::of(self.execution, &self.story, &fix.jobs)
+    }
+
+    /// "1 fault".
+    pub fn faults(&self) -> String {
+        names::faults(self.story.faults)
+    }
+
+    /// Every step, for a file or a log.
+    pub fn timeline(&self) -> String {
+        timeline::in_full(&self.story, WIDTH)
+    }
+
+    pub(crate) fn mermaid(&self) -> String {
+        mermaid::of_steps(&drawing::of_timeline(&self.story))
+    }
+
+    pub(crate) fn command(&self, invocation: &Invocation) -> String {
+        invocation.of_jobs("check", &self.check.plan, self.story.harm.into())
+    }
+
+    /// For each choice of its path: the description, the variables afterwards, and the properties that are then violated.
+    pub(super) fn steps(
+        &self,
+    ) -> impl Iterator<Item = (String, Vec<(String, String)>, Vec<&'static str>)> {
+        let playback = &self.story.playback;
+        playback
+            .labels()
+            .into_iter()
+            .zip(playback.choices())
+            .zip(&playback.states)
+            .map(|((label, lines), state)| {
+                let workers = state
+                    .workers
+                    .iter()
+                    .map(|(name, text)| (format!("worker {name}"), text.clone()));
+                let violated = playback.lines[lines.start].violated.iter().map(Harm::name);
+                (
+                    label,
+                    state.things.iter().cloned().chain(workers).collect(),
+                    violated.collect(),
+                )
+            })
+    }
+}

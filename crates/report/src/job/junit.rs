@@ -1,0 +1,80 @@
+//! The JUnit suite of a file of jobs.
+
+use std::slice;
+
+use fencepost_check::job::JobCheck;
+use fencepost_check::{Conclusion, Status};
+use fencepost_trace::escape::printable;
+
+use super::{JobCase, summary, table, verdicts, warning};
+use crate::formats::parts::junit::{class, empty_check, of_warnings, omitted};
+use crate::output::test_suite::{Case, Suite};
+use crate::{Invocation, Results, wrapped};
+
+/// One case for each configuration and property. A check that has failed has no case for the properties that it has left open.
+pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) -> Suite {
+    let (mut cases, time) = (Vec::new(), |check: &JobCheck| check.searches[0].time);
+    for check in checks {
+        let (plan, own, all) = (
+            &check.plan,
+            Results::of_jobs(slice::from_ref(check)),
+            check.verdicts(),
+        );
+        let case = |case: &str, time, outcome| Case {
+            class: class(&name, plan.variant.as_deref(), &plan.overrides),
+            name: case.to_owned(),
+            time,
+            outcome,
+        };
+        let share = time(check) / u32::try_from(all.len().max(1)).unwrap_or(1);
+        for verdict in all
+            .iter()
+            .filter(|verdict| verdict.status != Status::Unknown || check.failures().is_empty())
+        {
+            let block = verdicts::block(check, verdict, invocation);
+            let evidence = (block.conclusion != Conclusion::Holds).then(|| {
+                let line = if let Status::Unexpected(expected) = verdict.status {
+                    format!(":{}", expected.line)
+                } else {
+                    String::new()
+                };
+                let timeline = JobCase::of(check, verdict.harm).map(|case| case.timeline());
+                format!(
+                    "{}{line}\n{}\n\n{}",
+                    printable(&plan.file.origin),
+                    wrapped(&plan.jobs.design.line(), "", ""),
+                    timeline.unwrap_or_default()
+                )
+            });
+            cases.push(case(
+                verdict.harm.name(),
+                Some(share),
+                block.outcome(verdict.verdict.word(), &evidence.unwrap_or_default()),
+            ));
+        }
+        let warnings = of_warnings(
+            warning::all(check).map(|warning| warning.located()),
+            summary::tally(check).has_denied_warnings.then_some(own),
+        );
+        let others = [
+            ("omissions", omitted(own)),
+            ("warnings", warnings),
+            ("model", verdicts::empty_check(check).map(empty_check)),
+        ];
+        cases.extend(
+            others
+                .into_iter()
+                .filter_map(|(name, outcome)| Some(case(name, None, outcome?))),
+        );
+    }
+    Suite {
+        output: checks
+            .iter()
+            .filter_map(table::of)
+            .map(|table| table.text())
+            .reduce(|all, next| all + &next),
+        name,
+        time: checks.iter().map(time).sum(),
+        cases,
+    }
+}

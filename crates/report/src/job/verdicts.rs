@@ -1,0 +1,134 @@
+//! The verdict on one property of jobs, in words.
+
+use fencepost_check::job::{JobCheck, JobVerdict};
+use fencepost_check::verdict::verdict_words::TOLERATED;
+use fencepost_check::{Conclusion, Status};
+use fencepost_job_line::Harm;
+use fencepost_job_story::Story;
+use fencepost_loader::ExpectedVerdict;
+
+use super::advice;
+pub use super::scope::workers;
+use crate::output::block::Block;
+use crate::tables::property_table::verdict_columns;
+use crate::{Invocation, Paint};
+
+/// Why the check cannot pass, if it has no property.
+pub fn empty_check(check: &JobCheck) -> Option<&'static str> {
+    check
+        .plan
+        .properties
+        .is_empty()
+        .then_some("no job changes a row, calls or fills the cache")
+}
+
+fn story(verdict: &JobVerdict<'_>) -> Option<Story> {
+    Story::of(&verdict.violation?.execution, verdict.harm)
+}
+
+/// The verdict beside the property's name in a table: "never", "violated".
+pub fn label(verdict: &JobVerdict<'_>) -> &'static str {
+    match verdict.verdict {
+        _ if verdict.is_tolerated() => TOLERATED,
+        ExpectedVerdict::Proved => "never",
+        ExpectedVerdict::ProvedWithinBounds => "never within bounds",
+        other => other.word(),
+    }
+}
+
+/// The verdict after "is" in a sentence.
+pub(super) fn predicate(verdict: &JobVerdict<'_>) -> &'static str {
+    match verdict.verdict {
+        ExpectedVerdict::Proved => "proved impossible",
+        ExpectedVerdict::ProvedWithinBounds => "proved impossible within bounds",
+        other => other.word(),
+    }
+}
+
+/// What the verdict says about the jobs, or why it is unknown.
+pub fn meaning(check: &JobCheck, verdict: &JobVerdict<'_>) -> String {
+    match (story(verdict), check.assessment.cut_off) {
+        (Some(story), _) => story.finding.possibility,
+        _ if verdict.verdict != ExpectedVerdict::Unknown => verdict.harm.promise().to_owned(),
+        _ if check.plan.jobs.is_ambiguous => "the line has an error".to_owned(),
+        (None, Some(limit)) => format!("the search was cut off by {limit}"),
+        (None, None) => "the search stopped soon after the check had failed".to_owned(),
+    }
+}
+
+/// The verdict with the reason for a failure, without a full stop.
+pub fn sentence(check: &JobCheck, verdict: &JobVerdict<'_>) -> String {
+    let start = format!("{} is {}", verdict.harm.name(), predicate(verdict));
+    match verdict.status {
+        Status::Unexpected(expected) => {
+            format!("{start}, but \"{}\" is expected", expected.verdict.word())
+        }
+        Status::Violated | Status::Unknown => format!("{start}: {}", meaning(check, verdict)),
+        Status::Good | Status::Finding | Status::Note => start,
+    }
+}
+
+/// The block of one property in a CI report.
+pub(super) fn block(check: &JobCheck, verdict: &JobVerdict<'_>, invocation: &Invocation) -> Block {
+    let mut block = Block::new(verdict.status.conclusion(), sentence(check, verdict));
+    if block.conclusion != Conclusion::Holds {
+        block
+            .cause
+            .extend(story(verdict).map(|story| story.cause()));
+        block
+            .next
+            .push(invocation.of_jobs("check", &check.plan, verdict.harm.into()));
+    }
+    if verdict.status.is_failure() {
+        advice::add(check, &mut block);
+    }
+    block
+}
+
+/// The verdicts that decide a check that does not pass. After a failure, it does not matter what else is unknown.
+pub(super) fn problems(check: &JobCheck) -> Vec<JobVerdict<'_>> {
+    let mut verdicts = check.verdicts();
+    let worst = verdicts
+        .iter()
+        .map(|verdict| verdict.status.conclusion())
+        .max();
+    verdicts.retain(|verdict| {
+        verdict.status.conclusion() != Conclusion::Holds
+            && Some(verdict.status.conclusion()) == worst
+    });
+    verdicts
+}
+
+/// One row for each property, and the reason for each property that does not apply.
+pub(super) fn table(check: &JobCheck, paint: Paint) -> String {
+    let row = |verdict: &JobVerdict<'_>| {
+        let style = |word: &str| match verdict.status {
+            Status::Good => paint.good(word),
+            status if status.is_failure() => paint.bad(word),
+            _ => paint.note(word),
+        };
+        verdict_columns(
+            verdict.harm.name(),
+            label(verdict),
+            style,
+            &meaning(check, verdict),
+        )
+    };
+    let inapplicable = Harm::ALL
+        .into_iter()
+        .filter(|_| !check.plan.asked_by_name)
+        .filter_map(|harm| {
+            Some(verdict_columns(
+                harm.name(),
+                "not applicable",
+                str::to_owned,
+                check.plan.jobs.design.why_inapplicable(harm)?,
+            ))
+        });
+    check
+        .verdicts()
+        .iter()
+        .map(row)
+        .chain(inapplicable)
+        .collect()
+}

@@ -1,0 +1,52 @@
+//! The warnings of a check of jobs.
+
+use fencepost_check::job::JobCheck;
+use fencepost_job_line::Harm;
+
+use crate::output::annotation::Place;
+
+#[derive(PartialEq)]
+pub(crate) struct Warning<'a> {
+    pub place: Place<'a>,
+    /// It has no full stop.
+    pub message: String,
+    pub harm: Option<Harm>,
+}
+
+impl Warning<'_> {
+    /// "file:line: message".
+    pub(crate) fn located(&self) -> String {
+        format!("{}:{}: {}", self.place.0, self.place.1, self.message)
+    }
+}
+
+/// The warnings about the named lock, and about accepted violations that need no fault.
+pub(crate) fn all(check: &JobCheck) -> impl Iterator<Item = Warning<'_>> {
+    let of_lock = check.plan.lock_warnings().iter().map(|own| Warning {
+        place: (&own.origin, own.line, own.column),
+        message: own.message.clone(),
+        harm: None,
+    });
+    of_lock.chain(check.accepted_without_fault().iter().map(|harm| Warning {
+        place: check.plan.place(),
+        message: format!(
+            "the accepted {} needs no fault, so it happens in normal operation; `--property {0} --set only-fault=none` shows it",
+            harm.name()
+        ),
+        harm: Some(harm),
+    }))
+}
+
+/// A warning that several variants share comes only once.
+pub(crate) fn distinct(checks: &[JobCheck]) -> Vec<(&JobCheck, Warning<'_>)> {
+    let mut found = Vec::<(&JobCheck, Warning<'_>)>::new();
+    for (check, warning) in checks
+        .iter()
+        .flat_map(|check| all(check).map(move |warning| (check, warning)))
+    {
+        if found.iter().all(|(_, known)| *known != warning) {
+            found.push((check, warning));
+        }
+    }
+    found
+}
