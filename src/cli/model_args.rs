@@ -44,7 +44,7 @@ pub(super) struct OverrideArgs {
 
     /// Override a model parameter or key, such as ttl=20, lock.servers=3 or client.A.rounds=2
     ///
-    /// With --storage or --job, only-fault=none,pause checks only those rows of the table of faults.
+    /// With --storage or --job, only-fault checks only some rows of the table of faults, as in only-fault=none.
     /// With --storage, work=45s and pause=2s set the longest work and pause, and unlock=before-commit
     /// lets the commit follow the unlock.
     #[arg(long, value_name = "KEY=VALUE")]

@@ -14,6 +14,7 @@ pub enum Need {
     LockedRead,
     UniqueIndex,
     DeleteById,
+    SameValue,
     Version,
     Token,
     UniqueRecord,
@@ -43,11 +44,22 @@ impl Need {
             let mut rows = deletes.flat_map(|position| job.replaced_after_read(position));
             rows.any(|row| is_inserted(row) && job.polled_rows().any(|polled| polled == row))
         };
+        let sets_after_read = |job: &Job| {
+            let mut sets = job
+                .positions()
+                .filter(|position| job.at(*position).has_verb(&["set"]));
+            sets.any(|position| {
+                job.known_rows(position)
+                    .iter()
+                    .any(|row| !job.at(position).changed_rows().contains(row))
+            })
+        };
         let polls =
             |job: &Job| job.trigger == Trigger::Schedule && job.polled_rows().next().is_some();
         let is_retried = |job: &Job| job.trigger == Trigger::ScheduleWithRetry;
         let of_all = [
             (jobs.iter().any(deletes_inserted), Need::DeleteById),
+            (jobs.iter().any(sets_after_read), Need::SameValue),
             (jobs.iter().any(is_retried), Need::Retry),
             (relies_on_next_run || jobs.iter().any(polls), Need::NextRun),
         ];
@@ -70,6 +82,9 @@ impl Need {
             }
             Need::DeleteById => {
                 "Delete only the rows that you read, by their ids, because other jobs insert more rows."
+            }
+            Need::SameValue => {
+                "`set` must store a constant. If the value is computed from a read, use `write`."
             }
             Need::Version => {
                 "`if unchanged` compares a version column, which every change of the row must increment."

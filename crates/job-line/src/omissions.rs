@@ -79,9 +79,11 @@ fn option_as_key(operation: &Operation) -> Option<Problem> {
 
 fn constant_row(jobs: &[Job], job: &Job, read: Position, row: &String) -> Option<Problem> {
     let changes = |row: &String| jobs.iter().any(|other| other.changes(row));
+    let is_misspelling = |other: &String| other.trim_suffix('s') == row.trim_suffix('s');
     let relies_on_it = |later: &Position| {
         let operation = job.at(*later);
         job.blind_rows(*later).next().is_some()
+            || operation.changed_rows().iter().any(is_misspelling)
             || operation.fills_permanently()
             || (operation.is_additive() || operation.is_call() && !operation.has_key())
                 && !job.known_rows(*later).into_iter().any(changes)

@@ -306,7 +306,7 @@ impl<'a> History<'a> {
                 self.versions[index + 1].insert(row.clone(), version);
                 made.insert(row, version);
             }
-            phrases.push(self.word(operation, event, reads, line));
+            phrases.extend(self.word(operation, event, reads, line));
         }
         line.phrase = phrases.join(" and ")
             + if phrases.len() > 1 {
@@ -336,17 +336,17 @@ impl<'a> History<'a> {
         }
     }
 
-    /// The verb phrase for an operation that is executed. It adds the cells that are not rows or keys.
+    /// The verb phrase for an operation that is executed, apart from `commit`. It adds the cells that are not rows or keys.
     fn word(
         &mut self,
         operation: &Operation,
         event: &Event,
         reads: &Versions,
         line: &mut Line,
-    ) -> String {
+    ) -> Option<String> {
         let member = self.state().workers[line.worker].member;
         let rows = fencepost_document::wording::listed(operation.rows(), "and");
-        match operation {
+        Some(match operation {
             Operation::Lock { key, .. } | Operation::Unlock { key, .. } => {
                 let (thing, text) = self.lock(self.state(), member, key);
                 let is_lock = operation.locked_key().is_some();
@@ -432,8 +432,8 @@ impl<'a> History<'a> {
                 }
                 .to_owned()
             }
-            Operation::Commit => "commits".to_owned(),
-        }
+            Operation::Commit => return None,
+        })
     }
 
     /// "row v1", or "empty".

@@ -14,9 +14,8 @@ use crate::code::Source;
 use crate::common_keys::{self as common, CLIENT_COUNT};
 use crate::file_format::FORMATS;
 use crate::key::{Key, array, key, number, one_of, table, words};
+use crate::keys;
 use crate::settings::derived;
-use crate::variant::Validation;
-use crate::{keys, required};
 
 /// The key that `--job` sets.
 pub const JOBS: &str = "jobs";
@@ -65,7 +64,7 @@ pub fn not_a_model() -> SpecError {
         .help(["docs/examples/job-with-a-branch.toml shows how to write a job as an ordinary model"])
 }
 
-const CLIENTS: &str = "clients";
+pub(crate) const CLIENTS: &str = "clients";
 const LOCK: &str = "lock";
 
 /// The key that turns the other faults off.
@@ -106,7 +105,7 @@ const LOCK_KEYS: &[Key] = &[
         .takes(|| json!({ "type": "object" })),
 ];
 
-fn all_keys() -> Vec<Key> {
+pub(crate) fn all_keys() -> Vec<Key> {
     let others = [
         key(LOCK, r#"{ model = "lease", set = { ttl = "30s" } }"#)
             .about("The real lock. The report says which faults lose it.")
@@ -178,7 +177,7 @@ pub fn read_jobs(node: &Node) -> Result<Vec<Job>, SpecError> {
 }
 
 /// The errors that `find` reports about valid lines.
-fn errors_in_lines(node: &Node, find: fn(&[&str]) -> Vec<LineError>) -> Vec<SpecError> {
+pub(crate) fn errors_in_lines(node: &Node, find: fn(&[&str]) -> Vec<LineError>) -> Vec<SpecError> {
     let nodes = line_nodes(node);
     let found = find(&Vec::from_iter(nodes.iter().filter_map(Node::text)));
     found
@@ -249,43 +248,7 @@ pub(crate) fn named_lock(root: &Node) -> Result<Option<NamedLock<'_>>, Vec<SpecE
     read().map_err(|error| vec![error])
 }
 
-pub(crate) fn read(root: &Node) -> Result<JobSet, Vec<SpecError>> {
-    let mut errors = Errors::default();
-    let fields = errors.fields("", "model", root, &all_keys());
-    let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
-    named_lock(root)?;
-    job_set(root, &fields).map_err(|error| vec![error])
-}
-
-/// In a file that is being edited, an omission is an error.
-pub(crate) fn validated(root: &Node, validation: Validation) -> Result<JobSet, Vec<SpecError>> {
-    match read(root)? {
-        jobs if validation == Validation::Strict && !jobs.omissions.is_empty() => {
-            Err(jobs.omissions)
-        }
-        jobs => Ok(jobs),
-    }
-}
-
-fn job_set(root: &Node, fields: &Fields<'_>) -> Result<JobSet, SpecError> {
-    let (design, lines) = (design(fields)?, fields.required(JOBS)?.node);
-    let mut omissions = errors_in_lines(lines, fencepost_job_line::ambiguities);
-    let is_ambiguous = !omissions.is_empty();
-    omissions.extend(errors_in_lines(lines, fencepost_job_line::omissions));
-    let listed = required::listed(root, &design, &mut omissions)?;
-    let accepted =
-        required::accepted::listed(root, &design, listed.as_deref().unwrap_or_default(), None)?;
-    Ok(JobSet {
-        has_exact_workers: fields.optional(CLIENTS).is_some(),
-        required: listed.as_ref().map_or(Harms::ALL, harms),
-        accepted: harms(&accepted),
-        design,
-        omissions,
-        is_ambiguous,
-    })
-}
-
-fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
+pub(crate) fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
     fields.required("name")?.kebab_case()?;
     let jobs = read_jobs(fields.required(JOBS)?.node)?;
     let most = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);

@@ -27,6 +27,7 @@ mod file_format;
 mod form;
 pub mod formatted;
 mod ignored;
+mod job_set;
 pub mod jobs;
 mod key;
 mod keys;

@@ -124,11 +124,6 @@ impl Model {
         &self.warnings
     }
 
-    /// Adds those of another model that the same check relies on.
-    pub fn add_warnings(&mut self, warnings: &[Warning]) {
-        self.warnings.extend_from_slice(warnings);
-    }
-
     /// The fencing rule, if the model names one.
     #[must_use]
     pub fn fencing(&self) -> Option<Fencing> {

@@ -102,7 +102,9 @@ impl ModelFile {
         };
         let failures = match validation {
             Validation::Skipped => None,
-            _ if jobs::is_form(&document) => jobs::validated(&document, validation).err(),
+            _ if jobs::is_form(&document) => {
+                crate::variant::validated_jobs(&document, validation).err()
+            }
             _ => with_any_step(&document, |root| validated(builder.as_written(root))).err(),
         };
         errors.extend(failures.unwrap_or_default());
@@ -188,7 +190,7 @@ impl ModelFile {
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Result<jobs::JobSet, Vec<SpecError>> {
-        jobs::read(
+        crate::job_set::read(
             &self
                 .changed(variant, overrides)
                 .map_err(|error| vec![error])?,

@@ -165,7 +165,7 @@ fn read<'a>(
     // Expectations cannot be validated if the overrides failed to apply.
     if jobs::is_form(root) {
         let found =
-            jobs::validated(&changed, validation).map_err(|failures| errors.extend(failures));
+            validated_jobs(&changed, validation).map_err(|failures| errors.extend(failures));
         let design = found.ok().filter(|_| is_applied).map(|jobs| jobs.design);
         let known = Vec::from_iter(
             design
@@ -219,5 +219,18 @@ fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {
         Ok(name.to_string())
     } else {
         Err(field.must_be(&format!("one line of at most {MAX_NAME_LEN} characters")))
+    }
+}
+
+/// In a file that is being edited, an omission is an error.
+pub(crate) fn validated_jobs(
+    root: &Node,
+    validation: Validation,
+) -> Result<jobs::JobSet, Vec<SpecError>> {
+    match crate::job_set::read(root)? {
+        jobs if validation == Validation::Strict && !jobs.omissions.is_empty() => {
+            Err(jobs.omissions)
+        }
+        jobs => Ok(jobs),
     }
 }

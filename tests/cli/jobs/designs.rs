@@ -473,6 +473,8 @@ fn a_row_that_no_job_changes_keeps_a_check_from_passing() {
         ("on request: read café; write cafe", "café"),
         ("on request: read seat; insert booking", "seat"),
         ("on request: read limit; call pay", "limit"),
+        ("on request: read pending seats; set seat", "seats"),
+        ("on schedule: read event; delete events", "event"),
         (
             "on request: read users; fill cache | on request: write user; delete cache",
             "users",
@@ -499,6 +501,10 @@ fn a_row_that_no_job_changes_keeps_a_check_from_passing() {
 #[test]
 fn a_pass_says_what_it_needs_of_the_real_system() {
     for (jobs, need) in [
+        (
+            "on schedule: read source; set flag | on request: increment source",
+            "`set` must store a constant",
+        ),
         (
             "on request: read row and write row",
             "`FOR UPDATE` on rows that exist",

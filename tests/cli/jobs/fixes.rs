@@ -30,7 +30,10 @@ fn every_printed_line_does_what_the_report_says() {
             without_fix.push(design.name);
         }
     }
-    assert_eq!(without_fix, ["two writes", "purge beside a payment"]);
+    assert_eq!(
+        without_fix,
+        ["two writes", "purge beside a payment", "cache of two rows"]
+    );
 }
 
 #[test]
@@ -145,6 +148,15 @@ fn the_fix_completes_what_the_jobs_have() {
             fixed
         );
     }
+}
+
+#[test]
+fn a_line_with_an_error_gets_no_fix() {
+    let run = json("on schedule: read pending orders; increment total", "");
+    assert!(
+        run["job"]["fix"].is_null() && run["omissions"].is_array(),
+        "{run}"
+    );
 }
 
 #[test]

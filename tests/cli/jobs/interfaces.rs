@@ -183,6 +183,17 @@ fn expectations_of_jobs_are_saved_and_checked() {
 }
 
 #[test]
+fn saving_expectations_decides_every_property_of_a_failing_job() {
+    let file = "name = 'pay'\njobs = ['on message: lock; read balance; call pay; write balance; unlock']\nonly-fault = 'lost-lock,late-request,redelivery'\n";
+    let directory = directory_with(&[("pay.toml", file)]);
+    shows(
+        &fencepost_in(directory.path(), &["check", "pay.toml", "--save-expect"]),
+        0,
+        &["lost-work"],
+    );
+}
+
+#[test]
 fn jobs_and_models_share_one_report() {
     let directory = directory_with(&[("mailer.toml", &file(""))]);
     let run = |options: &[&str]| {

@@ -62,6 +62,7 @@ pub fn check_jobs(plan: &JobPlan, wants_fix: bool, session: &mut Session) -> Job
     };
     if wants_fix
         && !check.plan.checks_expectations()
+        && check.plan.jobs.omissions.is_empty()
         && check.conclusion_without_warnings() == Conclusion::Fails
     {
         let mut advice = fix::search(&check, &mut searcher);

@@ -27,6 +27,8 @@ pub struct JobPlan {
     pub accepted: Harms,
     /// Present if the check compares the verdicts with those that the variant expects.
     pub(crate) expectations: Option<BTreeMap<Harm, Expected>>,
+    /// Whether the verdicts are to be saved, so that each property must be decided.
+    pub(crate) is_recorded: bool,
     pub denies_warnings: bool,
     /// The lock that is named beside the jobs, with the storage `sql`.
     pub named_lock: Option<Arc<CheckPlan>>,
@@ -52,7 +54,7 @@ impl JobPlan {
 
     /// The properties after whose violation the others need not be decided.
     pub(super) fn decisive(&self) -> Harms {
-        if self.asked_by_name {
+        if self.asked_by_name || self.is_recorded {
             Harms::NONE
         } else {
             self.required()

@@ -138,6 +138,7 @@ impl Options {
             asked_by_name: false,
             accepted: jobs::harms(&self.accept),
             expectations: checks_expectations.then_some(expectations),
+            is_recorded: matches!(self.mode, Mode::Expectations),
             denies_warnings: self.deny_warnings,
             named_lock: None,
             position: 0,

@@ -35,7 +35,9 @@ fn instruction(edit: Edit) -> &'static str {
         Edit::MoveUnderLock => "Take the same lock in every job, around these steps.",
         Edit::ReadPrimary => "Read from the primary.",
         Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",
-        Edit::ExpireEntries => "Let each entry of the cache expire. It can be stale until then.",
+        Edit::ExpireEntries => {
+            "Let each entry of the cache expire. It can be stale until then. See docs/jobs/cache.md."
+        }
         Edit::DeleteAfterWrite => "Delete the entry after the commit.",
     }
 }

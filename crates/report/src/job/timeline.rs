@@ -45,9 +45,11 @@ pub(super) fn with_cause(story: &Story, options: &ReportOptions) -> String {
 fn grid(story: &Story, lines: &[&Line], is_merged: bool) -> Vec<Vec<String>> {
     let cells = lines.iter().flat_map(|line| &line.cells);
     let things = BTreeSet::from_iter(cells.map(|(thing, _)| thing).filter(|_| !is_merged));
+    let workers = BTreeSet::from_iter(lines.iter().map(|line| line.worker));
     let row = |line: &&Line| {
-        let own = (0..story.workers.len())
-            .map(|worker| (worker == line.worker).then(|| line.text.clone()));
+        let own = workers
+            .iter()
+            .map(|worker| (*worker == line.worker).then(|| line.text.clone()));
         let cells = things
             .iter()
             .map(|thing| Some(line.cells.iter().find(|(own, _)| own == *thing)?.1.clone()));
@@ -57,7 +59,7 @@ fn grid(story: &Story, lines: &[&Line], is_merged: bool) -> Vec<Vec<String>> {
                 .chain(is_merged.then(|| line.effects())),
         )
     };
-    let mut headings = story.workers.clone();
+    let mut headings = Vec::from_iter(workers.iter().map(|worker| story.workers[*worker].clone()));
     headings.extend(things.iter().map(ToString::to_string));
     headings.extend(is_merged.then(|| "what it touches".to_owned()));
     [headings]

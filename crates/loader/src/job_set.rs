@@ -1,0 +1,35 @@
+//! Reads a [`JobSet`] from a file of jobs, with the properties that it requires and accepts.
+
+use fencepost_document::fields::Fields;
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, SpecError};
+use fencepost_job_line::Harms;
+
+use crate::jobs::{CLIENTS, JOBS, JobSet, all_keys, design, errors_in_lines, harms, named_lock};
+use crate::required;
+
+pub(crate) fn read(root: &Node) -> Result<JobSet, Vec<SpecError>> {
+    let mut errors = Errors::default();
+    let fields = errors.fields("", "model", root, &all_keys());
+    let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
+    named_lock(root)?;
+    job_set(root, &fields).map_err(|error| vec![error])
+}
+
+fn job_set(root: &Node, fields: &Fields<'_>) -> Result<JobSet, SpecError> {
+    let (design, lines) = (design(fields)?, fields.required(JOBS)?.node);
+    let mut omissions = errors_in_lines(lines, fencepost_job_line::ambiguities);
+    let is_ambiguous = !omissions.is_empty();
+    omissions.extend(errors_in_lines(lines, fencepost_job_line::omissions));
+    let listed = required::listed(root, &design, &mut omissions)?;
+    let accepted =
+        required::accepted::listed(root, &design, listed.as_deref().unwrap_or_default(), None)?;
+    Ok(JobSet {
+        has_exact_workers: fields.optional(CLIENTS).is_some(),
+        required: listed.as_ref().map_or(Harms::ALL, harms),
+        accepted: harms(&accepted),
+        design,
+        omissions,
+        is_ambiguous,
+    })
+}
