@@ -7,6 +7,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
 
+use fencepost_report::output::sanitise::ANNOTATIONS;
 use serde::de::IgnoredAny;
 
 /// How many bytes at each end of a file are read to find its format. The file may be a log of any size.
@@ -72,10 +73,11 @@ fn both_ends(path: &Path) -> io::Result<(String, String)> {
 }
 
 fn is_annotation(line: &str) -> bool {
-    let starts = ["::error file=", "::warning file=", "::notice file="];
+    let Some(start) = ANNOTATIONS.iter().find(|start| line.starts_with(*start)) else {
+        return false;
+    };
     let properties = [",line=", ",col=", ",title="];
-    starts.iter().any(|start| line.starts_with(start))
-        && properties.iter().all(|property| line.contains(property))
+    !start.ends_with("file=") || properties.iter().all(|property| line.contains(property))
 }
 
 /// The top-level fields that identify a JSON report.

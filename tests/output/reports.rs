@@ -214,12 +214,9 @@ fn a_passing_model_has_no_annotations() {
 }
 
 #[test]
-fn built_in_models_are_annotated_at_their_repository_path() {
+fn an_annotation_of_a_built_in_model_names_no_file() {
     let lines = Workspace::new().stdout(&["check", "--fencing", "off", "--format", "github"]);
-    assert!(
-        lines.starts_with("::error file=models/study-guide.toml,line=1,col=1,"),
-        "{lines}"
-    );
+    assert!(lines.starts_with("::error title=study-guide"), "{lines}");
 }
 
 #[cfg(unix)] // Windows allows no colon in a name.

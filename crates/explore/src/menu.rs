@@ -96,18 +96,13 @@ impl Menu {
             .as_ref()
             .zip(check.overrides_with_fix())
             .map(|(fix, overrides)| {
-                let verb = if fix.remaining.is_some() {
-                    "Open an edit that helps, but is no fix"
-                } else {
-                    "Open the fix"
-                };
                 (
                     Selection {
                         overrides,
                         name: "the fix".to_owned(),
                         ..own.clone()
                     },
-                    link_text(verb, &options(&fix.jobs)),
+                    link_text("Open the fix", &options(&fix.jobs)),
                 )
             });
         Menu {

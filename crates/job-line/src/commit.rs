@@ -27,7 +27,7 @@ pub(crate) fn as_executed(jobs: &[Job]) -> Vec<Job> {
 }
 
 impl Step {
-    fn is_commit(&self) -> bool {
+    pub(crate) fn is_commit(&self) -> bool {
         self.operations[0] == Operation::Commit
     }
 }

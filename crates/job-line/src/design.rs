@@ -7,8 +7,9 @@ use indexmap::IndexSet;
 
 use crate::commit::as_executed;
 use crate::harm::{Harm, Harms};
-use crate::job::Job;
+use crate::job::{Job, Position};
 use crate::operation::Operation;
+use crate::place::DATABASE;
 use crate::trigger::Trigger;
 use crate::{omissions, workers};
 
@@ -157,6 +158,28 @@ impl Design {
     /// What the jobs do not have, if nothing in them can violate this property.
     pub fn why_inapplicable(&self, harm: Harm) -> Option<&'static str> {
         harm.why_inapplicable(&as_executed(&self.jobs))
+    }
+
+    /// The operations for which accepting this property switches the check off.
+    pub fn exposed_to(&self, harm: Harm) -> IndexSet<Operation> {
+        let mut exposed = IndexSet::new();
+        for job in as_executed(&self.jobs) {
+            let is_protected = |position: &Position| match harm {
+                Harm::DuplicateEffect => !job.must_not_repeat(*position),
+                Harm::LostWork => job.at(*position).may_be_lost(),
+                _ => false,
+            };
+            let concerned = job.positions().filter(|own| harm.concerns(&job, *own));
+            let unprotected = concerned.filter(|own| !is_protected(own));
+            exposed.extend(unprotected.map(|own| job.at(own).clone()));
+        }
+        exposed
+    }
+
+    /// The stores that the jobs name beside the main database.
+    pub fn other_stores(&self) -> IndexSet<&str> {
+        let stores = self.operations().filter_map(Operation::store);
+        stores.filter(|store| *store != DATABASE).collect()
     }
 
     /// The lines, separated by ` | `.

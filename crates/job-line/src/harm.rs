@@ -74,61 +74,45 @@ impl Harm {
         }
     }
 
+    /// Whether the operation can take part in a violation of this property. The job's steps must be in the order of execution.
+    pub(crate) fn concerns(self, job: &Job, position: Position) -> bool {
+        let operation = job.at(position);
+        let follows_read = || !job.known_rows(position).is_empty();
+        match self {
+            Harm::LostUpdate => {
+                job.replaced_after_read(position).next().is_some()
+                    || operation.has_verb(&["ensure"]) && follows_read()
+            }
+            Harm::StaleOverwrite => {
+                !job.overwritten_rows(position).is_empty()
+                    && job.granted_keys(position.step).next().is_some()
+            }
+            Harm::StaleDecision => {
+                operation.is_effect() && follows_read() || !operation.pending_rows().is_empty()
+            }
+            Harm::InterleavedWrites => operation.is_change() && !follows_read(),
+            Harm::DuplicateEffect => operation.is_call() || job.must_not_repeat(position),
+            Harm::LostWork => operation.is_effect(),
+            Harm::StaleCache => operation.fills_cache(),
+            Harm::StuckLock => {
+                operation.awaited_key().is_some() && !job.held_keys(position.step).is_empty()
+            }
+        }
+    }
+
     /// What the jobs do not have, if nothing in them can violate this property. Their steps must be in the order of execution.
     pub(crate) fn why_inapplicable(self, jobs: &[Job]) -> Option<&'static str> {
-        let occurs = |test: &dyn Fn(&Job, Position) -> bool| {
-            let mut all = jobs.iter();
-            all.any(|job| job.positions().any(|position| test(job, position)))
-        };
-        let unless = |applies: bool, reason| (!applies).then_some(reason);
-        match self {
-            Harm::LostUpdate => unless(
-                occurs(&|job, position| {
-                    job.replaced_after_read(position).next().is_some()
-                        || job.at(position).has_verb(&["ensure"])
-                            && !job.known_rows(position).is_empty()
-                }),
-                "no write or delete builds on a read",
-            ),
-            Harm::StaleOverwrite => unless(
-                occurs(&|job, position| {
-                    !job.overwritten_rows(position).is_empty()
-                        && job.granted_keys(position.step).next().is_some()
-                }),
-                "no blind write follows a `lock`",
-            ),
-            Harm::StaleDecision => unless(
-                occurs(&|job, position| {
-                    job.at(position).is_effect() && !job.known_rows(position).is_empty()
-                        || !job.at(position).pending_rows().is_empty()
-                }),
-                "no call or change follows a read",
-            ),
-            Harm::InterleavedWrites => unless(
-                occurs(&|job, position| {
-                    job.at(position).is_change() && job.known_rows(position).is_empty()
-                }),
-                "no change comes before its job's first read",
-            ),
-            Harm::DuplicateEffect => unless(
-                occurs(&|job, position| {
-                    job.at(position).is_call() || job.must_not_repeat(position)
-                }),
-                "there is no call or insert, and no write builds on a read",
-            ),
-            Harm::LostWork => unless(
-                occurs(&|job, position| job.at(position).is_effect()),
-                "there is no change and no call",
-            ),
-            Harm::StaleCache => unless(
-                occurs(&|job, position| job.at(position).fills_cache()),
-                "no job fills the cache",
-            ),
-            Harm::StuckLock => unless(
-                jobs.iter().any(Job::nests_locks),
-                "no job waits for a key while it holds another",
-            ),
-        }
+        let applies = |job: &Job| job.positions().any(|position| self.concerns(job, position));
+        (!jobs.iter().any(applies)).then_some(match self {
+            Harm::LostUpdate => "no write or delete builds on a read",
+            Harm::StaleOverwrite => "no blind write follows a `lock`",
+            Harm::StaleDecision => "no call or change follows a read",
+            Harm::InterleavedWrites => "no change comes before its job's first read",
+            Harm::DuplicateEffect => "there is no call or insert, and no write builds on a read",
+            Harm::LostWork => "there is no change and no call",
+            Harm::StaleCache => "no job fills the cache",
+            Harm::StuckLock => "no job waits for a key while it holds another",
+        })
     }
 }
 

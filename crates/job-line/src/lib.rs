@@ -2,7 +2,7 @@
 //!
 //! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
 //! - A [`Design`] adds the workers and the faults. Its [`Program`](program::Program) is what the crate `fencepost-job` executes.
-//! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
+//! - A [`Revision`] has the [`Edit`]s that the search for a fix has made. A [`Restatement`] says more about the same code.
 //! - A [`Need`] is what a proof requires of the real system.
 //!
 //! `docs/reference/jobs.md` defines the steps and the faults.
@@ -29,7 +29,7 @@ mod trigger;
 mod workers;
 
 pub use design::{Design, Fault};
-pub use edit::Edit;
+pub use edit::{Edit, Revision, Tied};
 pub use harm::{Harm, Harms};
 pub use job::{Job, Step};
 pub use need::Need;

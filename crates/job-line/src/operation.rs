@@ -124,6 +124,13 @@ impl Operation {
         self.read_rows().iter().chain(self.changed_rows())
     }
 
+    pub fn receiver(&self) -> Option<&String> {
+        match self {
+            Operation::Call { receiver, .. } => Some(receiver),
+            _ => None,
+        }
+    }
+
     pub fn place(&self) -> Option<&Place> {
         match self {
             Operation::Read { place, .. }

@@ -1,11 +1,11 @@
-//! [`Restatement`]: a line that says more about the same code. The defaults assume the worst, so a correct job can fail
-//! because its line says too little.
+//! [`Restatement`]: a more precise line for the same code. A step assumes the worst, so a correct job can fail because its
+//! line says too little.
 //!
-//! Only the user knows whether one is true. It is therefore a question, and never a fix.
+//! Only the user knows whether a restatement is true. It is therefore a question, and never a fix.
 
 use fencepost_document::wording::listed;
 
-use crate::edit::{Edit, is_valid};
+use crate::edit::{Edit, Revision, is_valid};
 use crate::job::{Job, Position};
 use crate::operation::Operation;
 
@@ -23,21 +23,12 @@ struct OfJob {
 }
 
 impl Restatement {
-    /// The likeliest first. Only a search says whether one ends a harm.
-    pub fn all(jobs: &[Job]) -> Vec<Restatement> {
-        let of_edit = |edit: Edit, question: &'static str| {
-            let results = edit.apply(jobs).into_iter();
-            results.map(move |jobs| Restatement {
-                question: question.to_owned(),
-                jobs,
-            })
-        };
-        let of_kind = |restate: fn(&Job, Position) -> Vec<OfJob>| {
+    /// The wordings of each kind of question, with the most useful kind first. Only a search says whether a restatement ends a violation.
+    pub fn by_kind(jobs: &[Job]) -> Vec<Vec<Restatement>> {
+        let of_kind = |restate: fn(&Job) -> Vec<OfJob>| {
             let mut all = Vec::new();
             for (index, job) in jobs.iter().enumerate() {
-                for OfJob { question, job } in
-                    job.positions().flat_map(|position| restate(job, position))
-                {
+                for OfJob { question, job } in restate(job) {
                     let mut jobs = jobs.to_vec();
                     jobs[index] = job;
                     all.extend(is_valid(&mut jobs).then_some(Restatement { question, jobs }));
@@ -45,80 +36,127 @@ impl Restatement {
             }
             all
         };
-        let mut all = of_kind(pending);
-        all.extend(of_edit(
-            Edit::WaitForLock,
-            "Is a message delivered again if its lock is taken?",
-        ));
-        all.extend(of_kind(other_change));
-        all.extend(of_edit(Edit::AddKey, "Are the calls harmless to repeat?"));
-        all.extend(of_kind(later_read));
-        all.extend(of_kind(fetch));
-        all
+        let waiting = Revision::unchanged(jobs).with(&[Edit::WaitForLock]);
+        let waiting = waiting.map(|revision| Restatement {
+            question: "Is a message delivered again if its lock is taken?".to_owned(),
+            jobs: revision.jobs,
+        });
+        vec![
+            of_kind(same_value),
+            of_kind(|job| each(job, skip_when_done)),
+            Vec::from_iter(waiting),
+            of_kind(|job| each(job, new_row)),
+            of_kind(|job| each(job, addition)),
+            of_kind(|job| each(job, later_read)),
+        ]
     }
 }
 
-fn replaced(job: &Job, position: Position, operation: Operation) -> Job {
+fn each(job: &Job, restate: fn(&Job, Position) -> Option<OfJob>) -> Vec<OfJob> {
+    Vec::from_iter(job.positions().filter_map(|own| restate(job, own)))
+}
+
+/// Turns the writes at these positions into changes with another verb.
+fn with_verb(job: &Job, writes: &[Position], verb: &'static str) -> Job {
     let mut job = job.clone();
-    job.steps[position.step].operations[position.operation] = operation;
+    for position in writes {
+        let operation = &mut job.steps[position.step].operations[position.operation];
+        *operation = Operation::Change {
+            verb,
+            rows: operation.written_rows().to_vec(),
+            place: operation.place().cloned().unwrap_or_default(),
+        };
+    }
     job
 }
 
-/// A read that is followed by a change of one of its rows.
-fn pending(job: &Job, position: Position) -> Vec<OfJob> {
-    let mut read = job.at(position).clone();
-    let finishes = |later: Position| {
-        let mut changed = job.at(later).changed_rows().iter();
-        // A row that is added to is never finished.
-        !job.at(later).is_additive()
-            && changed.any(|row| job.last_read(row, later) == Some(position))
+/// The unconditional writes that can be a `set`, because no plain read of their rows comes before them.
+fn settable(job: &Job) -> Vec<Position> {
+    let is_settable = |position: &Position| {
+        let write = job.at(*position);
+        let mut reads = write.rows().filter_map(|row| job.last_read(row, *position));
+        write.is_write()
+            && !write.compares()
+            && reads.all(|read| !job.at(read).pending_rows().is_empty())
     };
-    match &mut read {
-        Operation::Read { is_pending, .. } if !*is_pending && job.positions().any(finishes) => {
-            *is_pending = true;
-        }
-        _ => return Vec::new(),
-    }
-    vec![OfJob {
+    job.positions().filter(is_settable).collect()
+}
+
+/// Asks about each write, and then about all writes together.
+fn same_value(job: &Job) -> Vec<OfJob> {
+    let writes = settable(job);
+    let restated = |writes: &[Position]| OfJob {
         question: format!(
-            "Does `{}` leave out the rows that are finished?",
-            job.at(position)
+            "Does every worker store the same value with {}?",
+            listed(writes.iter().map(|own| job.at(*own).to_string()), "and")
         ),
-        job: replaced(job, position, read),
-    }]
-}
-
-/// A blind write.
-fn other_change(job: &Job, position: Position) -> Vec<OfJob> {
-    let (write, rows) = (job.at(position), job.overwritten_rows(position));
-    let restated = |(verb, question)| OfJob {
-        question,
-        job: replaced(
-            job,
-            position,
-            Operation::Change {
-                verb,
-                rows: rows.to_vec(),
-                place: write.place().cloned().unwrap_or_default(),
-            },
-        ),
+        job: with_verb(job, writes, "set"),
     };
-    let choices = [
-        ("insert", format!("Does `{write}` add a new row?")),
-        (
-            "set",
-            format!("Does every worker store the same value with `{write}`?"),
-        ),
-    ];
-    choices
-        .into_iter()
-        .filter(|_| !rows.is_empty())
-        .map(restated)
-        .collect()
+    let together = (writes.len() > 1).then_some(&writes[..]);
+    writes.chunks(1).chain(together).map(restated).collect()
 }
 
-/// A step of reads alone, which moves behind the first step that acts on it.
-fn later_read(job: &Job, position: Position) -> Vec<OfJob> {
+/// Asks about a read that a change of its row follows.
+fn skip_when_done(job: &Job, read: Position) -> Option<OfJob> {
+    let finishes = |later: &Position| {
+        let mut rows = job.at(*later).changed_rows().iter();
+        !job.at(*later).has_verb(&["increment", "decrement"])
+            && rows.any(|row| job.last_read(row, *later) == Some(read))
+    };
+    let change = job.at(job.positions().find(finishes)?);
+    let mut pending = job.clone();
+    if let Operation::Read { is_pending, .. } =
+        &mut pending.steps[read.step].operations[read.operation]
+    {
+        *is_pending = true;
+    }
+    (pending != *job).then(|| OfJob {
+        question: format!("Does the job skip once `{change}` is done?"),
+        job: pending,
+    })
+}
+
+/// Asks about a blind write.
+fn new_row(job: &Job, position: Position) -> Option<OfJob> {
+    (!job.overwritten_rows(position).is_empty()).then(|| OfJob {
+        question: format!("Does `{}` add a new row?", job.at(position)),
+        job: with_verb(job, &[position], "insert"),
+    })
+}
+
+/// Asks about a read-modify-write of one row, if no other step can depend on its read.
+fn addition(job: &Job, position: Position) -> Option<OfJob> {
+    let [row] = job.at(position).written_rows() else {
+        return None;
+    };
+    let read = job.last_read(row, position)?;
+    let is_dependent = |other: &Position| *other > read && job.at(*other).uses_reads();
+    if job.at(read).read_rows().len() > 1
+        || !job.at(read).pending_rows().is_empty()
+        || job.positions().filter(is_dependent).count() > 1
+    {
+        return None;
+    }
+    let mut atomic = with_verb(job, &[position], "increment");
+    let removed = atomic.steps[read.step].operations.remove(read.operation);
+    // The line may state the row's place only in the read.
+    let index = position.operation - usize::from(read.step == position.step);
+    let (place, stated) = (
+        atomic.steps[position.step].operations[index].place_mut()?,
+        removed.place()?,
+    );
+    place.per = place.per.or(stated.per);
+    place.store = place.store.take().or_else(|| stated.store.clone());
+    Some(OfJob {
+        question: format!(
+            "Does the job only add an amount to `{row}`, without testing its value, so that the store can do the addition?"
+        ),
+        job: atomic,
+    })
+}
+
+/// Asks about a step of reads alone, which moves behind the first step that depends on it.
+fn later_read(job: &Job, position: Position) -> Option<OfJob> {
     let step = &job.steps[position.step];
     let rows = Vec::from_iter(step.operations.iter().flat_map(Operation::read_rows));
     let is_plain = step
@@ -135,40 +173,15 @@ fn later_read(job: &Job, position: Position) -> Vec<OfJob> {
     let acting =
         (position.step..job.steps.len()).find(|later| job.steps[*later].has(Operation::uses_reads));
     let acting = acting
-        .filter(|later| position.operation == 0 && is_plain && !job.steps[*later].has(builds_on));
-    Vec::from_iter(acting.map(|acting| {
-        let mut moved = job.clone();
-        moved.steps[position.step..=acting].rotate_left(1);
-        OfJob {
-            question: format!(
-                "Is `{}` independent of {}?",
-                job.steps[acting],
-                listed(&rows, "and")
-            ),
-            job: moved,
-        }
-    }))
-}
-
-/// A call whose answer a later change can use.
-fn fetch(job: &Job, position: Position) -> Vec<OfJob> {
-    let is_used = job.steps[position.step..]
-        .iter()
-        .any(|later| later.has(Operation::is_change));
-    let is_plain = matches!(
-        job.at(position),
-        Operation::Call {
-            verb: "call",
-            with_key: false,
-            ..
-        }
-    );
-    Vec::from_iter((is_plain && is_used).then(|| {
-        let mut shorter = job.clone();
-        let call = shorter.steps.remove(position.step);
-        OfJob {
-            question: format!("Does `{call}` only fetch data?"),
-            job: shorter,
-        }
-    }))
+        .filter(|later| position.operation == 0 && is_plain && !job.steps[*later].has(builds_on))?;
+    let mut moved = job.clone();
+    moved.steps[position.step..=acting].rotate_left(1);
+    Some(OfJob {
+        question: format!(
+            "Is `{}` independent of {}?",
+            job.steps[acting],
+            listed(&rows, "and")
+        ),
+        job: moved,
+    })
 }

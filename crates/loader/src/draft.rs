@@ -12,7 +12,7 @@ use crate::formatted::WITH_CODE;
 use crate::library::Component;
 pub use crate::storage::procedure::work_on_storage;
 use crate::variant::Validation;
-use crate::{ModelFile, Source};
+use crate::{ModelFile, Source, jobs};
 
 /// The code that `use` names.
 #[must_use]
@@ -20,7 +20,7 @@ pub fn library(name: &str) -> Option<Source> {
     Component::named(name).map(Component::source)
 }
 
-/// Whether a document is meant to be a model. Other tools have tables such as `[service]` and `[client]` too, so a
+/// Whether a document is meant to be a model or a file of jobs. Other tools have tables such as `[service]` and `[client]` too, so a
 /// table's name alone does not count.
 #[must_use]
 pub fn is_model(root: &Node) -> bool {
@@ -35,9 +35,16 @@ pub fn is_model(root: &Node) -> bool {
     };
     let mut tables = WITH_CODE.iter().flat_map(|it| root.entries_of(it));
     let has_steps = |it: &Node| it.get("program").and_then(Node::list).is_some();
+    let is_job = |line: &Node| {
+        line.text().is_some_and(|text| {
+            text.contains(';') || text.trim_start().to_lowercase().starts_with("on ")
+        })
+    };
+    let has_job = |it: &Node| is_job(it) || it.list().is_some_and(|all| all.iter().any(is_job));
     file_kind::no_schedule(root).is_ok()
         && (tables.any(|it| has_code(&it.node))
             || root.entry("lock").is_some() && root.items_of("client").iter().any(has_steps)
+            || root.get(jobs::JOBS).is_some_and(has_job)
             || has("resource", "fencing")
             || has("adversary", "pauses"))
 }

@@ -25,6 +25,7 @@ fn job_set(root: &Node, fields: &Fields<'_>) -> Result<JobSet, SpecError> {
     let accepted =
         required::accepted::listed(root, &design, listed.as_deref().unwrap_or_default(), None)?;
     Ok(JobSet {
+        place: lines.place.clone(),
         has_exact_workers: fields.optional(CLIENTS).is_some(),
         required: listed.as_ref().map_or(Harms::ALL, harms),
         accepted: harms(&accepted),

@@ -35,6 +35,8 @@ jobs = [\"on request: lock; read row; write row; unlock\"]
 pub struct JobSet {
     /// The jobs, the faults and the number of workers.
     pub design: Design,
+    /// Where the value of `jobs` is, in a file or in an option.
+    pub place: Location,
     /// Whether the user has set the number of workers.
     pub has_exact_workers: bool,
     /// The properties of `require`, or else all properties.

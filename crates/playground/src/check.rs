@@ -56,11 +56,7 @@ fn fixed(input: &Input, reports: &Reports) -> Option<Input> {
     match (&reports.checks[..], &reports.jobs[..]) {
         ([check], []) => Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan)),
         ([], [check]) => {
-            let fix = check
-                .advice
-                .fix
-                .as_ref()
-                .filter(|fix| fix.remaining.is_none())?;
+            let fix = check.advice.fix.as_ref()?;
             input.with_jobs(&Vec::from_iter(fix.jobs.iter().map(ToString::to_string)))
         }
         _ => None,

@@ -470,7 +470,7 @@ fn a_replay_names_a_step_that_differs() {
 }
 
 #[test]
-fn explorer_does_not_label_a_partial_edit_as_a_fix() {
+fn explorer_offers_no_fix_if_no_edit_passes() {
     let server = Server::launch(command(&[
         "explore",
         "--job",
@@ -480,7 +480,7 @@ fn explorer_does_not_label_a_partial_edit_as_a_fix() {
     ]));
     let page = request(server.addr, "GET", "/stateright/");
     assert!(
-        page.contains("an edit that helps") && !page.contains("Open the fix"),
+        page.contains("Show the counterexample") && !page.contains("Open the fix"),
         "{page}"
     );
 }

@@ -18,7 +18,6 @@ fn a_long_job_gets_its_whole_table_and_a_fix_that_passes() {
             .iter()
             .all(|row| row["as_it_is"] != "undecided")
     );
-    assert!(job["fix"]["remaining"].is_null());
     let fixed = texts(&job["fix"]["jobs"]).join(" | ");
     shows(&check(&fixed, ""), 0, &["safe under all these faults"]);
 }
@@ -102,6 +101,6 @@ fn the_verbose_report_lists_the_searches() {
 fn an_edit_whose_proof_is_cut_off_is_not_called_useless() {
     let job = "on schedule: lock; skip if done; call mail; mark done; unlock";
     let output = check(job, "--clients 8 --max-states 20000");
-    shows(&output, 1, &["The limits ended the", "call mail with key"]);
+    shows(&output, 1, &["A limit ended the search for a fix"]);
     assert!(!String::from_utf8_lossy(&output.stdout).contains("No edit"));
 }

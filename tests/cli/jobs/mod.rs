@@ -1,12 +1,15 @@
 //! `--job`, and files that list `jobs`.
 
+mod ci_formats;
 mod designs;
 mod fixes;
 mod interfaces;
 mod large;
 mod lines;
+mod questions;
 mod random;
 mod schedules;
+mod sites;
 
 use std::process::Output;
 

@@ -4,7 +4,7 @@ use fencepost_test_support::random_jobs;
 use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::schedules::run_text;
-use super::{check, json, run_of, texts, violated};
+use super::{check, json, texts, violated};
 use crate::process::{outcome, shows, stdout};
 
 fn design(seed: u64) -> (String, usize) {
@@ -33,14 +33,9 @@ fn assert_report(jobs: &str, workers: usize) -> usize {
         ));
         shows(&run_text(&schedule, &["--property", name]), 1, &[]);
     }
-    let fix = &run["job"]["fix"];
-    if !fix.is_null() && fix["remaining"].is_null() {
-        let fixed = texts(&fix["jobs"]).join(" | ");
-        let rerun = run_of(&check(&fixed, &format!("{options} --format json")));
-        assert!(
-            violated(&rerun).is_empty(),
-            "`{fixed}` is not a fix of `{jobs}`"
-        );
+    let choices = run["job"]["without_key"].as_array().unwrap().iter();
+    for fix in choices.chain(Some(&run["job"]["fix"]).filter(|fix| !fix.is_null())) {
+        shows(&check(&texts(&fix["jobs"]).join(" | "), &options), 0, &[]);
     }
     violated(&run).len()
 }

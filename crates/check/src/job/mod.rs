@@ -20,7 +20,7 @@ use fencepost_loader::{Override, jobs};
 pub use assess::{Assessment, JobRow, Violation};
 pub use lost_lock::LostLock;
 pub use plan::JobPlan;
-pub use result::{JobAdvice, JobCheck, JobFix, JobQuestion, JobVerdict};
+pub use result::{JobAdvice, JobCheck, JobQuestion, JobVerdict};
 pub use searcher::Searched;
 
 use crate::run::session::Session;

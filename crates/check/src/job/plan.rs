@@ -15,7 +15,7 @@ pub struct JobPlan {
     pub summary: String,
     pub file: Arc<ModelFile>,
     pub variant: Option<String>,
-    /// The line and the column of the variant in the file, from 1.
+    /// The line and the column of the variant in the file, or else of the jobs, from 1.
     pub(crate) line_and_column: (usize, usize),
     pub overrides: Vec<Override>,
     pub jobs: JobSet,
@@ -72,7 +72,7 @@ impl JobPlan {
             && self.file.origin == other.file.origin
     }
 
-    /// The file, the line and the column of the variant, or the option `--job`.
+    /// The file, the line and the column of the variant or the jobs, or else the option `--job`.
     pub fn place(&self) -> (&str, usize, usize) {
         let (line, column) = self.line_and_column;
         (

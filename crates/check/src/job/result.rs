@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_job::JobModel;
-use fencepost_job_line::{Edit, Harm, Harms, Job, Restatement};
+use fencepost_job_line::{Harm, Harms, Job, Restatement, Revision};
 use fencepost_loader::{ExpectedVerdict, Override, jobs};
 use fencepost_search::Limit;
 use fencepost_search::meter::Work;
@@ -38,26 +38,16 @@ pub struct JobVerdict<'a> {
 pub struct JobAdvice {
     /// Whether there was a search for a fix.
     pub was_sought: bool,
-    /// It ends every violation, or else as many as an edit can.
-    pub fix: Option<JobFix>,
+    /// With these lines and the same options, the check passes.
+    pub fix: Option<Revision>,
     /// The verdicts and the table of the fix.
     pub with_fix: Assessment,
-    /// If the fix adds a key: the best lines without a key, each with the violation that it must accept.
-    pub without_key: Vec<JobFix>,
-    /// The first candidate for a whole fix that a limit has kept from being judged.
-    pub unchecked: Option<Vec<Job>>,
-    /// Whether a limit has ended the search for a whole fix, perhaps before any edit.
+    /// If the fix adds an idempotency key, or if there is no fix: lines that pass because a call may be repeated or lost.
+    pub without_key: Vec<Revision>,
+    /// Whether a limit has ended the search for a fix.
     pub is_fix_cut_off: bool,
     /// The questions that end the most violations come first.
     pub questions: Vec<JobQuestion>,
-}
-
-#[derive(Clone, Debug)]
-pub struct JobFix {
-    pub jobs: Vec<Job>,
-    pub edits: Vec<Edit>,
-    /// The violation that is left, though only after a fault.
-    pub remaining: Option<Harm>,
 }
 
 /// A restatement that ends some violation.
@@ -65,6 +55,8 @@ pub struct JobFix {
 pub struct JobQuestion {
     pub restatement: Restatement,
     pub ends: Harms,
+    /// Whether no violation is left that would fail the check.
+    pub passes: bool,
 }
 
 impl JobVerdict<'_> {

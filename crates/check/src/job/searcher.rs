@@ -12,7 +12,7 @@ use web_time::Instant;
 
 use crate::run::session::{JobEngine, Session};
 
-/// The states for the verdicts with two workers, unless the user sets a limit on states. They take a few seconds.
+/// The states for the verdicts with two workers. They take a few seconds.
 const FOR_VERDICTS: usize = 1_600_000;
 
 /// The states of all searches for one further part of the report, such as the table or the fix.
@@ -104,10 +104,6 @@ impl Searcher {
             limits,
         };
         searcher.begin_part("the verdicts", FOR_VERDICTS);
-        searcher.max_states = searcher
-            .limits
-            .states
-            .unwrap_or(searcher.scaled(FOR_VERDICTS));
         searcher
     }
 
@@ -116,13 +112,9 @@ impl Searcher {
         states_with_two_workers * 2 / self.workers
     }
 
-    /// Gives the next searches a limit of their own.
+    /// Gives the next searches a limit of their own, which `--max-states` replaces.
     pub(super) fn begin_part(&mut self, purpose: &'static str, states_with_two_workers: usize) {
-        self.max_states = self
-            .limits
-            .states
-            .unwrap_or(usize::MAX)
-            .min(self.scaled(states_with_two_workers));
+        self.max_states = (self.limits.states).unwrap_or(self.scaled(states_with_two_workers));
         let time = Duration::ZERO;
         self.searches.push(Searched {
             purpose,

@@ -126,12 +126,17 @@ impl Options {
         } else {
             &file.name
         };
+        let start = if jobs.place.text().origin == file.origin {
+            jobs.place.line_and_column()
+        } else {
+            (1, 1)
+        };
         Ok(JobPlan {
             name: overridden_text(&self.set, "name", name),
             summary: overridden_text(&self.set, "summary", &file.summary),
             file: Arc::clone(file),
             variant: variant.map(|variant| variant.name.clone()),
-            line_and_column: variant.map_or((1, 1), |variant| (variant.line, variant.column)),
+            line_and_column: variant.map_or(start, |variant| (variant.line, variant.column)),
             overrides: self.set.clone(),
             properties: jobs.design.harms(),
             jobs,

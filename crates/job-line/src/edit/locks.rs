@@ -1,12 +1,58 @@
-//! The edits that move `lock` and `unlock`.
+//! The edits that move `lock` and `unlock`, and the rule that no edit takes a step out of a lock.
+
+use std::collections::BTreeMap;
 
 use super::remove;
+use super::subject::Subject;
+use crate::commit::as_executed;
 use crate::job::{Job, Step};
 use crate::operation::{Operation, is_per_unit};
 
 fn locks(job: &Job) -> impl Iterator<Item = &Operation> {
     job.operations()
         .filter(|operation| operation.locked_key().is_some())
+}
+
+/// Whether each step is still under the keys that covered it. The search cannot tell, because a line leaves out the
+/// other code and the other data that a real lock protects.
+pub(super) fn still_cover(original: &[Job], edited: &[Job]) -> bool {
+    let is_kept = |(before, after): (&Job, &Job)| {
+        let (before, after) = (Coverage::of(before), Coverage::of(after));
+        let mut covered = before.inside.keys();
+        covered.all(|own| after.outside(own) <= before.outside(own))
+    };
+    let (original, edited) = (as_executed(original), as_executed(edited));
+    let pairs = original.iter().zip(&edited);
+    pairs.filter(|(before, after)| before != after).all(is_kept)
+}
+
+/// The number of a job's operations with each subject, in total and under each key.
+#[derive(Default)]
+struct Coverage<'a> {
+    total: BTreeMap<Subject, usize>,
+    inside: BTreeMap<(Subject, &'a str), usize>,
+}
+
+impl<'a> Coverage<'a> {
+    fn of(job: &'a Job) -> Coverage<'a> {
+        let mut coverage = Coverage::default();
+        for (index, step) in job.steps.iter().enumerate() {
+            let keys = job.held_keys(index);
+            let operations = step.operations.iter().filter(|own| !own.uses_lock());
+            for subject in operations.flat_map(Subject::all_of) {
+                for key in &keys {
+                    *coverage.inside.entry((subject.clone(), key)).or_default() += 1;
+                }
+                *coverage.total.entry(subject).or_default() += 1;
+            }
+        }
+        coverage
+    }
+
+    fn outside(&self, subject_and_key: &(Subject, &'a str)) -> usize {
+        self.total.get(&subject_and_key.0).unwrap_or(&0)
+            - self.inside.get(subject_and_key).unwrap_or(&0)
+    }
 }
 
 pub(super) fn sort_keys(job: &mut Job) {
@@ -23,44 +69,36 @@ pub(super) fn sort_keys(job: &mut Job) {
     }
 }
 
-/// Each result covers one more step of a chosen job, all of its steps, or all steps of all chosen jobs. A job uses its
-/// first key, or else the first that the jobs share.
-pub(super) fn under_lock(jobs: &[Job], is_chosen: fn(&Job) -> bool) -> Vec<Vec<Job>> {
-    let is_shared = |lock: &&Operation| !lock.locked_key().is_some_and(is_per_unit);
-    let first = jobs.iter().flat_map(locks).find(is_shared);
-    let key = first.and_then(Operation::locked_key);
-    let shared = Operation::Lock {
-        key: key.unwrap_or_default().to_owned(),
-        is_try: false,
-        in_database: first.is_some_and(Operation::is_advisory_lock),
-    };
-    let (mut results, mut all) = (Vec::new(), jobs.to_vec());
-    for (index, job) in jobs.iter().enumerate().filter(|(_, job)| is_chosen(job)) {
-        let lock = locks(job).next().unwrap_or(&shared);
-        let is_outside = |step: &usize| {
-            job.held_keys(*step).is_empty() && !job.steps[*step].has(Operation::uses_lock)
-        };
-        let outside = Vec::from_iter((0..job.steps.len()).filter(is_outside));
-        for steps in outside
-            .chunks(1)
-            .chain([&outside[..]])
-            .filter(|steps| !steps.is_empty())
-        {
-            let mut changed = jobs.to_vec();
-            cover(&mut changed[index], lock, steps);
-            all[index] = changed[index].clone();
-            results.push(changed);
+/// Changes the key of this `lock` in every job, because a lock in the database does not exclude a lock outside it.
+/// A lock whose tokens are in use stays where it is.
+pub(super) fn move_to_database(jobs: &mut [Job], lock: &Operation) {
+    let takes_it = |job: &&mut Job| locks(job).any(|own| own.locked_key() == lock.locked_key());
+    let takers = jobs.iter_mut().filter(takes_it);
+    for job in takers.filter(|job| !job.operations().any(Operation::has_token)) {
+        for operation in job.steps.iter_mut().flat_map(|step| &mut step.operations) {
+            if let Operation::Lock {
+                key, in_database, ..
+            } = operation
+            {
+                *in_database |= Some(key.as_str()) == lock.locked_key();
+            }
         }
     }
-    results.push(all);
-    results
 }
 
-/// Holds the key once, from the first to the last of these steps and of those that it has covered.
-fn cover(job: &mut Job, lock: &Operation, steps: &[usize]) {
+/// Extends a lock over a step that no lock covers. A job uses its first key, or else the first key that the jobs share.
+pub(super) fn cover(job: &mut Job, step: usize, all: &[Job]) {
+    if !job.held_keys(step).is_empty() || job.steps[step].has(Operation::uses_lock) {
+        return;
+    }
+    let is_shared = |lock: &&Operation| !lock.locked_key().is_some_and(is_per_unit);
+    let shared = all.iter().flat_map(locks).find(is_shared);
+    let lock = locks(job).next().cloned().unwrap_or(Operation::Lock {
+        key: (shared.and_then(Operation::locked_key).unwrap_or_default()).to_owned(),
+        is_try: false,
+        in_database: shared.is_some_and(Operation::is_advisory_lock),
+    });
     let key = lock.locked_key().unwrap_or_default();
-    let is_covered = |step: &usize| steps.contains(step) || job.held_keys(*step).contains(&key);
-    let covered = Vec::from_iter((0..job.steps.len()).filter(is_covered));
     let unlock = job
         .operations()
         .find(|operation| operation.unlocked_key() == Some(key));
@@ -68,11 +106,13 @@ fn cover(job: &mut Job, lock: &Operation, steps: &[usize]) {
         key: key.to_owned(),
         is_bare: key.is_empty(),
     });
-    if let (Some(first), Some(last)) = (covered.first(), covered.last()) {
-        remove(job, |operation| {
-            operation.locked_key().or(operation.unlocked_key()) == Some(key)
-        });
-        job.steps.insert(last + 1, Step::of(unlock));
-        job.steps.insert(*first, Step::of(lock.clone()));
-    }
+    let covered = (0..job.steps.len()).filter(|other| job.held_keys(*other).contains(&key));
+    let (first, last) = covered.fold((step, step), |(first, last), other| {
+        (first.min(other), last.max(other))
+    });
+    remove(job, |operation| {
+        operation.locked_key().or(operation.unlocked_key()) == Some(key)
+    });
+    job.steps.insert(last + 1, Step::of(unlock));
+    job.steps.insert(first, Step::of(lock));
 }

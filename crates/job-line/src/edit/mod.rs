@@ -1,8 +1,14 @@
-//! [`Edit`]: the small changes of a job's line that the search for a fix tries. Only that search says whether one helps.
+//! [`Edit`]: the small changes of a job's line that the search for a fix tries. Only that search says whether an edit helps.
+//!
+//! A [`Revision`] applies edits one place at a time, so that the search can take each of them back.
 
+mod clauses;
 mod locks;
 mod order;
 mod outbox;
+mod revision;
+mod subject;
+mod ties;
 
 use crate::harm::Harm;
 use crate::job::{Job, Position};
@@ -10,42 +16,54 @@ use crate::operation::Operation;
 use crate::rules;
 use crate::trigger::Trigger;
 
+pub use revision::Revision;
+pub use ties::Tied;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Edit {
     AddKey,
+    /// Adds `at least once` to a call.
+    AllowRepeat,
+    /// Adds `at most once` to a call.
+    AllowLoss,
     AddVersion,
     AddToken,
     AddReadToken,
+    ReadPrimary,
+    WaitForLock,
+    /// Gives each entry of the cache a lifetime.
+    ExpireEntries,
+    JoinReads,
     JoinWrites,
     ClaimWithWrite,
     RecordLast,
     ClaimFirst,
-    CallBeforeRecord,
-    SortKeys,
-    MoveUnderLock,
-    ReadPrimary,
+    /// Moves calls, and changes of other stores, before the step after which a retry would skip them.
+    FinishLast,
+    /// Moves a call that may be lost behind the last change, which then decides whether the call is made.
+    CallLast,
     DeleteAfterWrite,
-    JoinReads,
+    SortKeys,
+    /// Moves a step under the lock of its job.
+    ExtendLock,
+    /// Like `ExtendLock`, but a job without a lock gets the lock of the other jobs.
+    MoveUnderLock,
     LockInDatabase,
-    WaitForLock,
     /// Turns `on schedule` into `on schedule with retry`.
     Retry,
-    /// Gives each entry of the cache a lifetime.
-    ExpireEntries,
-    /// Like `MoveUnderLock`, but only in jobs that have a lock.
-    ExtendLock,
-    /// Turns the calls after the last change into a row, and a job that sends it.
+    /// Turns a call after the last change into a row, which a second job sends.
     Outbox,
-    /// Likewise, if a call comes before that change.
+    /// Like `Outbox`, for a call before the last change.
     OutboxBeforeCall,
 }
 
 impl Edit {
-    /// Those that can bear on a harm, the plainest first.
+    /// The edits that can prevent a violation, the plainest first.
     pub fn against(harm: Harm) -> &'static [Edit] {
         use Edit::*;
         match harm {
             Harm::LostUpdate => &[
+                ExtendLock,
                 AddReadToken,
                 AddVersion,
                 MoveUnderLock,
@@ -53,159 +71,128 @@ impl Edit {
                 JoinReads,
                 LockInDatabase,
             ],
-            Harm::StaleOverwrite => &[AddToken, MoveUnderLock, LockInDatabase],
+            Harm::StaleOverwrite => &[ExtendLock, AddToken, MoveUnderLock, LockInDatabase],
             Harm::StaleDecision => &[
+                ExtendLock,
                 JoinReads,
                 JoinWrites,
                 LockInDatabase,
                 MoveUnderLock,
                 ReadPrimary,
+                CallLast,
             ],
             Harm::InterleavedWrites => &[JoinWrites, MoveUnderLock, LockInDatabase, ClaimWithWrite],
-            Harm::DuplicateEffect => &[AddKey, ClaimWithWrite, JoinWrites, RecordLast, ClaimFirst],
+            Harm::DuplicateEffect => &[
+                AddKey,
+                ClaimWithWrite,
+                JoinWrites,
+                RecordLast,
+                ClaimFirst,
+                AddVersion,
+                JoinReads,
+                CallLast,
+            ],
             Harm::LostWork => &[
                 WaitForLock,
                 JoinWrites,
                 ClaimWithWrite,
                 RecordLast,
-                CallBeforeRecord,
+                FinishLast,
+                CallLast,
                 Retry,
+                ExtendLock,
             ],
             Harm::StaleCache => &[MoveUnderLock, DeleteAfterWrite, ReadPrimary, ExpireEntries],
             Harm::StuckLock => &[SortKeys],
         }
     }
 
-    /// Each valid result. Most edits have one, with the change in every place that takes it.
-    pub fn apply(self, jobs: &[Job]) -> Vec<Vec<Job>> {
-        let mut results = match self {
-            Edit::MoveUnderLock => locks::under_lock(jobs, |_| true),
-            Edit::ExtendLock => locks::under_lock(jobs, Job::takes_lock),
-            Edit::Outbox | Edit::OutboxBeforeCall if outbox::edit_for(jobs) == self => {
-                vec![outbox::add(jobs)]
-            }
-            _ => {
-                let mut changed = jobs.to_vec();
-                changed.iter_mut().for_each(|job| self.change(job, jobs));
-                vec![changed]
-            }
-        };
-        results.retain_mut(|changed| is_valid(changed) && changed != jobs);
-        results
+    /// Whether the edit changes a job as a whole, and not one of its operations.
+    fn is_of_job(self) -> bool {
+        use Edit::*;
+        matches!(
+            self,
+            ClaimWithWrite | RecordLast | ClaimFirst | DeleteAfterWrite | SortKeys | Retry
+        )
     }
 
-    fn change(self, job: &mut Job, all: &[Job]) {
+    /// Whether the edit can change or move an operation of this kind. The test only saves time.
+    fn can_affect(self, operation: &Operation) -> bool {
+        use Edit::*;
         match self {
-            Edit::AddKey | Edit::ClaimWithWrite | Edit::RecordLast | Edit::ClaimFirst
-                if job.trigger == Trigger::Request => {}
-            Edit::Retry if job.trigger == Trigger::Schedule => {
-                job.trigger = Trigger::ScheduleWithRetry;
+            AddKey | AllowRepeat | AllowLoss | CallLast | Outbox | OutboxBeforeCall => {
+                operation.is_call()
             }
+            AddVersion | AddToken => operation.is_write(),
+            AddReadToken | ReadPrimary | JoinReads => operation.is_read(),
+            WaitForLock | LockInDatabase => operation.uses_lock(),
+            ExpireEntries => operation.fills_cache(),
+            JoinWrites | FinishLast => operation.is_effect(),
+            _ => true,
+        }
+    }
+
+    /// Changes one of the jobs, at one position unless the edit is of the whole job. The result can be unchanged or invalid.
+    /// `all` has the jobs as they are before this edit.
+    fn apply(self, jobs: &mut [Job], index: usize, position: Position, all: &[Job]) {
+        let job = &mut jobs[index];
+        // A request has no id. A pending row can become pending again, and a record of its id would then skip that work.
+        let can_record = job.trigger != Trigger::Request
+            && (job.operations()).all(|operation| operation.pending_rows().is_empty());
+        match self {
             Edit::AddKey
+            | Edit::AllowRepeat
+            | Edit::AllowLoss
             | Edit::AddVersion
             | Edit::AddToken
             | Edit::AddReadToken
             | Edit::ReadPrimary
-            | Edit::LockInDatabase
-            | Edit::ExpireEntries
-            | Edit::WaitForLock => {
-                for position in Vec::from_iter(job.positions()).into_iter().rev() {
-                    let changed = self.of_operation(job, position, all);
-                    let operations = &mut job.steps[position.step].operations;
-                    operations.splice(position.operation..=position.operation, changed);
-                }
-            }
-            Edit::JoinReads => order::join_reads(job),
-            Edit::JoinWrites => order::join_writes(job),
-            Edit::ClaimWithWrite => order::claim_with_write(job),
-            Edit::RecordLast => order::record_last(job),
-            Edit::ClaimFirst => order::claim_first(job),
-            Edit::CallBeforeRecord => order::call_before_record(job),
-            Edit::SortKeys => locks::sort_keys(job),
+            | Edit::WaitForLock
+            | Edit::ExpireEntries => clauses::change(self, job, position, all),
+            Edit::JoinReads => order::join_read(job, position.step, all),
+            Edit::JoinWrites => order::join_change(job, position.step, all),
+            Edit::ClaimWithWrite if can_record => order::claim_with_write(job, all),
+            Edit::RecordLast if can_record => order::record_last(job),
+            Edit::ClaimFirst if can_record => order::claim_first(job),
+            Edit::FinishLast => order::before_finish(job, position.step, all),
+            Edit::CallLast => order::call_last(job, position.step),
             Edit::DeleteAfterWrite => order::delete_after_write(job, all),
-            Edit::Retry
-            | Edit::MoveUnderLock
+            Edit::SortKeys => locks::sort_keys(job),
+            Edit::ExtendLock if job.takes_lock() => locks::cover(job, position.step, all),
+            Edit::MoveUnderLock => locks::cover(job, position.step, all),
+            Edit::LockInDatabase => locks::move_to_database(jobs, all[index].at(position)),
+            Edit::Retry if job.trigger == Trigger::Schedule => {
+                job.trigger = Trigger::ScheduleWithRetry;
+            }
+            Edit::Outbox | Edit::OutboxBeforeCall => outbox::add(self, jobs, index, position),
+            Edit::ClaimWithWrite
+            | Edit::RecordLast
+            | Edit::ClaimFirst
             | Edit::ExtendLock
-            | Edit::Outbox
-            | Edit::OutboxBeforeCall => {}
+            | Edit::Retry => {}
         }
-    }
-
-    /// What replaces the operation.
-    fn of_operation(self, job: &Job, position: Position, all: &[Job]) -> Vec<Operation> {
-        let blind = Vec::from_iter(job.blind_rows(position).cloned());
-        let mut changed = job.at(position).clone();
-        match &mut changed {
-            Operation::Lock {
-                is_try,
-                in_database,
-                ..
-            } => {
-                *in_database |= self == Edit::LockInDatabase;
-                *is_try &= self != Edit::WaitForLock || job.trigger != Trigger::Message;
-            }
-            Operation::Call {
-                with_key,
-                at_least_once,
-                ..
-            } => *with_key |= self == Edit::AddKey && !*at_least_once,
-            Operation::FillCache { with_ttl } => *with_ttl |= self == Edit::ExpireEntries,
-            Operation::Read {
-                rows, with_token, ..
-            } if self == Edit::AddReadToken => {
-                let fenced = job.operations().filter(|other| other.has_token());
-                *with_token |= fenced
-                    .flat_map(Operation::written_rows)
-                    .any(|row| rows.contains(row));
-            }
-            Operation::Read { from_replica, .. } => *from_replica &= self != Edit::ReadPrimary,
-            // Every writer of the row must leave its token there.
-            Operation::Write {
-                rows, with_token, ..
-            } if self == Edit::AddToken => {
-                let writes_blind = |other: &Job| {
-                    let mut blind = other
-                        .positions()
-                        .flat_map(|position| other.blind_rows(position));
-                    blind.any(|row| rows.contains(row))
-                };
-                *with_token |=
-                    all.iter().any(writes_blind) && !job.held_keys(position.step).is_empty();
-            }
-            Operation::Write {
-                rows,
-                place,
-                if_unchanged,
-                with_token,
-            } if self == Edit::AddVersion && blind.len() < rows.len() => {
-                *if_unchanged = true;
-                rows.retain(|row| !blind.contains(row));
-                let rest = (!blind.is_empty()).then_some(Operation::Write {
-                    rows: blind,
-                    place: place.clone(),
-                    if_unchanged: false,
-                    with_token: *with_token,
-                });
-                return [changed].into_iter().chain(rest).collect();
-            }
-            _ => {}
-        }
-        vec![changed]
     }
 }
 
-/// Also spells out the key of each bare `unlock` that would now release another.
+/// Also tidies the jobs.
 pub(crate) fn is_valid(jobs: &mut [Job]) -> bool {
-    for job in &mut *jobs {
+    tidy(jobs);
+    rules::first_violation(jobs).is_none()
+}
+
+/// Removes empty steps, and spells out the key of each bare `unlock` that would now release another key.
+fn tidy(jobs: &mut [Job]) {
+    for job in jobs {
         job.steps.retain(|step| !step.operations.is_empty());
         for index in 0..job.steps.len() {
-            let implied = job.implied_key(index).to_owned();
-            if let Operation::Unlock { key, is_bare } = &mut job.steps[index].operations[0] {
-                *is_bare &= *key == implied;
+            if job.steps[index].operations[0].unlocked_key().is_some() {
+                let implied = job.implied_key(index).to_owned();
+                if let Operation::Unlock { key, is_bare } = &mut job.steps[index].operations[0] {
+                    *is_bare &= *key == implied;
+                }
             }
         }
     }
-    rules::first_violation(jobs).is_none()
 }
 
 fn last_step(job: &Job, test: impl Fn(&Operation) -> bool) -> Option<usize> {

@@ -1,53 +1,76 @@
-//! The edits that move steps, or join them in transactions. None moves a read past a step that acts on it.
+//! The edits that move steps, or join them in transactions. No edit moves a read past a step that depends on it.
+//!
+//! Only the main database gets new transactions, because another store may have none.
 
 use super::{last_step, remove};
 use crate::job::{Job, Position, Step};
 use crate::operation::Operation;
+use crate::place::DATABASE;
 
-/// Moves each step of reads into the transaction of the next change, unless a call or the cache needs it sooner.
-pub(super) fn join_reads(job: &mut Job) {
+/// Moves a step of reads into the transaction of the next change, unless a call or the cache needs the reads sooner.
+pub(super) fn join_read(job: &mut Job, index: usize, all: &[Job]) {
     let is_test = |operation: &Operation| {
-        operation.is_read() && !operation.is_from_replica() || *operation == Operation::SkipIfDone
+        (operation.is_read() || *operation == Operation::SkipIfDone)
+            && is_in_database(operation, all)
     };
-    for index in (0..job.steps.len()).rev() {
-        let step = &job.steps[index];
-        let next =
-            (index + 1..job.steps.len()).find(|later| job.steps[*later].has(Operation::uses_reads));
-        if let Some(target) = next.filter(|later| job.steps[*later].has(Operation::is_change))
-            && step.has(Operation::is_read)
-            && step.operations.iter().all(is_test)
-        {
-            let moved = std::mem::take(&mut job.steps[index].operations);
-            job.steps[target].operations.splice(0..0, moved);
-        }
+    let step = &job.steps[index];
+    let next =
+        (index + 1..job.steps.len()).find(|later| job.steps[*later].has(Operation::uses_reads));
+    if let Some(target) = next.filter(|later| job.steps[*later].has(Operation::is_change))
+        && step.has(Operation::is_read)
+        && step.operations.iter().all(is_test)
+    {
+        join(job, index, target);
     }
 }
 
-/// Postpones each change to the next, unless a step between them may rely on it.
-pub(super) fn join_writes(job: &mut Job) {
-    for index in 0..job.steps.len() {
-        let own = &job.steps[index].operations;
-        let written = Vec::from_iter(own.iter().flat_map(Operation::changed_rows));
-        let is_written =
-            |row: &String| job.steps[index].has(|other| other.written_rows().contains(row));
-        let may_rely = |other: &Operation| {
-            other.is_call()
-                || other.uses_cache()
-                || other.read_rows().iter().any(|row| written.contains(&row))
-                || other.written_rows().iter().any(is_written)
-        };
-        let later =
-            (index + 1..job.steps.len()).take_while(|later| !job.steps[*later].has(may_rely));
-        let mut later = later.filter(|later| job.steps[*later].has(Operation::is_change));
-        if let Some(target) = later.next().filter(|_| !written.is_empty()) {
-            let moved = std::mem::take(&mut job.steps[index].operations);
-            job.steps[target].operations.splice(0..0, moved);
-            job.steps[target]
-                .operations
-                .sort_by_key(|operation| *operation != Operation::Claim);
-            job.steps[target].operations.dedup_by(merge_rows);
-        }
+/// Moves the operations of a step to the start of a later transaction, whose `claim` stays first.
+fn join(job: &mut Job, index: usize, target: usize) {
+    let moved = std::mem::take(&mut job.steps[index].operations);
+    let joined = &mut job.steps[target].operations;
+    joined.splice(0..0, moved);
+    joined.sort_by_key(|operation| *operation != Operation::Claim);
+}
+
+/// Postpones a step with a change to the next change, unless a step between them may rely on it. A change
+/// that directly follows a `commit` moves before that `commit` instead.
+pub(super) fn join_change(job: &mut Job, index: usize, all: &[Job]) {
+    let step = &job.steps[index];
+    if !step.has(|own| own.is_change() && is_in_database(own, all)) {
+        return;
     }
+    let previous = (job.steps[..index].iter()).rposition(|own| !own.has(Operation::uses_lock));
+    if let Some(commit) = previous.filter(|own| job.steps[*own].is_commit()) {
+        return job.steps[commit..=index].rotate_right(1);
+    }
+    let changed = Vec::from_iter(step.operations.iter().flat_map(Operation::changed_rows));
+    let is_written = |row: &String| step.has(|other| other.written_rows().contains(row));
+    let may_rely = |other: &Operation| {
+        other.is_call()
+            || *other == Operation::Commit
+            || other.uses_cache()
+            || other.read_rows().iter().any(|row| changed.contains(&row))
+            || other.written_rows().iter().any(is_written)
+    };
+    let mut later =
+        (index + 1..job.steps.len()).take_while(|later| !job.steps[*later].has(may_rely));
+    if let Some(target) = later.find(|later| job.steps[*later].has(Operation::is_change)) {
+        join(job, index, target);
+        job.steps[target].operations.dedup_by(merge_rows);
+    }
+}
+
+/// A line has to state the store of a row only once, in any job.
+fn is_in_database(operation: &Operation, all: &[Job]) -> bool {
+    let is_elsewhere = |other: &Operation| {
+        other
+            .place()
+            .is_some_and(|place| place.store_name() != DATABASE)
+            && other
+                .rows()
+                .any(|row| operation.rows().any(|own| own == row))
+    };
+    operation.uses_database() && !all.iter().flat_map(Job::operations).any(is_elsewhere)
 }
 
 /// Adds the rows of a write to the one before it, if they have the same conditions.
@@ -56,7 +79,7 @@ fn merge_rows(later: &mut Operation, earlier: &mut Operation) -> bool {
     if let Operation::Write { rows, .. } = &mut renamed {
         *rows = earlier.written_rows().to_vec();
     }
-    let is_alike = renamed == *earlier;
+    let is_alike = renamed == *earlier && earlier.place().is_some_and(|own| own.per.is_none());
     match earlier {
         Operation::Write { rows, .. } if is_alike => {
             rows.extend_from_slice(later.written_rows());
@@ -66,9 +89,10 @@ fn merge_rows(later: &mut Operation, earlier: &mut Operation) -> bool {
     }
 }
 
-pub(super) fn claim_with_write(job: &mut Job) {
-    let is_unrepeatable =
-        |position: &Position| job.at(*position).is_change() && job.must_not_repeat(*position);
+pub(super) fn claim_with_write(job: &mut Job, all: &[Job]) {
+    let is_unrepeatable = |position: &Position| {
+        job.must_not_repeat(*position) && is_in_database(job.at(*position), all)
+    };
     if let Some(last) = job.positions().filter(is_unrepeatable).last() {
         remove(job, Operation::sets_record);
         job.steps[last.step].operations.insert(0, Operation::Claim);
@@ -111,17 +135,31 @@ pub(super) fn claim_first(job: &mut Job) {
     }
 }
 
-pub(super) fn call_before_record(job: &mut Job) {
-    if let Some(record) = job
-        .steps
+/// Moves a call, or a change of another store, before the step that records the work or finishes a pending row.
+pub(super) fn before_finish(job: &mut Job, index: usize, all: &[Job]) {
+    let pending = Vec::from_iter(job.operations().flat_map(Operation::pending_rows));
+    let finishes = |operation: &Operation| {
+        operation.sets_record()
+            || (operation.changed_rows().iter()).any(|row| pending.contains(&row))
+    };
+    let is_external =
+        |operation: &Operation| operation.is_effect() && !is_in_database(operation, all);
+    if let Some(finish) = job.steps[..index]
         .iter()
-        .position(|step| step.has(Operation::sets_record))
+        .position(|step| step.has(finishes))
+        && job.steps[index].has(is_external)
+        && !(job.steps[finish..index].iter()).any(|step| step.has(Operation::is_read))
     {
-        let without_reads = job.steps[record..]
-            .iter()
-            .take_while(|step| !step.has(Operation::is_read));
-        let end = record + without_reads.count();
-        job.steps[record..end].sort_by_key(|step| !step.has(Operation::is_call));
+        job.steps[finish..=index].rotate_right(1);
+    }
+}
+
+pub(super) fn call_last(job: &mut Job, index: usize) {
+    let last = last_step(job, |own| own.is_change() || *own == Operation::Commit);
+    if let Some(last) = last.filter(|last| *last > index)
+        && job.steps[index].has(Operation::may_be_lost)
+    {
+        job.steps[index..=last].rotate_left(1);
     }
 }
 

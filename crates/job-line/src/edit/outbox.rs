@@ -1,69 +1,82 @@
-//! The transactional outbox: a job commits its calls as a row, and another job makes them.
+//! The transactional outbox: a job commits a call as a row, and a second job, the sender, makes the call.
 
-use super::{Edit, last_step, remove};
-use crate::job::{Job, Step};
-use crate::operation::Operation;
+use super::{Edit, last_step};
+use crate::job::{Job, Position, Step};
+use crate::operation::{Operation, is_per_unit};
 use crate::place::Place;
 use crate::trigger::Trigger;
 
-/// The step whose transaction gets the row. `None` if there is no call, or if one acts on a later read.
-fn commit(job: &Job) -> Option<usize> {
-    let (change, call) = (
-        last_step(job, Operation::is_change)?,
-        last_step(job, Operation::is_call)?,
-    );
-    let acts_on_later_read = (change + 1..call).any(|step| job.steps[step].has(Operation::is_read));
-    (!acts_on_later_read).then_some(change)
+/// The jobs, and then a sender without steps for each job.
+pub(super) fn with_empty_senders(jobs: &[Job]) -> Vec<Job> {
+    let sender = Job {
+        trigger: Trigger::ScheduleWithRetry,
+        steps: Vec::new(),
+    };
+    [jobs, &vec![sender; jobs.len()]].concat()
 }
 
-/// Which of the two edits [`add`] is for these jobs.
-pub(super) fn edit_for(jobs: &[Job]) -> Edit {
-    let calls_first = |job: &Job| {
-        let earlier = &job.steps[..commit(job).unwrap_or(0)];
-        earlier.iter().any(|step| step.has(Operation::is_call))
+/// Moves one call to the sender of its job, in front of the calls that are already there. The outbox row joins the job's
+/// last change, so a call that depends on a read after that change cannot move.
+pub(super) fn add(edit: Edit, slots: &mut [Job], index: usize, position: Position) {
+    let name = free_name(slots);
+    let (jobs, senders) = slots.split_at_mut(slots.len() / 2);
+    let (Some(job), Some(sender)) = (jobs.get_mut(index), senders.get_mut(index)) else {
+        return;
     };
-    if jobs.iter().any(calls_first) {
-        Edit::OutboxBeforeCall
-    } else {
-        Edit::Outbox
+    let Some(commit) = last_step(job, Operation::is_change) else {
+        return;
+    };
+    if !job.at(position).is_call()
+        || (edit == Edit::OutboxBeforeCall) != (position.step < commit)
+        || (commit + 1..position.step).any(|step| job.steps[step].has(Operation::is_read))
+    {
+        return;
     }
-}
-
-/// Each job with calls gets an outbox of its own.
-pub(super) fn add(jobs: &[Job]) -> Vec<Job> {
-    let is_free = |name: &String| {
-        let mut rows = jobs
-            .iter()
-            .flat_map(Job::operations)
-            .flat_map(Operation::rows);
-        rows.all(|row| row != name)
-    };
-    let numbered = (2..).map(|number| format!("outbox{number}"));
-    let mut names = ["outbox".to_owned()]
-        .into_iter()
-        .chain(numbered)
-        .filter(is_free);
-    let (mut changed, mut senders) = (jobs.to_vec(), Vec::new());
-    for job in &mut changed {
-        let Some(commit) = commit(job) else { continue };
-        let mut steps = vec![Operation::SkipIfDone];
-        for mut operation in job.operations().cloned() {
-            if let Operation::Call { with_key, .. } = &mut operation {
-                *with_key = true;
-                steps.push(operation);
-            }
-        }
-        steps.push(Operation::MarkDone);
-        senders.push(Job {
-            trigger: Trigger::ScheduleWithRetry,
-            steps: steps.into_iter().map(Step::of).collect(),
-        });
-        remove(job, Operation::is_call);
+    if sender.steps.is_empty() {
+        sender.steps = [Operation::SkipIfDone, Operation::MarkDone]
+            .map(Step::of)
+            .into();
         job.steps[commit].operations.push(Operation::Change {
             verb: "insert",
-            rows: Vec::from_iter(names.next()),
+            rows: Vec::from_iter(name),
             place: Place::default(),
         });
     }
-    [changed, senders].concat()
+    for lock in job.held_locks(position.step).into_iter().rev() {
+        surround(sender, lock);
+    }
+    let test = last_step(sender, Operation::tests_record).unwrap_or_default();
+    sender
+        .steps
+        .insert(test + 1, job.steps.remove(position.step));
+}
+
+fn free_name(jobs: &[Job]) -> Option<String> {
+    let rows = jobs.iter().flat_map(Job::operations);
+    let rows = Vec::from_iter(rows.flat_map(Operation::rows));
+    let numbered = (2..).map(|number| format!("outbox{number}"));
+    (["outbox".to_owned()].into_iter().chain(numbered)).find(|name| !rows.contains(&name))
+}
+
+/// The sender waits for a key that has covered the call. It cannot take the key of a message or a request.
+fn surround(sender: &mut Job, lock: &Operation) {
+    let key = lock.locked_key().unwrap_or_default().to_owned();
+    if is_per_unit(&key)
+        || sender
+            .granted_keys(sender.steps.len())
+            .any(|own| own == key)
+    {
+        return;
+    }
+    let unlock = Operation::Unlock {
+        key: key.clone(),
+        is_bare: true,
+    };
+    let lock = Operation::Lock {
+        key,
+        is_try: false,
+        in_database: lock.is_advisory_lock(),
+    };
+    sender.steps.insert(0, Step::of(lock));
+    sender.steps.push(Step::of(unlock));
 }

@@ -205,3 +205,30 @@ fn durations_without_a_step_are_an_error_as_in_the_command() {
         "{found:?}"
     );
 }
+
+#[test]
+fn a_file_of_jobs_gets_the_errors_of_the_command() {
+    let file = |jobs: &str| errors(&format!("name = 'sample'\njobs = {jobs}\n"));
+    assert_eq!(file("['on request: read row; write row']"), NONE);
+    for (jobs, start) in [
+        ("['on request: raed row; write row']", "raed: "),
+        ("'ON message: raed row'", "raed: "),
+        (
+            "['on request: read seat; write booking']",
+            "read seat: no job changes",
+        ),
+    ] {
+        let found = file(jobs);
+        assert!(found.len() == 1 && found[0].starts_with(start), "{found:?}");
+    }
+    assert_eq!(file("['read row; write row']").len(), 1);
+}
+
+#[test]
+fn the_key_jobs_of_another_tool_is_ignored() {
+    for text in ["jobs = 4", "jobs = ['build', 'test']"] {
+        let mut client = Client::new();
+        client.open(URI, text);
+        assert_eq!(client.errors(), NONE);
+    }
+}

@@ -23,7 +23,9 @@ pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
             configuration::of_configuration(only, invocation, false).text(false, true)
         }
         ([], [only]) if !only.plan.checks_expectations() => {
-            job::closing::with_commands(only, invocation).text(false, true)
+            let mut block = job::closing::with_commands(only, invocation);
+            job::lines::add_own(only, &mut block);
+            block.text(false, true)
         }
         _ => text::summary(results, options, false),
     };
@@ -57,10 +59,12 @@ pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
             .iter()
             .map(|warning| format!("- At {}.\n", prose(warning))),
     );
+    let shows_advice =
+        matches!((checks, results.jobs), ([], [only]) if !only.plan.checks_expectations());
     page.extend(
         results
             .job_files()
-            .map(|file| job::markdown::section(file, invocation)),
+            .map(|file| job::markdown::section(file, invocation, shows_advice)),
     );
     for model in models() {
         page += &verdicts(model);

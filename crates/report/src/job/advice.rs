@@ -25,18 +25,21 @@ pub(super) fn add(check: &JobCheck, block: &mut Block) {
     block
         .needs
         .extend((!needs.is_empty()).then(|| needs.join(" ")));
-    if let Some(JobQuestion { restatement, ends }) = advice.questions.first() {
-        let harms = joined(
-            ends.iter().map(|harm| harm.name().to_owned()).collect(),
-            "or",
-        );
-        block.questions.push(format!(
-            "{} Then say so, and there is no {harms}:",
-            restatement.question
-        ));
-        block.questions.extend(lines.of(&restatement.jobs));
+    for question in &advice.questions {
+        block.questions.push(with_answer(question));
+        block.questions.extend(lines.of(&question.restatement.jobs));
     }
-    block.pasted = lines.written;
+    block.pasted.extend(lines.written);
+}
+
+fn with_answer(question: &JobQuestion) -> String {
+    let names = question.ends.iter().map(|harm| harm.name().to_owned());
+    let result = if question.passes {
+        "the check passes".to_owned()
+    } else {
+        format!("there is no {}", joined(names.collect(), "or"))
+    };
+    format!("{} If so, {result} with:", question.restatement.question)
 }
 
 /// The conditions of the fix, or of jobs that pass.

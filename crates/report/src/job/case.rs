@@ -60,9 +60,8 @@ impl<'a> JobCase<'a> {
     /// The same schedule with the fix. `None` unless a search has proved that the fix prevents this violation.
     pub fn rerun(&self) -> Option<Rerun> {
         let advice = &self.check.advice;
-        let fix = advice.fix.as_ref().filter(|fix| {
-            fix.remaining.is_none() && advice.with_fix.proved.contains(self.story.harm)
-        })?;
+        let is_prevented = advice.with_fix.proved.contains(self.story.harm);
+        let fix = advice.fix.as_ref().filter(|_| is_prevented)?;
         Rerun::of(self.execution, &self.story, &fix.jobs)
     }
 

@@ -10,7 +10,7 @@ use fencepost_search::Limit;
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
-use super::{JobCase, advice, fix, lock, scope, verdicts, warning};
+use super::{JobCase, advice, fix, lines, lock, scope, verdicts, warning};
 use crate::closing::omissions;
 use crate::output::block::{Block, word_of_result};
 use crate::output::colour::Tone;
@@ -151,6 +151,13 @@ pub(crate) fn block(check: &JobCheck) -> Block {
     block
 }
 
+/// The same block with the lines of the jobs, for a report in CI.
+pub(crate) fn with_lines(check: &JobCheck) -> Block {
+    let mut block = block(check);
+    lines::add_own(check, &mut block);
+    block
+}
+
 /// Adds the recipes of the fix and the Explorer, or after a pass the first step to test the real code.
 pub(crate) fn with_commands(check: &JobCheck, invocation: &Invocation) -> Block {
     let (mut block, plan) = (block(check), &check.plan);
@@ -211,9 +218,11 @@ fn result(check: &JobCheck) -> String {
             .then(|| crate::closing::warning::denied(own)),
         omissions::sentence(own),
         meanings(&|verdict| verdict.is_tolerated()).map(|text| format!("Accepted: {text}.")),
-        gap(check, &all),
     ];
-    Vec::from_iter(sentences.into_iter().flatten()).join(" ")
+    let tolerated = all.iter().filter(|verdict| verdict.is_tolerated());
+    let covered = tolerated.map(|verdict| verdicts::acceptance(check, verdict.harm) + ".");
+    let sentences = sentences.into_iter().flatten().chain(covered);
+    Vec::from_iter(sentences.chain(gap(check, &all))).join(" ")
 }
 
 /// What a pass without any violation proves: the rule, and the properties beside it.

@@ -1,8 +1,8 @@
 //! The field `Fix` of a check of jobs: the corrected lines, what to change, and the usual pattern if no edit is enough.
 
-use fencepost_check::job::{JobCheck, JobFix};
-use fencepost_document::wording::joined;
-use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Trigger};
+use fencepost_check::job::JobCheck;
+use fencepost_document::wording::{joined, listed, quoted};
+use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Revision, Tied};
 use indexmap::IndexSet;
 
 use super::lines::Lines;
@@ -11,28 +11,31 @@ use super::lines::Lines;
 fn instruction(edit: Edit) -> &'static str {
     match edit {
         Edit::AddKey => "Send an idempotency key.",
-        Edit::AddVersion => "Write only if the row is unchanged.",
-        Edit::AddToken => "Fence the write.",
+        Edit::AllowRepeat => "Accept that the call can be repeated.",
+        Edit::AllowLoss => "Accept that the call can be lost.",
+        Edit::AddVersion => "Write only if the row is unchanged since your read.",
+        Edit::AddToken => "Send the lock's fencing token with the write.",
         Edit::AddReadToken => "Let each read store the lock's token too.",
         Edit::JoinReads => "Read in the transaction of the change.",
         Edit::LockInDatabase => "Take the lock in the database that has the rows.",
-        Edit::WaitForLock => "Wait for the lock, or have the message delivered again.",
-        Edit::ExtendLock => {
-            "A step is outside the lock: lock before you read, and commit before you unlock."
+        Edit::WaitForLock => {
+            "Wait for the lock, or have the message delivered again. The lock must expire after a crash."
         }
+        Edit::ExtendLock => "Lock before you read, and commit before you unlock.",
         Edit::Outbox => "Commit the calls as a row of an outbox, and make them in a second job.",
         Edit::OutboxBeforeCall => {
-            "Commit first, with the calls as a row of an outbox, and make them in a second job. That needs a write that does not use a call's answer."
+            "Commit first, with the calls as a row of an outbox, and make them in a second job. If you store a call's response, let that job store it with `claim`, in place of `mark done`."
         }
-        Edit::CallBeforeRecord => {
-            "Make the calls before the commit that records the work, if they do not rely on it."
+        Edit::FinishLast => {
+            "Mark the work as done only after the steps outside the database, if these steps do not rely on that change."
         }
-        Edit::JoinWrites => "Commit the changes in one transaction of one database.",
+        Edit::CallLast => "Make the call only after the commit, if no change needs its response.",
+        Edit::JoinWrites => "Commit the changes in one transaction.",
         Edit::ClaimWithWrite => "Record the work in the transaction of its change.",
         Edit::RecordLast => "Record the work only after its last step.",
         Edit::ClaimFirst => "Record the work before its first step.",
-        Edit::SortKeys => "Take the keys in the same order in every job.",
-        Edit::MoveUnderLock => "Take the same lock in every job, around these steps.",
+        Edit::SortKeys => "Take the keys in one order in every job, such as sorted by id.",
+        Edit::MoveUnderLock => "Hold the lock around these steps too, with the same key.",
         Edit::ReadPrimary => "Read from the primary.",
         Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",
         Edit::ExpireEntries => {
@@ -43,20 +46,32 @@ fn instruction(edit: Edit) -> &'static str {
 }
 
 /// The names under which `explain` has the recipes.
-pub(super) fn topics(fix: &JobFix) -> IndexSet<&'static str> {
-    let topic = |edit: &Edit| match edit {
+pub(super) fn topics(fix: &Revision) -> IndexSet<&'static str> {
+    let topic = |edit: Edit| match edit {
         Edit::AddKey => Some("idempotency-key"),
         Edit::AddVersion | Edit::ClaimWithWrite | Edit::ClaimFirst => Some("cas"),
         Edit::AddToken | Edit::AddReadToken => Some("reads"),
         _ => None,
     };
-    fix.edits.iter().filter_map(topic).collect()
+    fix.edits().into_iter().filter_map(topic).collect()
 }
 
 /// The usual pattern against a violation that no edit ends.
-fn pattern(harm: Harm, design: &Design) -> &'static str {
-    let calls = (design.operations()).any(Operation::is_call);
+fn pattern(harm: Harm, design: &Design) -> String {
+    let calls = design.operations().any(Operation::is_call);
+    let stores = design.other_stores();
     match harm {
+        Harm::StaleCache => {
+            "Let each entry expire, as in `fill cache with ttl`. See docs/jobs/cache.md."
+        }
+        Harm::StuckLock => "Take all keys at the start, in one order. See docs/jobs/transfer.md.",
+        _ if !stores.is_empty() => {
+            return format!(
+                "A transaction of the main database cannot include {}. Keep the data that must agree in one store, or make \
+                 each change safe to repeat, with `set` or `ensure`, and retry the job until it succeeds.",
+                listed(stores, "or")
+            );
+        }
         Harm::LostWork | Harm::DuplicateEffect | Harm::StaleDecision if calls => {
             "Use a transactional outbox: commit each call as a row, with the other writes, and let a second job send it `with key`. See docs/jobs/outbox.md."
         }
@@ -69,92 +84,79 @@ fn pattern(harm: Harm, design: &Design) -> &'static str {
         Harm::InterleavedWrites => {
             "Make the changes in one transaction, or give each unit of work rows of its own, as in `write file per message`."
         }
-        Harm::StaleCache => {
-            "Let each entry expire, as in `fill cache with ttl`. See docs/jobs/cache.md."
-        }
         Harm::StaleOverwrite => {
             "Fence the write with the token of a single key. `--storage sql --fencing reads` checks the tokens of a real lock."
         }
-        Harm::StuckLock => "Take all keys at the start, in one order. See docs/jobs/transfer.md.",
     }
+    .to_owned()
 }
 
 pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
-    let (design, answer) = (&check.plan.jobs.design, &check.advice);
+    let (design, advice) = (&check.plan.jobs.design, &check.advice);
     let failures = check.failures().into_iter().map(|violation| violation.harm);
-    let Some(worst) = failures.max().filter(|_| answer.was_sought) else {
+    let Some(worst) = failures.max().filter(|_| advice.was_sought) else {
         return Vec::new();
     };
     let mut sentences = Vec::new();
-    if let Some(jobs) = &answer.unchecked {
-        sentences.push("The limits ended the check of this edit. Run it in full:".to_owned());
-        sentences.extend(lines.of(jobs));
-        return sentences;
-    }
-    if answer.is_fix_cut_off {
-        let advice = pattern(worst, design);
-        return vec![format!("The limits ended the search for an edit. {advice}")];
-    }
-    if let Some(fix) = &answer.fix {
-        sentences.extend(
-            fix.remaining
-                .map(|_| "This edit helps, but is no fix:".to_owned()),
-        );
+    if let Some(fix) = &advice.fix {
+        let instructions = Vec::from_iter(fix.edits().into_iter().map(instruction)).join(" ");
         sentences.extend(lines.of(&fix.jobs));
-        let edits = IndexSet::<_>::from_iter(fix.edits.iter().copied());
-        let instructions = Vec::from_iter(edits.into_iter().map(instruction));
-        sentences.push(format!("That is checked. {}", instructions.join(" ")));
-        sentences.extend(without_key(design, &answer.without_key, lines));
+        sentences.push(format!(
+            "With this change, the check passes. {instructions}"
+        ));
+    } else {
+        let reason = if advice.is_fix_cut_off {
+            "A limit ended the search for a fix, and a higher --max-states lets it continue."
+        } else {
+            "No edit that was tried prevents every violation."
+        };
+        sentences.push(format!("{reason} {}", pattern(worst, design)));
     }
-    let remaining = answer.fix.as_ref().map_or(Some(worst), |fix| fix.remaining);
-    sentences.extend(remaining.map(|harm| {
-        format!(
-            "No edit that was tried ends {} without another violation. {}",
-            harm.name(),
-            pattern(harm, design)
-        )
-    }));
+    let receivers = advice.fix.as_ref().map(|fix| newly_keyed(design, fix));
+    for (index, choice) in advice.without_key.iter().enumerate() {
+        let accept = if choice.edits().contains(&Edit::AllowRepeat) {
+            "accept a repeated call:"
+        } else {
+            "accept a lost call:"
+        };
+        sentences.push(match &receivers {
+            _ if index > 0 => format!("Or {accept}"),
+            Some(names) => format!("If {names} does not take an idempotency key, {accept}"),
+            None => format!("The check passes if you {accept}"),
+        });
+        sentences.extend(lines.of(&choice.jobs));
+    }
+    sentences.extend(one_database(advice.fix.iter().chain(&advice.without_key)));
     sentences
 }
 
-/// What is possible if the receiver takes no key.
-fn without_key(design: &Design, choices: &[JobFix], lines: &mut Lines) -> Vec<String> {
-    if choices.is_empty() {
-        return Vec::new();
-    }
-    let unkeyed = design
-        .jobs
-        .iter()
-        .filter(|job| job.trigger != Trigger::Request)
-        .flat_map(Job::operations);
-    let receivers = IndexSet::<_>::from_iter(unkeyed.filter_map(|operation| match operation {
-        Operation::Call {
-            receiver,
-            with_key: false,
-            ..
-        } => Some(receiver.clone()),
-        _ => None,
-    }));
-    let opening = format!(
-        "If {} takes no key, this is checked too:",
-        joined(receivers.into_iter().collect(), "or")
-    );
-    let choice = |choice: &JobFix| {
-        let harm = choice.remaining?;
-        let often = if harm == Harm::LostWork {
-            "at most"
-        } else {
-            "at least"
-        };
-        let words = format!("- {often} once, with `--accept {}`:", harm.name());
-        Some(if choice.edits.is_empty() {
-            vec![words + " as it is"]
-        } else {
-            [vec![words], lines.of(&choice.jobs)].concat()
-        })
+/// The receivers of the calls to which the fix adds an idempotency key.
+fn newly_keyed(design: &Design, fix: &Revision) -> String {
+    let keyed = |jobs: &[Job], name: &String| {
+        let calls = jobs.iter().flat_map(Job::operations);
+        calls
+            .filter(|call| call.has_key() && call.receiver() == Some(name))
+            .count()
     };
-    [opening]
-        .into_iter()
-        .chain(choices.iter().filter_map(choice).flatten())
-        .collect()
+    let names = design.operations().filter_map(Operation::receiver);
+    let changed = names.filter(|name| keyed(&fix.jobs, name) > keyed(&design.jobs, name));
+    listed(IndexSet::<_>::from_iter(changed), "or")
+}
+
+/// The assumption of the edits about rows whose store the jobs do not state.
+fn one_database<'a>(fixes: impl Iterator<Item = &'a Revision>) -> Option<String> {
+    let mut all = IndexSet::<_>::from_iter(fixes.flat_map(Revision::tied));
+    all.sort();
+    let Tied::UnstatedRow(example) = all.first()? else {
+        return None;
+    };
+    let name = |tied: &Tied| match tied {
+        Tied::UnstatedRow(row) | Tied::Row(row) => quoted(row),
+        Tied::Record => "the deduplication record".to_owned(),
+        Tied::Lock => "the lock".to_owned(),
+    };
+    Some(format!(
+        "{} must be in one database. If a row is elsewhere, name its store, as in `{example} in s3`, and check again.",
+        joined(all.iter().map(name).collect(), "and")
+    ))
 }

@@ -2,14 +2,15 @@
 
 use std::path::Path;
 
-use fencepost_check::Status;
 use fencepost_check::job::JobCheck;
+use fencepost_check::{Conclusion, Status};
 
-use super::{verdicts, warning};
+use super::{closing, verdicts, warning};
 use crate::Invocation;
 use crate::output::annotation::{Annotation, Severity};
 
 /// An annotation for each verdict that keeps a check from passing, for each empty check and for each warning.
+/// A check that passes gets a notice with its conditions.
 pub(crate) fn annotations(
     checks: &[JobCheck],
     base: &Path,
@@ -32,6 +33,13 @@ pub(crate) fn annotations(
             message: message.to_owned(),
             command: None,
         }));
+        if check.conclusion() == Conclusion::Holds {
+            let title = title(check, closing::result_word(check));
+            all.push(Annotation {
+                severity: Severity::Notice,
+                ..closing::with_lines(check).annotation(title, check.plan.place(), "")
+            });
+        }
         for verdict in verdicts::problems(check)
             .iter()
             .filter(|_| !check.plan.jobs.is_ambiguous)

@@ -1,7 +1,7 @@
 //! A run of the JSON report for jobs. It has the fields of a model's run, and the field `job`.
 
-use fencepost_check::job::{JobCheck, JobFix, JobQuestion, JobVerdict};
-use fencepost_job_line::{Fault, Harm, Harms, Job};
+use fencepost_check::job::{JobCheck, JobQuestion, JobVerdict};
+use fencepost_job_line::{Fault, Harm, Harms, Job, Revision};
 use fencepost_job_story::{Line, names};
 use fencepost_loader::jobs::only_fault;
 use fencepost_loader::{ExpectedVerdict, Override};
@@ -143,26 +143,32 @@ fn job(check: &JobCheck) -> Value {
             "with_fix": fixed.map(table::words),
         })
     });
-    let fix = |fix: &JobFix| {
-        json!({
-            "jobs": lines(&fix.jobs),
-            "remaining": fix.remaining.map(Harm::name),
-        })
-    };
-    let question = |JobQuestion { restatement, ends }: &JobQuestion| {
+    let fix = |fix: &Revision| json!({ "jobs": lines(&fix.jobs), "remaining": null });
+    let question = |JobQuestion {
+                        restatement, ends, ..
+                    }: &JobQuestion| {
         json!({
             "question": restatement.question,
             "jobs": lines(&restatement.jobs),
             "ends": names(*ends),
         })
     };
+    let accepted = |verdict: &JobVerdict<'_>| {
+        let steps = design.exposed_to(verdict.harm);
+        json!({
+            "property": verdict.harm.name(),
+            "steps": Vec::from_iter(steps.iter().map(ToString::to_string)),
+        })
+    };
+    let verdicts = check.verdicts();
     json!({
         "jobs": lines(&design.jobs),
         "verdict": closing::verdict(check),
         "covered_workers": check.assessment.covered_workers,
         "rows": Value::from_iter(rows),
+        "accepted": Value::from_iter(verdicts.iter().filter(|own| own.is_tolerated()).map(accepted)),
         "fix": advice.fix.as_ref().map(fix),
-        "unchecked": advice.unchecked.as_deref().map(lines),
+        "unchecked": null,
         "without_key": Value::from_iter(advice.without_key.iter().map(fix)),
         "needs": advice::needs(check),
         "restatements": Value::from_iter(advice.questions.iter().map(question)),

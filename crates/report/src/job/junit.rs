@@ -4,12 +4,13 @@ use std::slice;
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
+use fencepost_loader::origin::is_built_in;
 use fencepost_trace::escape::printable;
 
 use super::{JobCase, summary, table, verdicts, warning};
 use crate::formats::parts::junit::{class, empty_check, of_warnings, omitted};
 use crate::output::test_suite::{Case, Suite};
-use crate::{Invocation, Results, wrapped};
+use crate::{Invocation, Results};
 
 /// One case for each configuration and property. A check that has failed has no case for the properties that it has left open.
 pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) -> Suite {
@@ -39,12 +40,10 @@ pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) 
                     String::new()
                 };
                 let timeline = JobCase::of(check, verdict.harm).map(|case| case.timeline());
-                format!(
-                    "{}{line}\n{}\n\n{}",
-                    printable(&plan.file.origin),
-                    wrapped(&plan.jobs.design.line(), "", ""),
-                    timeline.unwrap_or_default()
-                )
+                let origin = &plan.file.origin;
+                let place =
+                    (!is_built_in(origin)).then(|| format!("{}{line}\n\n", printable(origin)));
+                place.unwrap_or_default() + &timeline.unwrap_or_default()
             });
             cases.push(case(
                 verdict.harm.name(),

@@ -6,9 +6,15 @@ use indexmap::IndexMap;
 use super::{JobCase, closing, table, variants, verdicts};
 use crate::Invocation;
 use crate::formats::parts::markdown;
+use crate::output::block::Block;
 
-/// The verdicts of each configuration, the tables of faults, and what does not pass.
-pub(crate) fn section(checks: &[JobCheck], invocation: &Invocation) -> String {
+/// The verdicts of each configuration, the tables of faults, what does not pass, and the conditions of a pass.
+/// `is_shown_above` says that the page already has the lines and their advice.
+pub(crate) fn section(
+    checks: &[JobCheck],
+    invocation: &Invocation,
+    is_shown_above: bool,
+) -> String {
     let row = |check: &JobCheck| {
         let mut groups = IndexMap::<_, Vec<_>>::new();
         for verdict in check.verdicts() {
@@ -31,15 +37,24 @@ pub(crate) fn section(checks: &[JobCheck], invocation: &Invocation) -> String {
             groups.collect(),
         )
     };
-    let problems = |check: &JobCheck| {
-        let all = verdicts::problems(check);
-        let each = all.iter().enumerate().map(|(index, verdict)| {
-            let diagram = JobCase::of(check, verdict.harm)
-                .filter(|_| index == 0)
-                .map(|case| case.mermaid());
-            markdown::problem(&verdicts::block(check, verdict, invocation), diagram)
-        });
-        markdown::with_heading(&check.plan.configuration_name(), each.collect())
+    let details = |check: &JobCheck| {
+        let mut text = String::new();
+        for (index, verdict) in verdicts::problems(check).iter().enumerate() {
+            let mut block = verdicts::block(check, verdict, invocation);
+            if is_shown_above || index > 0 {
+                block = Block {
+                    cause: block.cause,
+                    next: block.next,
+                    ..Block::new(block.conclusion, block.result)
+                };
+            }
+            let case = JobCase::of(check, verdict.harm).filter(|_| index == 0);
+            text += &markdown::problem(&block, case.map(|case| case.mermaid()));
+        }
+        if text.is_empty() && !is_shown_above {
+            text = markdown::problem(&closing::with_lines(check), None);
+        }
+        markdown::with_heading(&check.plan.configuration_name(), text)
     };
     let mut page = markdown::variants(
         &checks[0].plan.name,
@@ -52,5 +67,5 @@ pub(crate) fn section(checks: &[JobCheck], invocation: &Invocation) -> String {
             .filter_map(table::of)
             .map(|table| markdown::harm_table(&table)),
     );
-    page + &String::from_iter(checks.iter().map(problems))
+    page + &String::from_iter(checks.iter().map(details))
 }

@@ -9,7 +9,7 @@ mod fix;
 pub(crate) mod github;
 pub(crate) mod json;
 pub(crate) mod junit;
-mod lines;
+pub(crate) mod lines;
 mod lock;
 pub(crate) mod markdown;
 pub mod run;

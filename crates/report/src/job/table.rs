@@ -69,7 +69,7 @@ pub(super) fn rows(check: &JobCheck) -> Vec<(&JobRow, Option<&JobRow>)> {
 /// `None` if the check has no table.
 pub(crate) fn of(check: &JobCheck) -> Option<HarmTable> {
     let (design, fix) = (&check.plan.jobs.design, check.advice.fix.as_ref());
-    let with = fix.map(|fix| fix.remaining.map_or("With the fix", |_| "With the edit"));
+    let with = fix.map(|_| "With the fix");
     let has_lock = Fault::LostLock.applies_to(&design.jobs)
         || fix.is_some_and(|fix| Fault::LostLock.applies_to(&fix.jobs));
     let shown = rows(check)

@@ -3,12 +3,13 @@
 use fencepost_check::job::{JobCheck, JobVerdict};
 use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_check::{Conclusion, Status};
-use fencepost_job_line::Harm;
+use fencepost_document::wording::joined;
+use fencepost_job_line::{Harm, Operation};
 use fencepost_job_story::Story;
 use fencepost_loader::ExpectedVerdict;
 
-use super::advice;
 pub use super::scope::workers;
+use super::{advice, lines};
 use crate::output::block::Block;
 use crate::tables::property_table::verdict_columns;
 use crate::{Invocation, Paint};
@@ -64,13 +65,38 @@ pub fn sentence(check: &JobCheck, verdict: &JobVerdict<'_>) -> String {
             format!("{start}, but \"{}\" is expected", expected.verdict.word())
         }
         Status::Violated | Status::Unknown => format!("{start}: {}", meaning(check, verdict)),
+        _ if verdict.is_tolerated() => format!("{start}. {}", acceptance(check, verdict.harm)),
         Status::Good | Status::Finding | Status::Note => start,
     }
 }
 
-/// The block of one property in a CI report.
+/// Names every step for which a tolerated violation is not checked, without a full stop.
+pub(super) fn acceptance(check: &JobCheck, harm: Harm) -> String {
+    let steps = check.plan.jobs.design.exposed_to(harm);
+    let phrase = match harm {
+        _ if steps.len() < 2 || !steps.iter().any(Operation::is_call) => None,
+        Harm::DuplicateEffect => Some("at least once"),
+        Harm::LostWork => Some("at most once"),
+        _ => None,
+    };
+    let hint = phrase.map(|words| {
+        format!(". To accept it for one call only, write `{words}` after that call instead")
+    });
+    format!(
+        "Accepting {} covers {}{}",
+        harm.name(),
+        joined(
+            steps.iter().map(|step| format!("`{step}`")).collect(),
+            "and"
+        ),
+        hint.unwrap_or_default()
+    )
+}
+
+/// The block of one property in a CI report. Only the first failure has the fix, and every property of a pass has its conditions.
 pub(super) fn block(check: &JobCheck, verdict: &JobVerdict<'_>, invocation: &Invocation) -> Block {
     let mut block = Block::new(verdict.status.conclusion(), sentence(check, verdict));
+    lines::add_own(check, &mut block);
     if block.conclusion != Conclusion::Holds {
         block
             .cause
@@ -79,7 +105,10 @@ pub(super) fn block(check: &JobCheck, verdict: &JobVerdict<'_>, invocation: &Inv
             .next
             .push(invocation.of_jobs("check", &check.plan, verdict.harm.into()));
     }
-    if verdict.status.is_failure() {
+    if problems(check)
+        .first()
+        .is_none_or(|first| first.harm == verdict.harm)
+    {
         advice::add(check, &mut block);
     }
     block

@@ -3,7 +3,6 @@
 use std::path::{Component, Path, PathBuf};
 
 use fencepost_document::SpecError;
-use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 
 /// The runner truncates a message to this many UTF-16 code units.
@@ -19,12 +18,14 @@ pub enum Severity {
     Error,
     /// Anything else that needs attention.
     Warning,
+    /// The conditions of a pass.
+    Notice,
 }
 
 /// A message at a line of a file. Its texts are escaped when it is rendered.
 #[derive(Clone, Debug)]
 pub struct Annotation<'a> {
-    /// Error or warning.
+    /// Error, warning or notice.
     pub severity: Severity,
     /// The file, and the line and column from 1.
     pub place: (&'a str, usize, usize),
@@ -61,13 +62,14 @@ impl<'a> Annotation<'a> {
         let severity = match self.severity {
             Severity::Error => "error",
             Severity::Warning => "warning",
+            Severity::Notice => "notice",
         };
         let message = with_command(&self.message, self.command.as_deref());
         workflow_command(severity, self.place, &self.title, &message, base)
     }
 }
 
-/// `name` is `error`, `warning` or `notice`.
+/// `name` is `error`, `warning` or `notice`. An option or a built-in model is not a file, and gets no place.
 pub(crate) fn workflow_command(
     name: &str,
     (origin, line, column): (&str, usize, usize),
@@ -75,9 +77,13 @@ pub(crate) fn workflow_command(
     message: &str,
     base: &Path,
 ) -> String {
+    let place = base.join(origin).exists().then(|| {
+        let file = value(&path_from(base, origin));
+        format!("file={file},line={line},col={column},")
+    });
     format!(
-        "::{name} file={},line={line},col={column},title={}::{}\n",
-        value(&path_from(base, path_of(origin))),
+        "::{name} {}title={}::{}\n",
+        place.unwrap_or_default(),
         value(title),
         data(message)
     )

@@ -15,7 +15,7 @@ pub const MEASURED: &str = "MARGIN";
 const WARNING: &str = "Warning";
 const MAX_ROWS: usize = 18;
 /// The position of `Fix` among the fields.
-const FIX: usize = 2;
+const FIX: usize = 3;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
 
@@ -30,6 +30,8 @@ pub struct Block {
     /// The first word, such as `FAILED`.
     pub label: &'static str,
     pub result: String,
+    /// The lines of the checked jobs, for a reader who has not seen the command.
+    pub jobs: Vec<String>,
     pub cause: Vec<String>,
     /// A checked remedy, a defect's usual repair, or why there is none.
     pub fix: Vec<String>,
@@ -62,6 +64,7 @@ impl Block {
                 Conclusion::Mistaken => "ERROR",
             },
             result: result.into(),
+            jobs: Vec::new(),
             cause: Vec::new(),
             lock: Vec::new(),
             fix: Vec::new(),
@@ -76,9 +79,10 @@ impl Block {
     }
 
     /// The label and the items of each field of prose, in the order in which every format shows them.
-    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 9] {
+    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 10] {
         [
             (self.label, std::slice::from_ref(&self.result)),
+            ("Job", &self.jobs),
             ("Cause", &self.cause),
             ("Fix", &self.fix),
             ("Needs", &self.needs),
@@ -204,12 +208,16 @@ impl Block {
         }
     }
 
-    /// One unwrapped line for each field after the result. In CI, each warning has an entry of its own.
-    fn details(&self) -> String {
+    /// The fields after the result that are not empty. In CI, each warning has an entry of its own.
+    pub(crate) fn detail_fields(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let fields = self.fields().into_iter().skip(1);
-        fields
-            .filter(|(label, items)| *label != WARNING && !items.is_empty())
-            .map(|(label, items)| format!("{label}: {}\n", items.join(" ")))
+        fields.filter(|(label, items)| *label != WARNING && !items.is_empty())
+    }
+
+    /// One unwrapped line for each item of the fields after the result.
+    fn details(&self) -> String {
+        self.detail_fields()
+            .map(|(label, items)| format!("{label}: {}\n", items.join("\n")))
             .collect()
     }
 }

@@ -10,7 +10,14 @@ use fencepost_document::text::is_harmful;
 
 const REPLACEMENT: char = '\u{fffd}';
 /// Prefixes of the annotations that Fencepost emits.
-const ANNOTATIONS: [&str; 3] = ["::error file=", "::warning file=", "::notice file="];
+pub const ANNOTATIONS: [&str; 6] = [
+    "::error file=",
+    "::error title=",
+    "::warning file=",
+    "::warning title=",
+    "::notice file=",
+    "::notice title=",
+];
 
 /// Text that is safe to print to a terminal or a CI log.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! The class of a JUnit case, and the cases that are not about a property.
 
-use fencepost_loader::Override;
+use fencepost_loader::{Override, jobs};
 use fencepost_trace::escape::printable;
 
 use crate::Results;
@@ -39,9 +39,10 @@ pub(crate) fn omitted(check: Results<'_>) -> Option<Outcome> {
     }))
 }
 
-/// "study-guide.fenced", followed by overrides.
+/// "study-guide.fenced", followed by overrides. The lines of `--job` are left out, so that an edit of a job keeps its cases.
 pub(crate) fn class(suite: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let variant = variant.map(|name| format!(".{name}"));
-    let set = String::from_iter(overrides.iter().map(|set| format!(" {}", set.argument())));
+    let set = overrides.iter().filter(|set| set.key() != jobs::JOBS);
+    let set = String::from_iter(set.map(|set| format!(" {}", set.argument())));
     format!("{suite}{}{set}", variant.unwrap_or_default())
 }

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use fencepost_loader::origin::is_built_in;
 use fencepost_trace::escape::printable;
 
 use crate::output::block::Block;
@@ -19,9 +20,14 @@ pub(crate) fn variants(
     origin: &str,
     rows: impl Iterator<Item = ([String; 3], Vec<String>)>,
 ) -> String {
+    let title = if is_built_in(origin) {
+        name.to_owned()
+    } else {
+        format!("{name} ({origin})")
+    };
     let mut table = format!(
         "\n### {}\n\n| Variant | Answer | Result | Verdicts |\n|---|---|---|---|\n",
-        escaped(&format!("{name} ({origin})"))
+        escaped(&title)
     );
     for (cells, groups) in rows {
         let groups = Vec::from_iter(groups.iter().map(|group| escaped(group))).join("<br>");
@@ -54,19 +60,22 @@ pub(crate) fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
 /// The block of one property, and perhaps its Mermaid diagram.
 pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
     let mut text = format!("\n**{}**\n", prose(&block.result));
-    for (label, items) in [
-        ("Cause", &block.cause),
-        ("Fix", &block.fix),
-        ("Needs", &block.needs),
-        ("Or", &block.questions),
-    ] {
-        text.extend(
-            items
-                .iter()
-                .map(|item| format!("\n{label}: {}\n", prose(item))),
-        );
+    let is_pasted = |item: &String| block.pasted.contains(item);
+    for (label, items) in block.detail_fields().filter(|(label, _)| *label != "Scope") {
+        let _ = write!(text, "\n{label}:");
+        let groups = items.chunk_by(|one, next| is_pasted(one) && is_pasted(next));
+        for (index, group) in groups.enumerate() {
+            text += &match (is_pasted(&group[0]), index) {
+                (true, 0) => format!("\n\n{}", code_block(&group.join("\n"))),
+                (true, _) => format!("\n{}", code_block(&group.join("\n"))),
+                (false, 0) => format!(" {}\n", prose(&group[0])),
+                (false, _) => format!("\n{}\n", prose(&group[0])),
+            };
+        }
     }
-    let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));
+    if !block.next.is_empty() {
+        let _ = write!(text, "\nNext:\n\n{}", code_block(&block.next.join("\n")));
+    }
     text.extend(diagram.map(|diagram| format!("\n```mermaid\n{diagram}```\n")));
     text
 }
