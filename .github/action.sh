@@ -33,7 +33,7 @@ prepare() {
         ${CC:-cc} --version 2>/dev/null || true
         find Cargo.toml Cargo.lock crates models src -type f ! -name '*.md' -exec "${hash[@]}" {} + | LC_ALL=C sort
         # The language server and `explain` embed these pages.
-        "${hash[@]}" docs/reference/{language,properties,storage-rules}.md docs/guides/user-properties.md docs/start/glossary.md
+        "${hash[@]}" docs/reference/{language,properties,statements,storage-rules}.md docs/guides/user-properties.md docs/start/glossary.md
     } | "${hash[@]}")
     {
         echo "key=fencepost-$RUNNER_OS-$RUNNER_ARCH-${digest%% *}"

@@ -1,4 +1,4 @@
-//! `fencepost explain`: describes a property, a defect, a fault, a storage rule or a term.
+//! `fencepost explain`: describes a property, a defect, a fault, a step of a job, a storage rule or a term.
 
 use clap::Args;
 
@@ -6,12 +6,13 @@ use super::output::{emit_report, for_stdout};
 use super::result::{CliError, CliResult};
 use crate::explain;
 
-/// Describe a property, a defect, a fault, a storage rule or a term
+/// Describe a property, a defect, a fault, a step of a job, a storage rule or a term
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explain                list all names
   fencepost explain lost-update    a property
   fencepost explain late-grant     a defect
+  fencepost explain ensure         the SQL statements of a step
   fencepost explain cas            the recipe of a storage rule
   fencepost explain fencing        a term")]
 pub(super) struct Explain {

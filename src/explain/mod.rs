@@ -1,7 +1,7 @@
 //! The text of `fencepost explain`.
 
 mod glossary;
-mod rules;
+mod recipes;
 mod spelling;
 mod topics;
 
@@ -26,12 +26,13 @@ pub(crate) fn list() -> String {
         .collect();
     let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
     let terms = wrapped(&terms.join(", "), "  ", "  ");
-    let rules = Vec::from_iter(rules::all().into_iter().flat_map(|rule| rule.names));
-    let rules = wrapped(&rules.join(", "), "  ", "  ");
+    let recipes = String::from_iter(recipes::PAGES.iter().map(|page| {
+        let names = Vec::from_iter(page.recipes().into_iter().flat_map(|recipe| recipe.names));
+        let names = wrapped(&names.join(", "), "  ", "  ");
+        format!("{}\n{names}\n\n", page.heading)
+    }));
     format!(
-        "{sections}Storage rules\n{rules}\n\nTerms\n{terms}\n\n\
-         `fencepost explain NAME` describes one. All but the terms have an example and the usual \
-         repair.\n"
+        "{sections}{recipes}Terms\n{terms}\n\n`fencepost explain NAME` describes any of these names.\n"
     )
 }
 
@@ -56,10 +57,9 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
     if texts.is_empty() {
         texts = texts_of(&|it| spelling::is_same_word(it, &name));
     }
-    // A rule hides no other form of a word: `reads` is also the plural of a term.
-    let is_named = |rule: &rules::Rule| rule.names.iter().any(|known| *known == name);
-    if let Some(rule) = rules::all().into_iter().find(is_named) {
-        texts.insert(0, rule.recipe());
+    // A recipe does not hide other forms of its name: `reads` is also the plural of a term.
+    if let Some(recipe) = recipes::all().find(|recipe| recipe.names.contains(&name)) {
+        texts.insert(0, recipe.text());
     }
     match event {
         _ if texts.is_empty() => Err(unknown(words, &topics)),
@@ -72,10 +72,9 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
 /// Suggests the names that contain the word, or else a similar one.
 fn unknown(word: &str, topics: &[Topic]) -> String {
     let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
-    let rules = rules::all();
-    let rules = rules.iter().flat_map(|rule| rule.names.iter().copied());
-    let names = topics.iter().flat_map(Topic::names).chain(rules);
-    let names: indexmap::IndexSet<_> = names.chain(terms.iter().map(String::as_str)).collect();
+    let recipes = Vec::from_iter(recipes::all().flat_map(|recipe| recipe.names));
+    let others = recipes.iter().chain(&terms).map(String::as_str);
+    let names: indexmap::IndexSet<_> = topics.iter().flat_map(Topic::names).chain(others).collect();
     let has_word = |name: &&str| name.split('-').any(|it| it == word);
     let mut similar = Vec::from_iter(names.iter().copied().filter(has_word));
     if similar.is_empty() {
@@ -86,7 +85,7 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
         false => format!("; did you mean {}?", listed(similar, "or")),
     };
     format!(
-        "error: {} is not a built-in property, defect, fault, storage rule or term{hint}\n\
+        "error: {} is not a built-in property, defect, fault, step, storage rule or term{hint}\n\
          `fencepost explain` lists them all.",
         quoted(word)
     )

@@ -119,6 +119,78 @@ fn a_storage_rule_gets_its_whole_recipe() {
     shows(&run("explain if-mtach"), 2, &["did you mean `if-match`?"]);
 }
 
+/// The heading and the text of each step on the page of statements.
+fn steps() -> Vec<(&'static str, &'static str)> {
+    let page = fencepost_test_support::manual::page("docs/reference/statements.md");
+    let sections = page
+        .split("\n## ")
+        .flat_map(|it| it.split("\n### ").skip(1));
+    sections.map(|it| it.split_once('\n').unwrap()).collect()
+}
+
+fn names_in(heading: &str) -> impl Iterator<Item = &str> {
+    heading.split('`').skip(1).step_by(2)
+}
+
+#[test]
+fn every_step_is_listed_and_prints_its_statements() {
+    let list = stdout(&run("explain"));
+    for (heading, body) in steps() {
+        let blocks = body.split("```").skip(1).step_by(2);
+        let code = Vec::from_iter(blocks.flat_map(|block| block.lines().skip(1)));
+        for name in names_in(heading) {
+            let mut listed = list.split([' ', ',', '\n']);
+            assert!(listed.any(|it| it == name.replace(' ', "-")), "{name}");
+            let text = shows(&run(&format!("explain {name}")), 0, &[": a part of a job"]);
+            assert!(code.iter().all(|line| text.contains(line)), "{text}");
+            assert!(!text.contains("```") && !text.contains("]("), "{text}");
+        }
+    }
+    shows(&run("explain ensure"), 0, &["CREATE UNIQUE INDEX"]);
+    shows(&run("explain read"), 0, &["read, write, value: a term"]);
+    shows(&run("explain ensrue"), 2, &["did you mean `ensure`?"]);
+}
+
+/// The first cell and the rest of each row of the tables between two headings of the page on jobs.
+fn table_rows(from: &str, to: &str) -> Vec<(&'static str, &'static str)> {
+    let page = fencepost_test_support::manual::page("docs/reference/jobs.md");
+    let section = &page[page.find(from).unwrap()..page.find(to).unwrap()];
+    let rows = section.lines().filter_map(|it| it.strip_prefix("| "));
+    rows.map(|it| it.split_once(" | ").unwrap()).collect()
+}
+
+#[test]
+fn every_word_of_a_job_has_statements() {
+    let headings = Vec::from_iter(steps().into_iter().flat_map(|it| names_in(it.0)));
+    let known = BTreeSet::from_iter(headings.iter().flat_map(|name| name.split(' ')));
+    let rows = table_rows("## Triggers", "## Faults");
+    let forms = rows.iter().flat_map(|(form, _)| names_in(form));
+    let mut words = Vec::from_iter(forms.flat_map(|form| form.split([' ', ':'])));
+    assert!(words.contains(&"ensure") && words.contains(&"ttl"));
+    // Placeholders are in upper case, and two stores are examples.
+    words.retain(|it| it.starts_with(char::is_lowercase) && !["redis", "s3"].contains(it));
+    words.retain(|it| !known.contains(it));
+    assert!(words.is_empty(), "{words:?}");
+}
+
+#[test]
+fn the_code_in_the_table_of_steps_is_part_of_their_statements() {
+    let rows = table_rows("## From code to steps", "## Triggers");
+    let mut compared = 0;
+    for (code, step) in rows.into_iter().filter(|it| it.1.starts_with('[')) {
+        let anchor = step.split(['#', ')']).nth(1).unwrap();
+        let has_anchor = |(heading, _): &(&str, &str)| {
+            heading.replace(['`', ','], "").replace(' ', "-") == anchor
+        };
+        let (_, body) = steps().into_iter().find(has_anchor).expect(anchor);
+        for part in names_in(code).flat_map(|span| span.split('…')) {
+            assert!(body.contains(part.trim()), "`{part}` is not in {anchor}");
+            compared += 1;
+        }
+    }
+    assert!(compared > 30, "{compared}");
+}
+
 #[test]
 fn a_name_gets_all_its_meanings() {
     shows(

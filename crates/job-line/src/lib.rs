@@ -3,7 +3,7 @@
 //! - [`parse()`] reads the lines, `rules` rejects the steps that have no meaning, and [`omissions()`] finds what keeps a check from passing.
 //! - A [`Design`] adds the workers and the faults. Its [`Program`](program::Program) is what the crate `fencepost-job` executes.
 //! - An [`Edit`] changes the lines, in the search for a fix. A [`Restatement`] says more about the same code.
-//! - A [`Need`] is what a proof requires of the real system.
+//! - A [`Proof`] lists the conditions that the real system must meet.
 //!
 //! `docs/reference/jobs.md` defines the steps and the faults.
 
@@ -32,7 +32,7 @@ pub use design::{Design, Fault};
 pub use edit::Edit;
 pub use harm::{Harm, Harms};
 pub use job::{Job, Step};
-pub use need::Need;
+pub use need::Proof;
 pub use operation::{Operation, is_per_unit, with_key_name};
 pub use parse::{LineError, ambiguities, omissions, parse};
 pub use place::Place;

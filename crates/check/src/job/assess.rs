@@ -41,6 +41,7 @@ pub struct JobRow {
     pub violations: Vec<Violation>,
     /// Whether a limit has left some other property open.
     pub is_undecided: bool,
+    pub relies_on_next_run: bool,
 }
 
 impl Assessment {
@@ -154,6 +155,7 @@ impl Searcher {
         let (mut all, mut rows) = (assessment.violations.clone(), Vec::new());
         for faults in design.rows() {
             let mut is_complete = sought.is_empty();
+            let mut relies_on_next_run = assessment.relies_on_next_run;
             if !is_complete {
                 let of_row = design.with_faults(&faults);
                 let decisive = if has_passed { Harms::NONE } else { decisive };
@@ -165,17 +167,20 @@ impl Searcher {
                     .findings;
                 all.extend(confirmed(design, &findings));
                 is_complete = findings.covered_workers >= design.workers;
+                relies_on_next_run = findings.relies_on_next_run;
             }
-            rows.push((faults, is_complete));
+            rows.push((faults, is_complete, relies_on_next_run));
         }
-        rows.extend((design.faults.len() > 1).then(|| (design.faults.clone(), false)));
+        let together = (design.faults.clone(), false, assessment.relies_on_next_run);
+        rows.extend((design.faults.len() > 1).then_some(together));
         assessment.violations = best(&all, &design.faults);
         assessment.proved = assessment.proved - assessment.violated();
-        let row = |(faults, is_complete): (Vec<Fault>, bool)| {
+        let row = |(faults, is_complete, relies_on_next_run): (Vec<Fault>, bool, bool)| {
             let mut row = JobRow {
                 violations: best(&all, &faults),
                 faults,
                 is_undecided: false,
+                relies_on_next_run,
             };
             row.violations.sort_by_key(|violation| violation.harm);
             row.is_undecided = !is_complete && !(possible - row.violated()).is_empty();

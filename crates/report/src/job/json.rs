@@ -7,7 +7,7 @@ use fencepost_loader::jobs::only_fault;
 use fencepost_loader::{ExpectedVerdict, Override};
 use serde_json::{Value, json};
 
-use super::{JobCase, advice, closing, lock, scope, table, verdicts, warning};
+use super::{JobCase, closing, lock, needs, scope, table, verdicts, warning};
 use crate::Invocation;
 use crate::counterexample::address;
 use crate::formats::parts::json::{error_view, standing};
@@ -164,7 +164,7 @@ fn job(check: &JobCheck) -> Value {
         "fix": advice.fix.as_ref().map(fix),
         "unchecked": advice.unchecked.as_deref().map(lines),
         "without_key": Value::from_iter(advice.without_key.iter().map(fix)),
-        "needs": advice::needs(check),
+        "needs": needs::of(check),
         "restatements": Value::from_iter(advice.questions.iter().map(question)),
         "lock": check.lock.as_ref().map(|lost| lock::sentence(lost, design)),
     })

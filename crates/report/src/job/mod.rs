@@ -12,6 +12,7 @@ pub(crate) mod junit;
 mod lines;
 mod lock;
 pub(crate) mod markdown;
+mod needs;
 pub mod run;
 pub(crate) mod scope;
 pub(crate) mod summary;

@@ -12,7 +12,7 @@ use crate::output::options::{ReportOptions, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
 use crate::scope::searches;
 
-/// The lines of a report without `--verbose`, in a pipe. Commands and steps that do not matter for the violation are left out to keep it.
+/// The lines of a report without `--verbose`, in a pipe, apart from the field `Needs`. Commands and steps that do not matter for the violation are left out to keep it.
 const USUAL_LINES: usize = 40;
 
 /// Only beyond this many are words of the closing block left out.
@@ -102,6 +102,8 @@ fn of_configuration(check: &JobCheck, options: &ReportOptions, verbose: bool) ->
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
     let (above, opening) = (height(&|| opening() + &table), opening());
     let lock = std::mem::take(&mut block.lock);
+    // A result without one of its conditions would be false, so they are never cut and do not count.
+    let needs = std::mem::take(&mut block.needs);
     let for_lock = lock.len() * LOCK_LINES;
     let [usual_room, room] =
         [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above + MIN_TIMELINE + for_lock));
@@ -121,12 +123,19 @@ fn of_configuration(check: &JobCheck, options: &ReportOptions, verbose: bool) ->
         next: std::mem::take(&mut block.next),
         ..Block::new(block.conclusion, "")
     };
-    let room = room.saturating_sub(height(&|| ending.text(false, true)));
+    let questions = Block {
+        questions: std::mem::take(&mut block.questions),
+        pasted: block.pasted.clone(),
+        ..Block::new(block.conclusion, "")
+    };
+    let below = height(&|| questions.text(false, true) + &ending.text(false, true));
+    let room = room.saturating_sub(below);
     Parts {
         answer: opening
             + &middle.unwrap_or_default()
             + &table
-            + &block.text_within(options.color, is_cut.then_some(room)),
+            + &block.text_within(options.color, is_cut.then_some(room))
+            + &Block { needs, ..questions }.text(options.color, true),
         rest: Block { lock, ..ending }.text(options.color, true),
     }
 }

@@ -1,0 +1,122 @@
+//! The conditions on locks, and on the order of the steps around them.
+
+use fencepost_document::wording::joined;
+use indexmap::IndexSet;
+
+use super::proof::{Proof, acts_on_reads, list, modifies, rows_of};
+use crate::design::Fault;
+use crate::job::{Job, Step};
+use crate::operation::{Operation, is_per_unit};
+
+pub(super) fn needs(proof: &Proof) -> Vec<String> {
+    let all = [commit, fresh_read, same_key, own_connection, expiry];
+    all.iter().filter_map(|need| need(proof)).collect()
+}
+
+fn commit(proof: &Proof) -> Option<String> {
+    let mut pairs = IndexSet::new();
+    for job in &proof.jobs {
+        for (index, step) in job.steps.iter().enumerate() {
+            let change = (step.operations.iter())
+                .rfind(|own| own.uses_database() && (own.is_change() || own.sets_record()));
+            let pair = change.zip(first_after_commit(proof, job, index));
+            pairs.extend(pair.map(|(change, next)| format!("`{change}` before `{next}`")));
+        }
+    }
+    (!pairs.is_empty()).then(|| {
+        let pairs = joined(pairs.into_iter().collect(), "and");
+        format!("Commit {pairs}, even if a framework opens the transaction.")
+    })
+}
+
+/// The first operation that must not happen until this step is committed. There is none if the step can share the
+/// transaction of the next change.
+fn first_after_commit<'a>(proof: &Proof, job: &'a Job, index: usize) -> Option<&'a Operation> {
+    let changed = Vec::from_iter(
+        job.steps[index]
+            .operations
+            .iter()
+            .flat_map(Operation::changed_rows),
+    );
+    let can_skip = |own: &Operation| own.tests_record() || !own.pending_rows().is_empty();
+    let matters = |own: &Operation| match own {
+        Operation::Lock { is_try, .. } => *is_try,
+        Operation::Unlock { key, .. } => {
+            (job.operations()).any(|lock| lock.locked_key() == Some(key) && proof.relies_on(lock))
+        }
+        Operation::Read { rows, .. } if !can_skip(own) && !own.is_from_replica() => {
+            !rows.iter().all(|row| changed.contains(&row))
+        }
+        _ => true,
+    };
+    let next = job.steps[index + 1..]
+        .iter()
+        .find(|step| step.has(matters))?;
+    let can_share = next.has(Operation::uses_database) && next.has(modifies) && !next.has(can_skip);
+    (!can_share).then_some(&next.operations[0])
+}
+
+/// The first read of a job can be of any moment since the job has started, unless it is part of a change.
+fn fresh_read(proof: &Proof) -> Option<String> {
+    let orders = |step: &Step| {
+        step.has(|own| !own.uses_lock() || own.locked_key().is_some() && proof.relies_on(own))
+    };
+    let reads = proof.places().filter(|(job, position, operation)| {
+        let is_ordered =
+            job.steps[..position.step].iter().any(orders) || job.steps[position.step].has(modifies);
+        (operation.is_read() && !operation.is_from_replica()
+            || **operation == Operation::SkipIfDone)
+            && is_ordered
+            && acts_on_reads(job)
+            && rows_of(operation).any(|row| proof.is_changed(row))
+    });
+    let reads = list(reads.map(|(.., operation)| operation), "and")?;
+    Some(format!(
+        "{reads} must not reuse an earlier fetch, an ORM's cache or an old snapshot."
+    ))
+}
+
+fn same_key(proof: &Proof) -> Option<String> {
+    let (mut locks, mut rows) = (Vec::new(), Vec::new());
+    for (job, position, operation) in proof.places() {
+        for lock in job.held_locks(position.step) {
+            let is_shared = lock.locked_key().is_some_and(|key| !is_per_unit(key));
+            if is_shared && (proof.relies_on(lock) || operation.has_token()) {
+                locks.push(lock);
+                rows.extend(operation.rows().filter(|row| proof.is_changed(row)));
+            }
+        }
+    }
+    let locks = list(locks, "and")?;
+    let workers = list(rows, "or").map_or_else(
+        || "All instances of a job".to_owned(),
+        |rows| format!("All work that shares {rows}"),
+    );
+    Some(format!("{workers} must use the same key for {locks}."))
+}
+
+fn own_connection(proof: &Proof) -> Option<String> {
+    let locks = list(
+        proof.operations().filter(|own| own.is_advisory_lock()),
+        "and",
+    )?;
+    Some(format!(
+        "Take {locks} on the connection that reads and changes the rows, and do not let a pooler share that connection."
+    ))
+}
+
+/// Any other `try lock` only fails or skips while the key is taken, which the search has covered.
+fn expiry(proof: &Proof) -> Option<String> {
+    let can_be_left = proof.covers_any(&[Fault::Crash, Fault::LostAnswer]);
+    let locks = proof.places().filter(|(job, _, lock)| {
+        lock.locked_key().is_some_and(|key| {
+            !lock.is_advisory_lock()
+                && (!lock.is_try() || job.trigger.is_schedule())
+                && (can_be_left || job.held_keys(job.steps.len()).contains(&key))
+        })
+    });
+    let locks = list(locks.map(|(.., lock)| lock), "and")?;
+    Some(format!(
+        "The key of {locks} must expire, so that a crash does not block the job permanently."
+    ))
+}
