@@ -1,147 +1,238 @@
-"""Carries out the counterexamples of `check --job` on PostgreSQL, with the lines as they are and with their fix.
+"""Runs jobs with the statements of docs/reference/statements.md on PostgreSQL and MySQL.
 
-The schedule is the timeline of the JSON report. Usage: jobs.py FENCEPOST
+Whatever `check --job` calls safe must end like a serial run, and each counterexample in the manual must cause damage.
 """
 
 import json
+import re
 import subprocess
-import sys
 import time
-from collections.abc import Iterator
-from dataclasses import dataclass
+from argparse import ArgumentParser
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+from random import Random
+from typing import Any
 
-from applications import (
-    DUPLICATE_EFFECT,
-    LOST_UPDATE,
-    OVERDRAFT,
-    STALE_DECISION,
-    UNBALANCED,
-    Accounts,
-    Booking,
-    Withdrawal,
-)
-from servers import postgresql
-from timelines import Application, Cell, harms
+from job_attempts import Needs, Unit
+from job_lines import Job
+from job_random import random_jobs
+from job_rule import Servers, Subject, Verdict
+from job_schedules import Cell, Execution, Worker
+from job_statements import MYSQL, POSTGRESQL, Database, Statements
+from servers import mysql, postgresql, redis_server
 
-CONSUMER = ["on message: lock; read a; write a if unchanged; unlock"]
-ONE_LOCK = [
-    "on request: lock a; read a, c; write a, c; unlock a",
-    "on request: lock b; read b, c; write b, c; unlock b",
+ROOT = Path(__file__).parents[2]
+
+# Steps that the examples of the manual do not have.
+MORE_JOBS = [
+    "on request: lock; read row with token; write row with token; unlock",
+    "on request: read row from replica; write row if unchanged",
+    "on request: read stock and decrement stock and insert orders",
+    "on request: read pending coupon and set coupon and insert discounts",
+    "on request: read status in redis and write status",
+    "on request: try lock in database; read stock; write stock; insert orders; commit; unlock",
+    "on message: ensure account; read account; claim and write account if unchanged",
+    "on message: lock per message; read pending delivery per message; call ship with key; set delivery; unlock",
+    "on schedule: read pending mails; publish mail with key; delete mails | on request: insert mails and write user",
 ]
-OPPOSITE_ORDER = [
-    "on request: lock a; lock b; read a, b; write a, b; unlock b; unlock a",
-    "on request: lock b; lock a; read a, b; write a, b; unlock a; unlock b",
+
+
+@dataclass(frozen=True)
+class SeededFault:
+    """Jobs that pass, and what the runner removes from their `Needs` or from the statements. That must cause damage."""
+
+    jobs: str
+    need: str | None = None
+    code: str | None = None
+    only_fault: str | None = None
+    # MySQL's default level locks the gaps between rows, which prevents some phantoms.
+    dialects: tuple[str, ...] = (POSTGRESQL.name, MYSQL.name)
+
+
+UPDATE = "on request: lock; read row; write row; unlock"
+BOOKING = "on request: lock seat in database; read bookings; insert bookings; unlock"
+CONSUMER = "on message: read balance; claim and write balance if unchanged"
+SEEDED_FAULTS = [
+    SeededFault("on request: delete plans and insert plans", "SERIALIZABLE", dialects=(POSTGRESQL.name,)),
+    SeededFault("on request: read team and insert members | on request: read members and delete team", "SERIALIZABLE"),
+    SeededFault("on request: read a, b and write a | on request: read a, b and write b", "FOR UPDATE"),
+    SeededFault("on request: read a, b; insert report | on request: write a and write b", "one snapshot"),
+    SeededFault("on request: read row and write row", "must not reuse"),
+    SeededFault("on request: ensure customer", "unique index"),
+    SeededFault(BOOKING, "Commit"),
+    SeededFault(BOOKING, "on the connection"),
+    SeededFault(UPDATE, "must not reuse", only_fault="none"),
+    SeededFault(UPDATE, "same key", only_fault="none"),
+    SeededFault(UPDATE, "must expire", only_fault="crash"),
+    SeededFault("on request: read row; write row if unchanged | on request: increment row", "increment its version"),
+    SeededFault(
+        "on request: read cart; write cart if unchanged | on request: delete cart and insert cart",
+        "never deleted|increment its version",
+    ),
+    SeededFault(CONSUMER, code="-- no row: fail"),
+    SeededFault(CONSUMER, "redelivered"),
+    SeededFault("on request: lock; read row with token; write row with token; unlock", code="AND fence <= :token"),
+    SeededFault("on message: claim and decrement stock | on message: claim and insert invoices", "job's name"),
+    SeededFault("on message: publish event with key; publish event with key", "number of the step"),
+    SeededFault("on schedule with retry: try lock; skip if done; call bill with key; mark done; unlock", "must repeat"),
 ]
-WITHDRAWAL = ["on message: lock user; read balance; call pay; write balance; unlock"]
-BOOKING = ["on request: lock seat; read bookings; insert bookings; unlock"]
-ADVISORY_BOOKING = ["on request: lock seat in database; read bookings; insert bookings; unlock"]
-
-# Each with the fault of its row, and the harm that PostgreSQL must show.
-ACCOUNT_ROWS = [
-    ("consumer", CONSUMER, "crash", DUPLICATE_EFFECT),
-    ("consumer", CONSUMER, "lost-answer", DUPLICATE_EFFECT),
-    ("consumer", CONSUMER, "late-request", DUPLICATE_EFFECT),
-    ("consumer", CONSUMER, "redelivery", DUPLICATE_EFFECT),
-    ("transfers with one lock", ONE_LOCK, "none", LOST_UPDATE),
-    ("transfers in opposite order", OPPOSITE_ORDER, "none", "stuck-lock"),
-    ("transfers in opposite order", OPPOSITE_ORDER, "lost-lock", LOST_UPDATE),
-    ("transfers in opposite order", OPPOSITE_ORDER, "late-request", LOST_UPDATE),
-]
-# What else the two payouts leave behind: either both debits are committed, or only the second.
-WITHDRAWAL_ROWS = {
-    "lost-lock": {LOST_UPDATE, OVERDRAFT},
-    "crash": {UNBALANCED},
-    "lost-answer": {UNBALANCED},
-    "late-request": {UNBALANCED},
-}
-BOOKING_ROWS = ["lost-lock", "late-request"]
-# What the field `Needs` names for the booking's fix, and the harms with each.
-BOOKING_NEEDS = {
-    "a unique index": (Booking(schema=f"{Booking.schema} CREATE UNIQUE INDEX ON bookings (seat);"), set()),
-    "a serializable transaction": (Booking(isolation="SERIALIZABLE"), set()),
-    "`FOR UPDATE`": (Booking(select=f"{Booking.select} FOR UPDATE"), {STALE_DECISION}),
-}
+SCHEDULES_FOR_SEEDED_FAULT = 400
 
 
-@dataclass
-class Case:
-    title: str
-    application: Application
+@dataclass(frozen=True)
+class Claim:
+    """A column of a report's table, which calls these lines safe under each of these sets of faults."""
+
     lines: list[str]
-    timeline: list[Cell]
-    expected: set[str]
+    needs: list[str]
+    safe_under: list[list[str]]
+    workers: int
 
 
-class Report:
-    """Of `check`, under one fault or else under all."""
-
-    def __init__(self, fencepost: str, lines: list[str], fault: str | None = None) -> None:
-        options = [f"--job={line}" for line in lines] + ([f"--set=only-fault={fault}"] if fault else [])
-        process = subprocess.run([fencepost, "check", *options, "--format=json"], stdout=subprocess.PIPE, check=False)
-        self.exit_code, self.run = process.returncode, json.loads(process.stdout)["runs"][0]
-
-    @property
-    def fix(self) -> list[str]:
-        return self.run["job"]["fix"]["jobs"]
-
-    @property
-    def needs(self) -> str:
-        return " ".join(self.run["job"]["needs"])
-
-    def timeline(self, harm: str) -> list[Cell]:
-        return next(row for row in self.run["properties"] if row["name"] == harm)["counterexample"]["timeline"]
+def check(fencepost: str, lines: Iterable[str], only_fault: str | None = None) -> Any:
+    """The run of the JSON report, or `None` if the lines have an error."""
+    options = [f"--job={line}" for line in lines] + ([f"--set=only-fault={only_fault}"] if only_fault else [])
+    process = subprocess.run([fencepost, "check", *options, "--format=json"], capture_output=True, check=False)
+    assert process.returncode in (0, 1, 2, 3), process.stderr
+    run = json.loads(process.stdout)["runs"][0] if process.returncode in (0, 1) else None
+    return None if not run or run.get("omissions") else run
 
 
-def account_cases(fencepost: str) -> Iterator[Case]:
-    for name, lines, fault, harm in ACCOUNT_ROWS:
-        report = Report(fencepost, lines, fault)
-        yield Case(f"{name}, {fault}, as it is", Accounts(), lines, report.timeline(harm), {harm})
-        yield Case(f"{name}, {fault}, with the fix", Accounts(), report.fix, report.timeline(harm), set())
+def claims(run: Any) -> Iterator[Claim]:
+    job = run["job"]
+    columns = [("as_it_is", job["jobs"], "With the fix: ")]
+    columns += [("with_fix", job["fix"]["jobs"], "As it is: ")] if job["fix"] else []
+    for column, lines, other in columns:
+        safe = [row["only_fault"].split(",") for row in job["rows"] if row[column] == "safe"]
+        # The table leaves out the row of all faults together if that row is safe too.
+        safe = [sorted({fault for row in safe for fault in row})] if len(safe) == len(job["rows"]) else safe
+        if safe:
+            needs = [need for need in job["needs"] if not need.startswith(other)]
+            yield Claim(lines, needs, safe, workers=max(2, min(3, job["covered_workers"])) if len(columns) == 1 else 2)
 
 
-def withdrawal_cases(fencepost: str) -> Iterator[Case]:
-    """The fix moves the call to a sender. Its debit takes the call's turn, before the fault, or keeps its own."""
-    full_fix = Report(fencepost, WITHDRAWAL).fix
-    for fault, aftermath in WITHDRAWAL_ROWS.items():
-        report, title = Report(fencepost, WITHDRAWAL, fault), f"withdrawal, {fault}"
-        timeline = report.timeline(STALE_DECISION)
-        yield Case(f"{title}, as it is", Withdrawal(), WITHDRAWAL, timeline, {STALE_DECISION, *aftermath})
-        without_calls = [cell for cell in timeline if cell["step"] != "call pay"]
-        for name, fix in {"the row's fix": report.fix, "the fix for all faults": full_fix}.items():
-            yield Case(f"{title}, with {name} and an early debit", Withdrawal(), fix, timeline, set())
-            yield Case(f"{title}, with {name} and a late debit", Withdrawal(), fix, without_calls, set())
+def manual_jobs() -> list[list[str]]:
+    pages = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
+    commands = re.findall(r"^(?:\$ fencepost|cargo run --) check .*--job .*", "".join(map(Path.read_text, pages)), re.M)
+    return [list(lines) for lines in dict.fromkeys(tuple(re.findall(r"--job '(.*?)'", line)) for line in commands)]
 
 
-def booking_cases(fencepost: str) -> Iterator[Case]:
-    assert Report(fencepost, ADVISORY_BOOKING).exit_code == 0, "the booking under an advisory lock does not pass"
-    for fault in BOOKING_ROWS:
-        report, title = Report(fencepost, BOOKING, fault), f"booking, {fault}"
-        timeline = report.timeline(STALE_DECISION)
-        yield Case(f"{title}, as it is", Booking(), BOOKING, timeline, {STALE_DECISION})
-        for need, (application, expected) in BOOKING_NEEDS.items():
-            assert need in report.needs, f"`Needs` does not name {need}"
-            yield Case(f"{title}, with the fix and {need}", application, report.fix, timeline, expected)
-        yield Case(f"{title}, under an advisory lock", Booking(), ADVISORY_BOOKING, timeline, set())
+def random_workers(random: Random, jobs: list[Job], claim: Claim, faults: list[str]) -> list[Worker]:
+    workers: list[Worker] = []
+    has_own_keys = not any("same key" in need for need in claim.needs) and random.random() < 0.5
+    for name in "ABC"[: random.randint(2, claim.workers)]:
+        index = random.randrange(len(jobs))
+        job, earlier = jobs[index], [worker.unit for worker in workers if worker.unit.job == index]
+        can_share = job.is_scheduled or job.trigger == "message" and "redelivery" in faults
+        shares = earlier and (job.polled_rows or can_share and random.random() < 0.5)
+        workers.append(Worker(name, earlier[-1] if shares else Unit(index, len(earlier)), name * has_own_keys))
+    return workers
 
 
-def describe(found: set[str]) -> str:
-    return ", ".join(sorted(found)) or "no harm"
+def find_damage(subject: Subject, claim: Claim, schedules: int, tally: Counter[str]) -> str | None:
+    """Describes the first random schedule that causes damage."""
+    for seed in range(schedules):
+        random = Random(f"{claim.lines} {seed}")
+        faults = random.choice(claim.safe_under)
+        workers = random_workers(random, subject.jobs, claim, faults)
+        injected = [fault for fault in faults if fault not in ("none", "redelivery")]
+        schedule = partial(Execution.run_at_random, random=random, faults=injected)
+        verdict = subject.execute(workers, random.random() < 0.5, schedule)
+        if verdict.has_unplanned_error and "lost-answer" not in faults:
+            tally["schedules with an error that the row does not cover"] += 1
+            continue
+        tally["schedules"] += 1
+        tally.update(f"faults {entry[2:]}" for entry in verdict.log if ":" in entry)
+        if verdict.damage:
+            units = ", ".join(f"{worker.name} has {worker.unit}" for worker in workers)
+            return f"{verdict.damage} in schedule {seed}: {units}: {' '.join(verdict.log[:80])}"
+    return None
 
 
-def main(fencepost: str) -> int:
+def replay(subject: Subject, timeline: list[Cell]) -> Verdict:
+    workers: dict[str, Worker] = {}
+    for cell in timeline:
+        job = cell["job"] - 1
+        number = 0 if subject.jobs[job].polled_rows else len(workers)
+        workers.setdefault(cell["worker"], Worker(cell["worker"], Unit(job, number)))
+    for cell in timeline:
+        if shared := re.fullmatch(r"gets (\w)'s message too|has the same run as (\w)", cell["step"]):
+            workers[cell["worker"]].unit = workers[shared[1] or shared[2]].unit
+
+    def schedule(execution: Execution) -> None:
+        for cell in timeline:
+            execution.follow(cell)
+        execution.run_at_random(Random(0), faults=[])
+
+    return subject.execute(list(workers.values()), starts_empty=False, schedule=schedule)
+
+
+def failures_of_claims(servers: Servers, runs: list[Any], schedules: int, tally: Counter[str]) -> Iterator[str]:
+    for claim in (claim for run in runs for claim in claims(run)):
+        tally["safe columns"] += 1
+        subject = Subject(servers, claim.lines, Needs("\n".join(claim.needs)))
+        if damage := find_damage(subject, claim, schedules, tally):
+            yield f"{' | '.join(claim.lines)} is called safe, but {damage}"
+
+
+def failures_of_counterexamples(servers: Servers, runs: list[Any], tally: Counter[str]) -> Iterator[str]:
+    for run in runs:
+        subject = Subject(servers, run["job"]["jobs"], Needs(None))
+        for violated in (own for own in run["properties"] if own["counterexample"]):
+            tally["counterexamples"] += 1
+            if not replay(subject, violated["counterexample"]["timeline"]).damage:
+                yield f"the counterexample to {violated['name']} causes no damage: {run['world']}"
+
+
+def failures_of_seeded_faults(servers: Servers, fencepost: str, tally: Counter[str]) -> Iterator[str]:
+    dialect = servers.database.dialect
+    for fault in (own for own in SEEDED_FAULTS if dialect.name in own.dialects):
+        [claim] = claims(check(fencepost, fault.jobs.split(" | "), fault.only_fault))
+        kept = replace(claim, needs=[need for need in claim.needs if not (fault.need and re.search(fault.need, need))])
+        assert (kept != claim) == bool(fault.need), f"`Needs` of {fault.jobs} does not have {fault.need}"
+        subject = Subject(servers, kept.lines, Needs("\n".join(kept.needs)), Statements(dialect, fault.code))
+        tally["seeded faults"] += 1
+        if not find_damage(subject, kept, SCHEDULES_FOR_SEEDED_FAULT, Counter()):
+            yield f"{fault.jobs} causes no damage without `{fault.need or fault.code}`"
+
+
+def main() -> int:
+    parser = ArgumentParser(description=__doc__)
+    parser.add_argument("fencepost", help="the path of the command")
+    parser.add_argument("--job", action="append", help="run only these lines")
+    parser.add_argument("--seeds", nargs=2, type=int, default=[0, 120], help="the range of seeds for random jobs")
+    parser.add_argument("--schedules", type=int, default=12, help="the number of schedules for each safe column")
+    options = parser.parse_args()
     begin, failures = time.monotonic(), 0
-    cases = [*account_cases(fencepost), *withdrawal_cases(fencepost), *booking_cases(fencepost)]
-    with postgresql() as server:
-        for case in cases:
-            found = harms(server, case.application, case.lines, case.timeline)
-            if found == case.expected:
-                print(f"ok: {case.title}: {describe(found)}")
-            else:
+
+    def checked(designs: Iterable[list[str]]) -> list[Any]:
+        return [run for lines in designs if (run := check(options.fencepost, lines))]
+
+    examples = checked([options.job] if options.job else manual_jobs())
+    others = [] if options.job else [jobs.split(" | ") for jobs in (*MORE_JOBS, *(own.jobs for own in SEEDED_FAULTS))]
+    written, generated = checked(others), [] if options.job else checked(map(random_jobs, range(*options.seeds)))
+    assert examples and len(written) == len(others), "a line has an error"
+    for dialect, start in (POSTGRESQL, postgresql), (MYSQL, mysql):
+        with start() as server, redis_server() as redis:
+            servers = Servers(Database(server, dialect), redis.connect(), Statements(dialect))
+            tally = Counter[str]()
+            parts = [
+                failures_of_counterexamples(servers, examples, tally),
+                failures_of_claims(servers, examples + written + generated, options.schedules, tally),
+            ]
+            if not options.job:
+                parts.append(failures_of_seeded_faults(servers, options.fencepost, tally))
+                parts.append(f"no job has run {part}" for part in servers.statements.unused_parts())
+            for failure in (failure for part in parts for failure in part):
                 failures += 1
-                print(f"FAILED: {case.title}: {describe(found)}, but expected {describe(case.expected)}")
-    print(f"{len(cases) - failures} passed, {failures} failed, in {time.monotonic() - begin:.0f} s")
+                print(f"FAILED {dialect.name}: {failure}", flush=True)
+            print(f"{dialect.name}: {', '.join(f'{count} {what}' for what, count in sorted(tally.items()))}")
+    print(f"{failures} failed, in {time.monotonic() - begin:.0f} s")
     return 1 if failures else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    raise SystemExit(main())

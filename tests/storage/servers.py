@@ -143,7 +143,7 @@ default_pool_size = {size}
     return running("pgbouncer settings", port, partial(connect_to_postgresql, port, user), files={"settings": settings})
 
 
-def redis_server():
+def redis_server() -> AbstractContextManager[Server]:
     """With the default persistence."""
     port = free_port()
 
@@ -193,7 +193,7 @@ def consul() -> Iterator[Server]:
         yield agent
 
 
-def mysql():
+def mysql() -> AbstractContextManager[Server]:
     port = free_port()
     program = "mysqld --no-defaults --datadir={}/data --skip-log-bin --innodb-flush-log-at-trx-commit=0"
 
