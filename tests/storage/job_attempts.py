@@ -36,7 +36,7 @@ class Needs:
 
 @dataclass(frozen=True, order=True)
 class Unit:
-    """A request, a message or a run. The units of different jobs can have the same number, as when both get one event."""
+    """A request, a message or a run. Two jobs have units with the same number if both get one event."""
 
     job: int
     number: int
@@ -59,6 +59,8 @@ class World:
     needs: Needs
     jobs: list[Job]
     rows: dict[str, Row]
+    # Whether a session stays at the server's default level, unless a condition rules that out.
+    keeps_default_isolation: bool = False
     # The rows at the start, by table and owner, which is what an outdated replica returns.
     opening: dict[tuple[str, str], list[Record]] = field(default_factory=dict)
     is_replica_outdated: Callable[[], bool] = lambda: False
@@ -112,12 +114,12 @@ class Attempt:
 
     def run(self) -> Code[None]:
         """Raises `Failed` or `Skipped`. The caller then calls `release`."""
-        for self.index, step in enumerate(self.steps):
+        for step in self.steps:
             later = [own.verb for rest in self.steps[self.index + 1 :] for own in rest]
             waits = "commit" in later and self.store_of(step[0]) == DATABASE and any(own.is_change for own in step)
             yield from self.take(step, keeps_open="commit" in later or bool(later) and "Commit `" not in self.needs)
             self.steps_taken += not waits
-        self.index += 1
+            self.index += 1
         yield
 
     def take(self, step: Step, keeps_open: bool) -> Code[None]:
@@ -160,7 +162,7 @@ class Attempt:
             # With several tables for one name, even a single step has several statements.
             is_split = any(len(row.tables) > 1 for row in self.world.rows.values())
             phantoms = is_split or ("`SERIALIZABLE`" if store == DATABASE else "atomic with a script") in self.needs
-            if phantoms or self.reads_afresh:
+            if phantoms or self.reads_afresh or not self.world.keeps_default_isolation:
                 label = "Each connection, against phantoms" if phantoms else "Each connection"
                 for statement in self.world.statements.sql("and", label):
                     session.execute(statement, {})
@@ -183,12 +185,12 @@ class Attempt:
         session = self.session(store)
         modifies = any(own.is_change or own.has("with token") for own in step)
         is_split = any(len(self.world.rows[row].tables) > 1 for own in step for row in own.rows)
-        is_atomic = is_split or "from one snapshot" in self.needs
+        is_atomic = is_split or (len(step) > 1 or len(step[0].rows) > 1) and "from one snapshot" in self.needs
         was_open, seen, versions = session.in_transaction, self.seen, self.versions
         if modifies:
             locks_rows = ("with `FOR UPDATE`" if store == DATABASE else "atomic with a script") in self.needs
         else:
-            locks_rows = was_open and is_atomic and (is_split or len(step) + len(step[0].rows) > 2)
+            locks_rows = was_open and is_atomic
         while True:
             self.seen, self.versions = dict(seen), dict(versions)
             try:
@@ -284,7 +286,8 @@ class Attempt:
         world, key = self.world, None
         if operation.has("with key"):
             values = {"job": self.id, "step": str(operation.number) if "number of the step" in self.needs else ""}
-            key = operation.names, PARAMETER.sub(lambda name: values[name[1]], world.statements.text("with key", "Call"))
+            request = world.statements.text("with key", "Call")
+            key = operation.names, PARAMETER.sub(lambda name: values[name[1]], request)
         is_accepted_repeat = operation.has("at least once") and any(
             (call.unit, call.operation) == (self.unit, operation) for call in world.calls
         )

@@ -93,9 +93,16 @@ class Subject:
             self.serial_outcomes[key] = self.outcome(world, self.run_alone(world, order))
         return self.serial_outcomes[key]
 
-    def execute(self, workers: list[Worker], starts_empty: bool, schedule: Callable[[Execution], None]) -> Verdict:
+    def execute(
+        self,
+        workers: list[Worker],
+        schedule: Callable[[Execution], None],
+        starts_empty: bool = False,
+        keeps_default_isolation: bool = False,
+    ) -> Verdict:
         units = tuple(sorted({worker.unit for worker in workers}))
         world = self.new_world(units, starts_empty, is_serial=False)
+        world.keeps_default_isolation = keeps_default_isolation
         execution = Execution(world, workers)
         verdict = Verdict(None, execution.log, False)
         try:

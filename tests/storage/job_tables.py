@@ -15,7 +15,7 @@ def amount_of(*parts: object) -> int:
 
 @dataclass(frozen=True)
 class Row:
-    """Most names need one table. If steps update a name and also insert or delete it, it has a parent row and children."""
+    """Most names need one table. A name that is updated and also inserted or deleted has a parent and children."""
 
     name: str
     store: str
@@ -56,7 +56,8 @@ def place(name: str, jobs: Sequence[Job], tables: Iterator[str], keeps_guards: b
     is_inserted = any(own.verb == "insert" and (name in job.polled_rows or not is_polled) for job, own in uses)
     must_stay_pending = is_pending and (is_inserted or is_ensured or any(name not in own.known for own in deletes))
     is_guarded = is_compared or any(own.has("with token") for own in operations)
-    has_parent = bool(updates or must_stay_pending) and bool(is_inserted or deletes) and (keeps_guards or not is_guarded)
+    is_mixed = bool(updates or must_stay_pending) and bool(is_inserted or deletes)
+    has_parent = is_mixed and (keeps_guards or not is_guarded)
 
     main = next(tables)
     inserted = next(tables) if has_parent and is_inserted else main

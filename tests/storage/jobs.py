@@ -48,16 +48,22 @@ class SeededFault:
     need: str | None = None
     code: str | None = None
     only_fault: str | None = None
-    # MySQL's default level locks the gaps between rows, which prevents some phantoms.
-    dialects: tuple[str, ...] = (POSTGRESQL.name, MYSQL.name)
+    # A weaker condition that takes the place of the removed condition.
+    instead: str = ""
 
 
 UPDATE = "on request: lock; read row; write row; unlock"
 BOOKING = "on request: lock seat in database; read bookings; insert bookings; unlock"
 CONSUMER = "on message: read balance; claim and write balance if unchanged"
 SEEDED_FAULTS = [
-    SeededFault("on request: delete plans and insert plans", "SERIALIZABLE", dialects=(POSTGRESQL.name,)),
-    SeededFault("on request: read team and insert members | on request: read members and delete team", "SERIALIZABLE"),
+    SeededFault("on request: delete plans and insert plans", "SERIALIZABLE"),
+    SeededFault("on request: read bookings and insert bookings", "SERIALIZABLE", instead="with `FOR UPDATE`"),
+    SeededFault(
+        "on request: read team and insert members | on request: read members and delete team and insert log",
+        "SERIALIZABLE",
+        instead="with `FOR UPDATE`",
+    ),
+    SeededFault("on request: delete a | on request: insert a | on request: read a; insert report", "SERIALIZABLE"),
     SeededFault("on request: read a, b and write a | on request: read a, b and write b", "FOR UPDATE"),
     SeededFault("on request: read a, b; insert report | on request: write a and write b", "one snapshot"),
     SeededFault("on request: read row and write row", "must not reuse"),
@@ -140,7 +146,8 @@ def find_damage(subject: Subject, claim: Claim, schedules: int, tally: Counter[s
         workers = random_workers(random, subject.jobs, claim, faults)
         injected = [fault for fault in faults if fault not in ("none", "redelivery")]
         schedule = partial(Execution.run_at_random, random=random, faults=injected)
-        verdict = subject.execute(workers, random.random() < 0.5, schedule)
+        starts_empty, keeps_default_isolation = random.choices([False, True], k=2)
+        verdict = subject.execute(workers, schedule, starts_empty, keeps_default_isolation)
         if verdict.has_unplanned_error and "lost-answer" not in faults:
             tally["schedules with an error that the row does not cover"] += 1
             continue
@@ -167,7 +174,7 @@ def replay(subject: Subject, timeline: list[Cell]) -> Verdict:
             execution.follow(cell)
         execution.run_at_random(Random(0), faults=[])
 
-    return subject.execute(list(workers.values()), starts_empty=False, schedule=schedule)
+    return subject.execute(list(workers.values()), schedule)
 
 
 def failures_of_claims(servers: Servers, runs: list[Any], schedules: int, tally: Counter[str]) -> Iterator[str]:
@@ -188,12 +195,12 @@ def failures_of_counterexamples(servers: Servers, runs: list[Any], tally: Counte
 
 
 def failures_of_seeded_faults(servers: Servers, fencepost: str, tally: Counter[str]) -> Iterator[str]:
-    dialect = servers.database.dialect
-    for fault in (own for own in SEEDED_FAULTS if dialect.name in own.dialects):
+    for fault in SEEDED_FAULTS:
         [claim] = claims(check(fencepost, fault.jobs.split(" | "), fault.only_fault))
         kept = replace(claim, needs=[need for need in claim.needs if not (fault.need and re.search(fault.need, need))])
         assert (kept != claim) == bool(fault.need), f"`Needs` of {fault.jobs} does not have {fault.need}"
-        subject = Subject(servers, kept.lines, Needs("\n".join(kept.needs)), Statements(dialect, fault.code))
+        needs = Needs("\n".join([*kept.needs, fault.instead]))
+        subject = Subject(servers, kept.lines, needs, Statements(servers.database.dialect, fault.code))
         tally["seeded faults"] += 1
         if not find_damage(subject, kept, SCHEDULES_FOR_SEEDED_FAULT, Counter()):
             yield f"{fault.jobs} causes no damage without `{fault.need or fault.code}`"

@@ -35,6 +35,14 @@ impl<'a> Access<'a> {
         }
     }
 
+    /// A `delete` misses a row that is inserted before its commit, so a read can see both the old rows and the new row.
+    fn can_be_seen_half_done(&self, proof: &Proof) -> bool {
+        let reads = |own: &Operation| own.read_rows().iter().any(|row| row == self.row);
+        self.operation().has_verb(&["delete"])
+            && proof.sees_inserts(self.job, self.row)
+            && proof.operations().any(reads)
+    }
+
     /// Whether the job's next change or call is rejected if this read is out of date.
     fn is_validated(&self) -> bool {
         let mut later = self.job.steps[self.position.step + 1..].iter();
@@ -56,7 +64,7 @@ pub(super) fn needs(proof: &Proof) -> Vec<String> {
         let (job, step) = (accesses[0].job, accesses[0].step());
         let is_harmless_read = !step.has(modifies)
             && (!acts_on_reads(job) || accesses.iter().all(Access::is_validated));
-        if accesses.len() == 1 || is_harmless_read {
+        if accesses.len() == 1 && !accesses[0].can_be_seen_half_done(proof) || is_harmless_read {
             continue;
         }
         if !step.has(modifies) {

@@ -117,6 +117,6 @@ fn expiry(proof: &Proof) -> Option<String> {
     });
     let locks = list(locks.map(|(.., lock)| lock), "and")?;
     Some(format!(
-        "The key of {locks} must expire, so that a crash does not block the job permanently."
+        "The key of {locks} must expire, or a crash blocks the job permanently."
     ))
 }

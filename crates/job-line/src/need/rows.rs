@@ -53,7 +53,10 @@ fn token(proof: &Proof) -> Option<String> {
 
 fn lasting_guard(proof: &Proof) -> Option<String> {
     let guards = proof.places().filter(|(.., own)| is_guard(own));
-    let rows = guards.flat_map(|(job, _, own)| own.rows().filter(|row| proof.sees_inserts(job, row) || proof.is_changed_with("delete", row)));
+    let rows = guards.flat_map(|(job, _, own)| {
+        own.rows()
+            .filter(|row| proof.sees_inserts(job, row) || proof.is_changed_with("delete", row))
+    });
     let rows = list(rows, "and")?;
     let guard = if proof.operations().any(Operation::compares) {
         "version"
