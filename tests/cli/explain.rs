@@ -183,6 +183,7 @@ fn the_code_in_the_table_of_steps_is_part_of_their_statements() {
             heading.replace(['`', ','], "").replace(' ', "-") == anchor
         };
         let (_, body) = steps().into_iter().find(has_anchor).expect(anchor);
+        let body = Vec::from_iter(body.split_whitespace()).join(" ");
         for part in names_in(code).flat_map(|span| span.split('…')) {
             assert!(body.contains(part.trim()), "`{part}` is not in {anchor}");
             compared += 1;

@@ -14,8 +14,10 @@ def random_job(random: Random, size: int) -> str:
     lock = random.choice(LOCKS) if random.random() < 0.5 else None
     steps: list[str] = []
     can_join = False
+    own_row = f"c per {trigger}" if trigger in ("request", "message") else "b"
+    names = random.choice([["a", "a", "a", "b", "b", "a, b"]] * 4 + [["a", own_row], ["a", "d in redis"]])
     for index in range(size):
-        rows, kind = random.choice(["a", "a", "a", "b", "b", "a, b"]), random.random()
+        rows, kind = random.choice(names), random.random()
         is_in_database = True
         if kind < (0.6 if index == 0 else 0.15):
             operation = random.choice(READS).format(rows)

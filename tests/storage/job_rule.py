@@ -120,7 +120,7 @@ class Subject:
         ends = {polls: self.outcome(world, skipped)}
         failed = sorted({worker.unit.job for worker in workers if worker.has_failed and worker.unit not in polls})
         next_runs = tuple(Unit(job, NEXT_RUN) for job in failed if self.jobs[job].is_scheduled)
-        if next_runs and "next scheduled run" in self.needs:
+        if next_runs and "next run must" in self.needs:
             self.run_alone(world, next_runs)
             ends[polls + next_runs] = self.outcome(world, skipped)
 

@@ -129,8 +129,10 @@ def manual_jobs() -> list[list[str]]:
 def random_workers(random: Random, jobs: list[Job], claim: Claim, faults: list[str]) -> list[Worker]:
     workers: list[Worker] = []
     has_own_keys = not any("same key" in need for need in claim.needs) and random.random() < 0.5
-    for name in "ABC"[: random.randint(2, claim.workers)]:
-        index = random.randrange(len(jobs))
+    indexes = random.choices(range(len(jobs)), k=random.randint(2, claim.workers))
+    if 1 < len(jobs) <= claim.workers and random.random() < 0.5:
+        indexes = list(range(len(jobs)))
+    for name, index in zip("ABC", indexes, strict=False):
         job, earlier = jobs[index], [worker.unit for worker in workers if worker.unit.job == index]
         can_share = job.is_scheduled or job.trigger == "message" and "redelivery" in faults
         shares = earlier and (job.polled_rows or can_share and random.random() < 0.5)
@@ -202,7 +204,9 @@ def failures_of_seeded_faults(servers: Servers, fencepost: str, tally: Counter[s
         needs = Needs("\n".join([*kept.needs, fault.instead]))
         subject = Subject(servers, kept.lines, needs, Statements(servers.database.dialect, fault.code))
         tally["seeded faults"] += 1
-        if not find_damage(subject, kept, SCHEDULES_FOR_SEEDED_FAULT, Counter()):
+        if damage := find_damage(subject, kept, SCHEDULES_FOR_SEEDED_FAULT, Counter()):
+            print(f"ok     without `{fault.need or fault.code}`, {damage.partition(':')[0]}: {fault.jobs}")
+        else:
             yield f"{fault.jobs} causes no damage without `{fault.need or fault.code}`"
 
 

@@ -32,7 +32,7 @@ pub use design::{Design, Fault};
 pub use edit::Edit;
 pub use harm::{Harm, Harms};
 pub use job::{Job, Step};
-pub use need::Proof;
+pub use need::{Coverage, Proof};
 pub use operation::{Operation, is_per_unit, with_key_name};
 pub use parse::{LineError, ambiguities, omissions, parse};
 pub use place::Place;

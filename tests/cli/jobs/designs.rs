@@ -93,6 +93,13 @@ fn only_fault_checks_one_row() {
     }
 }
 
+/// The field `Needs` is never cut, so it does not count towards the length of a report.
+fn lines_without_needs(text: &str) -> usize {
+    let from_needs = text.lines().skip_while(|line| !line.starts_with("Needs"));
+    let needs = from_needs.take_while(|line| line.starts_with("Needs") || line.starts_with(' '));
+    text.lines().count() - needs.count()
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_report_has_one_of_three_verdicts_on_one_page() {
@@ -114,7 +121,7 @@ fn a_report_has_one_of_three_verdicts_on_one_page() {
         } else {
             56
         };
-        assert!(text.lines().count() <= most, "{text}");
+        assert!(lines_without_needs(&text) <= most, "{text}");
         assert!(!text.contains("shows the rest"), "{text}");
         for (code, report) in in_formats(&["markdown", "junit", "github"], |options| {
             check(design.jobs, options)
@@ -261,8 +268,7 @@ fn a_long_timeline_keeps_the_steps_of_the_violation() {
         1,
         &["v2 from v0", "more steps)"],
     );
-    let before_needs = text.lines().take_while(|line| !line.starts_with("Needs"));
-    assert!(before_needs.count() <= 40, "{text}");
+    assert!(lines_without_needs(&text) <= 40, "{text}");
 }
 
 #[test]

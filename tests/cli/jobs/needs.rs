@@ -43,7 +43,7 @@ fn a_run_that_cron_does_not_repeat_fails_or_needs_a_retry() {
     passes_if(
         "on schedule: try lock; delete expired; unlock",
         "",
-        &["The next scheduled run"],
+        &["The next run must"],
     );
 }
 
@@ -258,7 +258,7 @@ fn other_steps_have_their_conditions() {
         ),
         (
             "on schedule: read pending mails; call send with key; delete mails | on request: insert mails",
-            "Delete only the rows of `mails` that you have read",
+            "Delete only the rows that you read from `mails`",
         ),
         (
             "on request: insert items | on request: write items",
@@ -298,6 +298,27 @@ fn a_lock_has_conditions_only_if_the_result_relies_on_it() {
             "must increment its version",
         ],
     );
+}
+
+#[test]
+fn a_lock_beside_a_version_has_no_conditions_even_if_it_is_never_lost() {
+    for (jobs, options) in [
+        (
+            "on request: lock; read row; write row if unchanged; unlock",
+            NO_FAULT,
+        ),
+        (
+            "on message: lock; read row; write row if unchanged; unlock",
+            "",
+        ),
+    ] {
+        let all = needs(jobs, options).concat();
+        assert!(all.contains("must increment its version"), "{all}");
+        assert!(
+            !all.contains("same key") && !all.contains("before `unlock`"),
+            "{all}"
+        );
+    }
 }
 
 #[test]

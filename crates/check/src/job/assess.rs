@@ -1,9 +1,10 @@
 //! [`Assessment`]: the verdicts on one design under all its faults, and what each fault does alone.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_job::{Execution, Findings};
-use fencepost_job_line::{Design, Fault, Harm, Harms};
+use fencepost_job_line::{Design, Fault, Harm, Harms, Operation};
 use fencepost_search::Limit;
 
 use super::searcher::{FOR_PART, Goal, Searcher};
@@ -42,6 +43,8 @@ pub struct JobRow {
     /// Whether a limit has left some other property open.
     pub is_undecided: bool,
     pub relies_on_next_run: bool,
+    /// Whether the row is safe even if locks are lost as well.
+    pub tolerates_lost_lock: bool,
 }
 
 impl Assessment {
@@ -60,6 +63,10 @@ impl Assessment {
 }
 
 impl JobRow {
+    pub fn is_safe(&self) -> bool {
+        self.violations.is_empty() && !self.is_undecided
+    }
+
     /// For a message, that row has a redelivery too.
     pub fn is_of_lost_lock(&self) -> bool {
         matches!(
@@ -181,12 +188,42 @@ impl Searcher {
                 faults,
                 is_undecided: false,
                 relies_on_next_run,
+                tolerates_lost_lock: false,
             };
             row.violations.sort_by_key(|violation| violation.harm);
             row.is_undecided = !is_complete && !(possible - row.violated()).is_empty();
             row
         };
         assessment.rows = rows.into_iter().map(row).collect();
+        for index in 0..assessment.rows.len() {
+            let row = &assessment.rows[index];
+            assessment.rows[index].tolerates_lost_lock = row.is_safe()
+                && self.is_safe_with_lost_lock(
+                    &design.with_faults(&row.faults),
+                    wanted,
+                    &assessment,
+                );
+        }
         assessment
+    }
+
+    /// Searches only if the table does not have the answer, and if the jobs have a lock that could be left out.
+    fn is_safe_with_lost_lock(
+        &mut self,
+        design: &Design,
+        wanted: Harms,
+        known: &Assessment,
+    ) -> bool {
+        let faults = BTreeSet::from_iter(design.faults.iter().copied().chain([Fault::LostLock]));
+        let faults = Vec::from_iter(faults);
+        let covers =
+            |row: &JobRow| row.is_safe() && faults.iter().all(|own| row.faults.contains(own));
+        let is_refuted = |row: &JobRow| !best(&row.violations, &faults).is_empty();
+        let is_plain_lock = |own: &Operation| own.locked_key().is_some() && !own.is_advisory_lock();
+        let goal = Goal::of_report(wanted, wanted, 0);
+        known.rows.iter().any(covers)
+            || !known.rows.iter().any(is_refuted)
+                && design.operations().any(is_plain_lock)
+                && self.some_violations(&design.with_faults(&faults), goal) == Some(Harms::NONE)
     }
 }

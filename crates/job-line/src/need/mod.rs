@@ -10,7 +10,7 @@ mod proof;
 mod repeats;
 mod rows;
 
-pub use proof::Proof;
+pub use proof::{Coverage, Proof};
 
 impl Proof {
     /// One sentence or two for each condition, in the order of a report.

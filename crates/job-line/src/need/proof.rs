@@ -17,41 +17,45 @@ pub struct Proof {
     pub(super) jobs: Vec<Job>,
     /// The jobs as they are written, where a change can come long before its `commit`.
     written: Vec<Job>,
-    safe: Vec<Vec<Fault>>,
-    pub(super) relies_on_next_run: bool,
+    pub(super) coverage: Coverage,
+}
+
+/// What the searches behind a proof have found.
+#[derive(Debug)]
+pub struct Coverage {
+    /// The faults under which the jobs are safe, alone or together.
+    pub faults: Vec<Fault>,
+    /// Whether every result also holds if locks are lost.
+    pub tolerates_lost_lock: bool,
+    /// Whether a run can fail so that only the next run makes up for it.
+    pub relies_on_next_run: bool,
 }
 
 /// The deduplication records count as one more row, which has this name.
 pub(super) const RECORDS: &str = "done_jobs";
 
 impl Proof {
-    /// The jobs are safe under each of the sets of faults in `safe`.
-    pub fn new(jobs: &[Job], safe: Vec<Vec<Fault>>, relies_on_next_run: bool) -> Proof {
+    pub fn new(jobs: &[Job], coverage: Coverage) -> Proof {
         Proof {
             jobs: as_executed(jobs),
             written: with_stores(jobs),
-            safe,
-            relies_on_next_run,
+            coverage,
         }
     }
 
     pub(super) fn covers_any(&self, faults: &[Fault]) -> bool {
-        self.safe.iter().flatten().any(|own| faults.contains(own))
+        self.coverage.faults.iter().any(|own| faults.contains(own))
     }
 
-    /// Whether the result needs this lock to exclude other workers. It does not if it also holds while locks are lost.
+    /// Whether the result needs this lock to exclude other workers. A lock in the database protects the rows even when it is lost.
     pub(super) fn relies_on(&self, lock: &Operation) -> bool {
-        let holds_without_locks = |faults: &Vec<Fault>| {
-            self.safe.iter().any(|more| {
-                more.contains(&Fault::LostLock) && faults.iter().all(|own| more.contains(own))
-            })
-        };
-        lock.is_advisory_lock() || !self.safe.iter().all(holds_without_locks)
+        lock.is_advisory_lock() || !self.coverage.tolerates_lost_lock
     }
 
     /// Whether one lock keeps all other workers away from the row, under all the faults.
     pub(super) fn is_exclusive(&self, row: &str) -> bool {
-        let can_be_bypassed = self.covers_any(&[Fault::LostLock, Fault::LateRequest]);
+        let can_be_bypassed = self.coverage.tolerates_lost_lock
+            || self.covers_any(&[Fault::LostLock, Fault::LateRequest]);
         let excludes = |key: &str| {
             self.jobs.iter().chain(&self.written).all(|job| {
                 let mut uses = job

@@ -115,9 +115,10 @@ fn retry(proof: &Proof, job: &Job) -> Option<String> {
             "Something must repeat a failed run, with the same id, until it succeeds. Cron does not."
         }
         Trigger::Schedule
-            if proof.relies_on_next_run || can_lose_work && job.polled_rows().next().is_some() =>
+            if proof.coverage.relies_on_next_run
+                || can_lose_work && job.polled_rows().next().is_some() =>
         {
-            "The next scheduled run must do the work that a failed run has left undone."
+            "The next run must do the work that a failed run has left undone."
         }
         _ => return None,
     };

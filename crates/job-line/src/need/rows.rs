@@ -126,7 +126,7 @@ fn delete_by_id(proof: &Proof) -> Option<String> {
     });
     let rows = list(rows, "and")?;
     Some(format!(
-        "Delete only the rows of {rows} that you have read, by their ids."
+        "Delete only the rows that you read from {rows}, by their ids."
     ))
 }
 

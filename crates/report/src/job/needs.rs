@@ -2,7 +2,7 @@
 
 use fencepost_check::Conclusion;
 use fencepost_check::job::{Assessment, JobCheck};
-use fencepost_job_line::{Fault, Job, Proof};
+use fencepost_job_line::{Coverage, Fault, Job, Proof};
 use indexmap::IndexSet;
 
 /// One item for each condition. Unless the jobs pass, each item names the column of the table that relies on it.
@@ -18,8 +18,8 @@ pub(super) fn of(check: &JobCheck) -> Vec<String> {
         return own.into_iter().collect();
     }
     let fixed = advice.fix.as_ref().map(|fix| {
-        let passed = fix.remaining.is_none().then_some(faults);
-        of_column(&fix.jobs, &advice.with_fix, passed)
+        let passes = (advice.with_fix.violated().iter()).all(|harm| check.tolerates(harm));
+        of_column(&fix.jobs, &advice.with_fix, passes.then_some(faults))
     });
     let fixed = fixed.unwrap_or_default();
     let groups = [
@@ -37,14 +37,27 @@ pub(super) fn of(check: &JobCheck) -> Vec<String> {
 
 /// The conditions of the safe rows. If the jobs pass although a row has an accepted violation, the pass has conditions too.
 fn of_column(jobs: &[Job], assessment: &Assessment, passed: Option<&[Fault]>) -> IndexSet<String> {
-    let mut safe = Vec::from_iter(&assessment.rows);
-    safe.retain(|row| row.violations.is_empty() && !row.is_undecided);
-    let of_pass =
-        passed.map(|faults| Proof::new(jobs, vec![faults.to_vec()], assessment.relies_on_next_run));
-    let is_implied = passed.is_some() && assessment.violations.is_empty();
-    let of_rows = (!safe.is_empty() && !is_implied).then(|| {
-        let faults = safe.iter().map(|row| row.faults.clone()).collect();
-        Proof::new(jobs, faults, safe.iter().any(|row| row.relies_on_next_run))
+    let safe = Vec::from_iter(assessment.rows.iter().filter(|row| row.is_safe()));
+    let of_rows = (!safe.is_empty()).then(|| {
+        Proof::new(
+            jobs,
+            Coverage {
+                faults: safe.iter().flat_map(|row| row.faults.clone()).collect(),
+                tolerates_lost_lock: safe.iter().all(|row| row.tolerates_lost_lock),
+                relies_on_next_run: safe.iter().any(|row| row.relies_on_next_run),
+            },
+        )
+    });
+    let is_implied = !safe.is_empty() && safe.len() == assessment.rows.len();
+    let of_pass = passed.filter(|_| !is_implied).map(|faults| {
+        Proof::new(
+            jobs,
+            Coverage {
+                faults: faults.to_vec(),
+                tolerates_lost_lock: faults.contains(&Fault::LostLock),
+                relies_on_next_run: assessment.relies_on_next_run,
+            },
+        )
     });
     (of_rows.iter().chain(&of_pass))
         .flat_map(Proof::needs)
