@@ -41,6 +41,14 @@ class Outcome:
         )
 
 
+@dataclass(frozen=True)
+class Verdict:
+    damage: str | None
+    # The worker and the number of the step of each statement, and the faults.
+    log: list[str]
+    has_unplanned_error: bool
+
+
 class Subject:
     """Some jobs on one server. Its serial runs obey every condition, and use the statements without a seeded fault."""
 
@@ -120,7 +128,7 @@ class Subject:
         ends = {polls: self.outcome(world, skipped)}
         failed = sorted({worker.unit.job for worker in workers if worker.has_failed and worker.unit not in polls})
         next_runs = tuple(Unit(job, NEXT_RUN) for job in failed if self.jobs[job].is_scheduled)
-        if next_runs and "next run must" in self.needs:
+        if next_runs and "The next run must" in self.needs:
             self.run_alone(world, next_runs)
             ends[polls + next_runs] = self.outcome(world, skipped)
 
@@ -133,14 +141,6 @@ class Subject:
             if required <= set(order)
         )
         return verdict if is_serial else replace(verdict, damage=NOT_SERIAL)
-
-
-@dataclass(frozen=True)
-class Verdict:
-    damage: str | None
-    # The worker and the number of the step of each statement, and the faults.
-    log: list[str]
-    has_unplanned_error: bool
 
 
 def is_cache_stale(world: World) -> bool:

@@ -140,30 +140,36 @@ class Execution:
         self.settle()
 
     def run_at_random(self, random: Random, faults: list[str]) -> None:
-        """Runs until all workers have ended."""
-        switch_rate, fault_rate = random.choice([0.1, 0.3, 0.8]), random.choice([0.03, 0.1, 0.2])
+        """Runs until all workers have ended.
+
+        Most anomalies need one worker to stand still while others do all their steps. So the first task of the list
+        that can move does so, and a task that pauses goes to the end of the list.
+        """
+        pause_rate, fault_rate = random.choice([0.1, 0.25, 0.6]), random.choice([0.03, 0.1, 0.2])
         self.world.is_replica_outdated = lambda: random.random() < 0.5
-        task, faults_left = None, MAX_FAULTS if faults else 0
+        faults_left = MAX_FAULTS
+        random.shuffle(self.tasks)
         for _ in range(MAX_MOVES):
             if not self.tasks:
                 return
-            movable = [own for own in self.tasks if self.can_move(own)]
-            if self.left_keys and "must expire" in self.world.needs and (not movable or random.random() < 0.1):
+            task = next(filter(self.can_move, self.tasks), None)
+            if self.left_keys and "must expire" in self.world.needs and (not task or random.random() < 0.1):
                 self.expire()
-                continue
-            if not movable:
+            elif not task:
                 self.unblock()
-                continue
-            if task not in movable or random.random() < switch_rate:
-                task = random.choice(movable)
-            assert task
-            if faults_left and task.last_step is None and random.random() < fault_rate:
-                fault, keys = random.choice(faults), list(task.attempt.held)
-                if fault != "lost-lock" or keys:
-                    self.inject(task, fault, random.choice(keys or [""]))
-                    task, faults_left = None, faults_left - 1
             else:
-                self.move(task)
+                keys = list(task.attempt.held)
+                possible = [fault for fault in faults if fault != "lost-lock"]
+                possible += ["lost-lock"] * 3 * ("lost-lock" in faults and bool(keys))
+                has_fault = possible and faults_left and task.last_step is None and random.random() < fault_rate
+                if has_fault:
+                    self.inject(task, random.choice(possible), random.choice(keys or [""]))
+                    faults_left -= 1
+                else:
+                    self.move(task)
+                if task in self.tasks and (has_fault or random.random() < pause_rate):
+                    self.tasks.remove(task)
+                    self.tasks.append(task)
         raise Stuck
 
     def follow(self, cell: Cell) -> None:
@@ -176,14 +182,15 @@ class Execution:
             self.expire()
         elif not own or re.match(r"starts|never: |gets \w+'s message|has the same run", text):
             return
-        elif lost := re.fullmatch(r"loses (?:the lock|lock (\S+)|.*)", text):
+        elif lost := re.fullmatch(r"loses (?:lock (\S+)|.*)", text):
             self.inject(own[0], "lost-lock", lost[1] or next(iter(own[0].attempt.held)))
         elif text in ("crashes", "gets no answer"):
             self.inject(own[0], "crash" if text == "crashes" else "lost-answer")
+        elif text.endswith(" times out"):
+            self.inject(own[0], "late-request")
+            own[0].goal += text.endswith(" arrives, but times out")
         else:
-            if text.endswith(" times out"):
-                self.inject(own[0], "late-request")
-            own[0].goal += not text.endswith(" times out") or text.endswith(" but times out")
+            own[0].goal += 1
         self.catch_up()
 
     def catch_up(self) -> None:

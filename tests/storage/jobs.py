@@ -28,6 +28,7 @@ ROOT = Path(__file__).parents[2]
 
 # Steps that the examples of the manual do not have.
 MORE_JOBS = [
+    "on request: delete a | on request: insert a | on request: read a; insert report",
     "on request: lock; read row with token; write row with token; unlock",
     "on request: read row from replica; write row if unchanged",
     "on request: read stock and decrement stock and insert orders",
@@ -63,7 +64,6 @@ SEEDED_FAULTS = [
         "SERIALIZABLE",
         instead="with `FOR UPDATE`",
     ),
-    SeededFault("on request: delete a | on request: insert a | on request: read a; insert report", "SERIALIZABLE"),
     SeededFault("on request: read a, b and write a | on request: read a, b and write b", "FOR UPDATE"),
     SeededFault("on request: read a, b; insert report | on request: write a and write b", "one snapshot"),
     SeededFault("on request: read row and write row", "must not reuse"),
