@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_test_support::effort::{sample, scale};
 
-use super::{check, json, run_of, texts, violated};
+use super::{check, json, lines_without_needs, run_of, texts, violated};
 use crate::process::{in_formats, outcome, shows};
 
 const DESIGNS: &str = include_str!("designs.tsv");
@@ -91,13 +91,6 @@ fn only_fault_checks_one_row() {
             assert_eq!(cell(&violated(&run)), expected, "{}, {word}", design.name);
         }
     }
-}
-
-/// The field `Needs` is never cut, so it does not count towards the length of a report.
-fn lines_without_needs(text: &str) -> usize {
-    let from_needs = text.lines().skip_while(|line| !line.starts_with("Needs"));
-    let needs = from_needs.take_while(|line| line.starts_with("Needs") || line.starts_with(' '));
-    text.lines().count() - needs.count()
 }
 
 #[test]

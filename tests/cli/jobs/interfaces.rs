@@ -6,7 +6,7 @@ use fencepost_loader::jobs;
 use fencepost_pipeline::Stage;
 use fencepost_report::{ReportOptions, Results};
 
-use super::{OUTBOX, check, json};
+use super::{OUTBOX, check, json, lines_without_needs};
 use crate::process::{check_text, command, directory_with, fencepost, fencepost_in, shows, stdout};
 use crate::runs::{invocation, session};
 use crate::schema::assert_valid;
@@ -234,7 +234,7 @@ fn a_named_lock_says_which_faults_lose_it() {
         1,
         &["shedlock is lost if the holder pauses"],
     );
-    assert!(text.lines().count() <= 42, "{text}");
+    assert!(lines_without_needs(&text) <= 42, "{text}");
     shows(
         &check("on request: lock; write row with token", "lease"),
         2,

@@ -44,6 +44,13 @@ fn texts(list: &Value) -> Vec<&str> {
         .collect()
 }
 
+/// The field `Needs` is never cut, so it does not count towards the length of a report.
+fn lines_without_needs(text: &str) -> usize {
+    let from_needs = text.lines().skip_while(|line| !line.starts_with("Needs"));
+    let needs = from_needs.take_while(|line| line.starts_with("Needs") || line.starts_with(' '));
+    text.lines().count() - needs.count()
+}
+
 /// The names of the violated properties, sorted.
 fn violated(run: &Value) -> Vec<&str> {
     let all = run["properties"].as_array().unwrap().iter();

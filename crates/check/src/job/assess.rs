@@ -220,10 +220,16 @@ impl Searcher {
             |row: &JobRow| row.is_safe() && faults.iter().all(|own| row.faults.contains(own));
         let is_refuted = |row: &JobRow| !best(&row.violations, &faults).is_empty();
         let is_plain_lock = |own: &Operation| own.locked_key().is_some() && !own.is_advisory_lock();
+        if known.rows.iter().any(covers) {
+            return true;
+        }
+        if known.rows.iter().any(is_refuted) || !design.operations().any(is_plain_lock) {
+            return false;
+        }
         let goal = Goal::of_report(wanted, wanted, 0);
-        known.rows.iter().any(covers)
-            || !known.rows.iter().any(is_refuted)
-                && design.operations().any(is_plain_lock)
-                && self.some_violations(&design.with_faults(&faults), goal) == Some(Harms::NONE)
+        let findings = self.search(&design.with_faults(&faults), goal).findings;
+        findings.paths.is_empty()
+            && findings.covered_workers >= design.workers
+            && !findings.relies_on_next_run
     }
 }
