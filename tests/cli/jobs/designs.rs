@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_test_support::effort::{sample, scale};
 
-use super::{check, json, run_of, texts, violated};
+use super::{check, json, lines_without_needs, run_of, texts, violated};
 use crate::process::{in_formats, outcome, shows};
 
 const DESIGNS: &str = include_str!("designs.tsv");
@@ -114,7 +114,7 @@ fn a_report_has_one_of_three_verdicts_on_one_page() {
         } else {
             56
         };
-        assert!(text.lines().count() <= most, "{text}");
+        assert!(lines_without_needs(&text) <= most, "{text}");
         assert!(!text.contains("shows the rest"), "{text}");
         for (code, report) in in_formats(&["markdown", "junit", "github"], |options| {
             check(design.jobs, options)
@@ -261,7 +261,7 @@ fn a_long_timeline_keeps_the_steps_of_the_violation() {
         1,
         &["v2 from v0", "more steps)"],
     );
-    assert!(text.lines().count() <= 40, "{text}");
+    assert!(lines_without_needs(&text) <= 40, "{text}");
 }
 
 #[test]
@@ -499,52 +499,13 @@ fn a_row_that_no_job_changes_keeps_a_check_from_passing() {
 }
 
 #[test]
-fn a_pass_says_what_it_needs_of_the_real_system() {
-    for (jobs, need) in [
-        (
-            "on schedule: read source; set flag | on request: increment source",
-            "`set` must store a constant",
-        ),
-        (
-            "on request: read row and write row",
-            "`FOR UPDATE` on rows that exist",
-        ),
-        (
-            "on request: read seats and insert seats",
-            "needs a unique index or a serializable transaction",
-        ),
-        (
-            "on request: read row; write row if unchanged | on request: increment row",
-            "every change of the row must increment",
-        ),
-        (
-            "on request: lock in database; read row; write row; unlock",
-            "let no pooler share it",
-        ),
-        (
-            "on message: publish debited with key; publish credited with key",
-            "the work's id plus the step's name",
-        ),
-        (
-            "on message: publish debited with key",
-            "the consumer must ignore repeats",
-        ),
-        (
-            "on message: claim and insert ledger",
-            "the sender's, not the broker's",
-        ),
-        (
-            "on schedule: claim and insert ledger",
-            "the job's name plus its scheduled time",
-        ),
-    ] {
-        shows(&check(jobs, ""), 0, &[need, "new my-job --application"]);
-    }
-    let needs = &json("on request: read seats and insert seats", "")["job"]["needs"];
-    assert_eq!(texts(needs).len(), 1, "{needs}");
+fn a_pass_names_its_blind_writes_and_the_next_command() {
     shows(
         &check("on request: write a", ""),
         0,
-        &["the writes of `a` build on no read"],
+        &[
+            "the writes of `a` build on no read",
+            "new my-job --application",
+        ],
     );
 }

@@ -6,6 +6,7 @@ mod fixes;
 mod interfaces;
 mod large;
 mod lines;
+mod needs;
 mod questions;
 mod random;
 mod schedules;
@@ -44,6 +45,13 @@ fn texts(list: &Value) -> Vec<&str> {
     (list.as_array().unwrap().iter())
         .map(|text| text.as_str().unwrap())
         .collect()
+}
+
+/// The field `Needs` is never cut, so it does not count towards the length of a report.
+fn lines_without_needs(text: &str) -> usize {
+    let from_needs = text.lines().skip_while(|line| !line.starts_with("Needs"));
+    let needs = from_needs.take_while(|line| line.starts_with("Needs") || line.starts_with(' '));
+    text.lines().count() - needs.count()
 }
 
 /// The names of the violated properties, sorted.

@@ -45,12 +45,18 @@ fn instruction(edit: Edit) -> &'static str {
     }
 }
 
-/// The names under which `explain` has the recipes.
+/// The names under which `explain` has the statements of the new steps.
 pub(super) fn topics(fix: &Revision) -> IndexSet<&'static str> {
     let topic = |edit: Edit| match edit {
-        Edit::AddKey => Some("idempotency-key"),
-        Edit::AddVersion | Edit::ClaimWithWrite | Edit::ClaimFirst => Some("cas"),
-        Edit::AddToken | Edit::AddReadToken => Some("reads"),
+        Edit::AddKey => Some("with-key"),
+        Edit::AddVersion => Some("if-unchanged"),
+        Edit::ClaimWithWrite | Edit::ClaimFirst => Some("claim"),
+        Edit::RecordLast => Some("mark-done"),
+        Edit::AddToken | Edit::AddReadToken => Some("with-token"),
+        Edit::JoinReads | Edit::JoinWrites => Some("and"),
+        Edit::LockInDatabase => Some("lock-in-database"),
+        Edit::Retry | Edit::Outbox | Edit::OutboxBeforeCall => Some("with-retry"),
+        Edit::ExpireEntries => Some("with-ttl"),
         _ => None,
     };
     fix.edits().into_iter().filter_map(topic).collect()

@@ -1,0 +1,63 @@
+//! The field `Needs`: the conditions of every result that a report on jobs calls safe.
+
+use fencepost_check::Conclusion;
+use fencepost_check::job::{Assessment, JobCheck};
+use fencepost_job_line::{Coverage, Fault, Job, Proof};
+use indexmap::IndexSet;
+
+/// One item for each condition. Unless the jobs pass, each item names the column of the table that relies on it.
+pub(super) fn of(check: &JobCheck) -> Vec<String> {
+    let (design, advice) = (&check.plan.jobs.design, &check.advice);
+    if !check.plan.jobs.omissions.is_empty() {
+        return Vec::new();
+    }
+    let passes = check.conclusion() == Conclusion::Holds;
+    let faults = design.faults.as_slice();
+    let own = of_column(&design.jobs, &check.assessment, passes.then_some(faults));
+    if passes {
+        return own.into_iter().collect();
+    }
+    let fixed =
+        (advice.fix.as_ref()).map(|fix| of_column(&fix.jobs, &advice.with_fix, Some(faults)));
+    let fixed = fixed.unwrap_or_default();
+    let groups = [
+        ("With the fix", &fixed - &own),
+        ("In both cases", &fixed & &own),
+        ("As it is", &own - &fixed),
+    ];
+    let labelled = |(label, needs): (&'static str, IndexSet<String>)| {
+        needs
+            .into_iter()
+            .map(move |need| format!("{label}: {need}"))
+    };
+    groups.into_iter().flat_map(labelled).collect()
+}
+
+/// The conditions of the safe rows. If the jobs pass although a row has an accepted violation, the pass has conditions too.
+fn of_column(jobs: &[Job], assessment: &Assessment, passed: Option<&[Fault]>) -> IndexSet<String> {
+    let safe = Vec::from_iter(assessment.rows.iter().filter(|row| row.is_safe()));
+    let of_rows = (!safe.is_empty()).then(|| {
+        Proof::new(
+            jobs,
+            Coverage {
+                faults: safe.iter().flat_map(|row| row.faults.clone()).collect(),
+                tolerates_lost_lock: safe.iter().all(|row| row.tolerates_lost_lock),
+                relies_on_next_run: safe.iter().any(|row| row.relies_on_next_run),
+            },
+        )
+    });
+    let is_implied = !safe.is_empty() && safe.len() == assessment.rows.len();
+    let of_pass = passed.filter(|_| !is_implied).map(|faults| {
+        Proof::new(
+            jobs,
+            Coverage {
+                faults: faults.to_vec(),
+                tolerates_lost_lock: faults.contains(&Fault::LostLock),
+                relies_on_next_run: assessment.relies_on_next_run,
+            },
+        )
+    });
+    (of_rows.iter().chain(&of_pass))
+        .flat_map(Proof::needs)
+        .collect()
+}
