@@ -397,6 +397,41 @@ release,ok,billing,6000,6004";
 }
 
 #[test]
+fn an_overlap_behind_a_fence_fails_only_if_it_is_asked_for_by_name() {
+    let fenced = example().replace(
+        r#""write","result":"ok","client":"A""#,
+        r#""write","result":"refused","client":"A""#,
+    );
+    for (option, code, part) in [
+        ("-v", 0, "ok (tolerated: belief-overlap)"),
+        ("--format=json", 0, r#""note": true"#),
+        (
+            "--accept=belief-overlap",
+            0,
+            "ok (accepted: belief-overlap)",
+        ),
+        ("--property=belief-overlap", 1, "violated: belief-overlap"),
+    ] {
+        shows(&audit(&fenced, &[option]), code, &[part]);
+    }
+}
+
+#[test]
+fn every_report_shows_an_unmapped_takeover() {
+    let log = "time=0s pod=a event=locked lease=30s
+time=5s pod=b event=took_over lease=30s
+time=9s pod=a event=unlocked";
+    let map = "--map=op=event,result=event,client=pod,start=time,end=time,ttl=lease,\
+        acquire=locked,ok=locked,release=unlocked,ok=unlocked";
+    for format in ["human", "json", "html", "junit", "github"] {
+        let output = audit(log, &[map, "--format", format]);
+        shows(&output, 3, &["acquire=took_over,ok=took_over"]);
+    }
+    let advised = audit(log, &[map, "--map=acquire=took_over,ok=took_over"]);
+    shows(&advised, 1, &["violated: grant-overlap"]);
+}
+
+#[test]
 fn a_guess_or_a_call_without_the_lock_is_no_pass() {
     let table = |rows: &str| format!("op,result,client,start,end,ttl,token\n{rows}");
     let takeover = table(

@@ -95,7 +95,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("jobs/transfer", &[1, 0]),
         ("jobs/webhook", &[1, 0]),
         ("jobs/withdrawal", &[1, 0]),
-        ("reference/audit", &[1, 1, 3, 0]),
+        ("reference/audit", &[1, 1, 3, 0, 3, 1, 3, 0]),
         ("reference/defects", &[0]),
         ("reference/faults", &[2]),
         ("reference/job-rule", &[1, 0]),

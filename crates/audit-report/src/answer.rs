@@ -19,17 +19,10 @@ pub(super) fn cause(audit: &Audit) -> Option<(&PropertyResult, &Finding)> {
 
 pub(super) fn of_audit(audit: &Audit, verbose: bool) -> Block {
     let conclusion = audit.conclusion();
-    let result = match (
-        audit.empty_check(),
-        conclusion,
-        names(audit.excused()).as_str(),
-    ) {
-        (Some(message), ..) => message.to_owned(),
-        (_, Conclusion::Holds, "") => "No violation seen".to_owned(),
-        (_, Conclusion::Holds, accepted) => {
-            format!("No violation seen, apart from the accepted {accepted}")
-        }
-        (_, Conclusion::Unknown, _) => format!("Possible: {}", names(audit.deciding())),
+    let result = match (audit.empty_check(), conclusion) {
+        (Some(message), _) => message.to_owned(),
+        (_, Conclusion::Holds) => pass(audit),
+        (_, Conclusion::Unknown) => format!("Possible: {}", names(audit.deciding())),
         _ => names(audit.deciding()),
     };
     let mut block = Block::new(conclusion, result);
@@ -42,6 +35,24 @@ pub(super) fn of_audit(audit: &Audit, verbose: bool) -> Block {
         block.next = vec![format!("fencepost explain {}", result.property)];
     }
     block
+}
+
+fn pass(audit: &Audit) -> String {
+    let (accepted, fenced) = (names(audit.excused()), names(audit.fenced()));
+    let mut exceptions = Vec::new();
+    if !accepted.is_empty() {
+        exceptions.push(format!("the accepted {accepted}"));
+    }
+    if !fenced.is_empty() {
+        exceptions.push(format!(
+            "{fenced}, which did no harm to the data because the store rejected the late write"
+        ));
+    }
+    if exceptions.is_empty() {
+        "No violation seen".to_owned()
+    } else {
+        format!("No violation seen, apart from {}", exceptions.join(" and "))
+    }
 }
 
 pub(super) fn of_property(

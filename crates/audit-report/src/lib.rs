@@ -88,7 +88,7 @@ impl Request {
         };
         let ttl = self.ttl.as_deref();
         let summary = Summary::of(&history, ttl)?;
-        let mut report = fencepost_audit::check_in_likely_units(&history, &options, ttl)?;
+        let mut report = fencepost_audit::check_likely_readings(&history, &options, ttl)?;
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
         if let Some(property) = self.properties.iter().find(is_not_asked) {
             return Err(Error::new(format!(
@@ -98,6 +98,10 @@ impl Request {
         }
         if !self.properties.is_empty() {
             (report.properties).retain(|it| self.properties.contains(&it.property));
+            // A fence does not excuse a property that the user asks for by name.
+            for result in &mut report.properties {
+                result.is_note &= result.property == Property::UnlockedWrite;
+            }
         }
         let origin = history.start().map(|it| if it < DAY { 0 } else { it });
         Ok(Audit {
@@ -146,6 +150,15 @@ impl Audit {
     fn excused(&self) -> impl Iterator<Item = &PropertyResult> {
         self.asked()
             .filter(|it| self.accepted.contains(&it.property) && !it.findings.is_empty())
+    }
+
+    /// The properties about beliefs that are tolerated because the store rejected the late write.
+    fn fenced(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.asked().filter(|result| {
+            result.is_note
+                && result.property != Property::UnlockedWrite
+                && !self.accepted.contains(&result.property)
+        })
     }
 
     fn asked(&self) -> impl Iterator<Item = &PropertyResult> {

@@ -45,6 +45,10 @@ fn heading(audit: &Audit, paint: Paint) -> String {
             "ok",
             format!("accepted: {}", answer::names(audit.excused())),
         ),
+        Conclusion::Holds if audit.fenced().next().is_some() => (
+            "ok",
+            format!("tolerated: {}", answer::names(audit.fenced())),
+        ),
         Conclusion::Holds => ("ok", "no violation seen".to_owned()),
         Conclusion::Unknown => ("UNKNOWN", format!("possible: {names}")),
         _ => ("FAILED", format!("violated: {names}")),

@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::num::NonZeroU32;
+use std::hash::BuildHasher;
+use std::num::{NonZeroU32, NonZeroU64};
 
 use fencepost_document::collections::IntoTree;
 use foldhash::fast::FixedState;
@@ -33,6 +34,8 @@ pub(crate) enum Begins {
     Nothing,
     /// It does not continue the client's previous hold.
     NewHold,
+    /// It may continue that hold, but its rule also fits the first line of a hold.
+    PossibleHold,
     /// It is the first line of a hold that began before the log.
     EarlierHold,
 }
@@ -62,6 +65,8 @@ pub(crate) struct Extent {
     pub(crate) wait: Option<Wait>,
     /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
+    /// Whether its client logs both its start and its end twice, as two holders with one name would.
+    pub(crate) is_doubled: bool,
     /// Whether no line shows the hold at a certain time.
     pub(crate) is_only_possible: bool,
     /// Whether that is because the log does not show the role of its process.
@@ -121,6 +126,8 @@ pub(crate) struct Record {
     seq: u64,
     has_seq: bool,
     pub(crate) line: u32,
+    /// The index of its values in each [`LockField`], or zero if it has none.
+    pub(crate) row: u32,
 }
 
 impl Record {
@@ -141,10 +148,42 @@ impl Record {
     }
 }
 
+/// An ignored field that may name the lock.
+#[derive(Clone, Debug)]
+pub(crate) struct LockField {
+    pub(crate) path: String,
+    /// The hashes of its values, by [`Record::row`]. The values themselves could need much memory.
+    pub(crate) values: Vec<Option<NonZeroU64>>,
+}
+
+impl LockField {
+    pub(crate) fn hash(value: &str) -> u64 {
+        foldhash::quality::FixedState::default().hash_one(value)
+    }
+
+    pub(crate) fn of(&self, record: &Record) -> Option<u64> {
+        Some((*self.values.get(record.row as usize)?)?.get())
+    }
+}
+
+/// A line with a lease, a lock or a token, whose event `--map` neither translates nor skips.
+#[derive(Clone, Debug)]
+pub(crate) struct Unmapped {
+    /// The line as a successful acquisition.
+    pub(crate) record: Record,
+    pub(crate) word: String,
+    pub(crate) place: Place,
+}
+
 /// The events of one system, in any order.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     pub(crate) records: Vec<Record>,
+    /// In a finding, the indexes of these lines follow those of the records.
+    pub(crate) unmapped: Vec<Unmapped>,
+    pub(crate) lock_fields: Vec<LockField>,
+    /// If lines were left out that may have granted the lock, how the user can have them read.
+    pub(crate) advice_on_other_lines: Option<String>,
     names: IndexSet<Box<str>, FixedState>,
     /// Each file, with the index of its first event.
     files: Vec<(usize, String)>,
@@ -167,12 +206,16 @@ pub struct History {
     pub(crate) logs_only_holds: bool,
     /// Whether a profile has read it from the log of the lock service.
     pub(crate) is_server_log: bool,
+    /// For each client whose lines were all written by one lock server, that server.
+    pub(crate) servers: BTreeMap<Name, Name>,
     /// Whether the other lines of its logs have been searched for `extents`.
     pub(crate) has_possible_extents: bool,
     /// Whether its locks should always have a holder, which alone logs an end.
     pub(crate) is_election: bool,
     /// Whether its profile has a `kind`, but does not say which lines begin a hold.
     pub(crate) lacks_start_rule: bool,
+    /// Whether [`Record::begins`] marks each `hold` that may start a hold. Otherwise any `hold` may.
+    pub(crate) marks_starts: bool,
     pub(crate) clients_without_zone: BTreeSet<Name>,
     /// The possible extents of holds, by the index of their first event.
     pub(crate) extents: BTreeMap<usize, Extent>,
@@ -230,14 +273,22 @@ impl History {
     /// Reads the leases that are plain numbers in another unit.
     pub(crate) fn reread_leases(&mut self, from: Unit, to: Unit) {
         if self.has_plain_ttl {
-            for record in self
-                .records
-                .iter_mut()
-                .filter(|record| !record.has_ttl_unit)
-            {
+            let records = self.records_with_unmapped();
+            for record in records.filter(|record| !record.has_ttl_unit) {
                 record.set_ttl(record.ttl().map(|ttl| from.reread_lease(ttl, to)));
             }
         }
+    }
+
+    pub(crate) fn records_with_unmapped(&mut self) -> impl Iterator<Item = &mut Record> {
+        let unmapped = self.unmapped.iter_mut().map(|line| &mut line.record);
+        self.records.iter_mut().chain(unmapped)
+    }
+
+    /// The event or the unmapped line with this index.
+    pub(crate) fn record(&self, index: usize) -> &Record {
+        let unmapped = || &self.unmapped[index - self.len()].record;
+        self.records.get(index).unwrap_or_else(unmapped)
     }
 
     /// The earliest time. A history that only gives the order of its events has none.
@@ -253,7 +304,7 @@ impl History {
 
     /// The event with this index.
     pub fn event(&self, index: usize) -> Event<'_> {
-        let record = &self.records[index];
+        let record = self.record(index);
         let text = |name: Option<Name>| name.map(|it| Cow::Borrowed(self.text(it)));
         Event {
             op: record.op,
@@ -275,6 +326,9 @@ impl History {
 
     /// Where the event with this index was read.
     pub fn place(&self, index: usize) -> Place {
+        if let Some(line) = index.checked_sub(self.len()) {
+            return self.unmapped[line].place.clone();
+        }
         let files = &self.files[..self.files.partition_point(|it| it.0 <= index)];
         Place {
             file: files.last().map(|it| it.1.clone()),
@@ -331,14 +385,15 @@ impl History {
             seq: event.seq.unwrap_or(0),
             has_seq: event.seq.is_some(),
             line,
+            row: 0,
         };
         self.records.push(record);
         Ok(())
     }
 
-    /// Adds another event for the line of an earlier one, and returns its index.
-    pub(crate) fn push_copy(&mut self, original: usize, copy: Record) -> usize {
-        self.begin_file(&self.place(original).file.unwrap_or_default());
+    /// Adds an event for a line that has been read earlier, and returns its index.
+    pub(crate) fn push_copy(&mut self, original: &Place, copy: Record) -> usize {
+        self.begin_file(original.file.as_deref().unwrap_or_default());
         self.records.push(copy);
         self.len() - 1
     }
@@ -374,6 +429,7 @@ impl History {
             seq: 0,
             has_seq: false,
             line,
+            row: 0,
         });
         self.len() - 1
     }

@@ -48,7 +48,7 @@ pub struct PropertyResult {
     pub property: Property,
     /// Its verdict.
     pub verdict: Verdict,
-    /// Whether its findings are only reported, and do not fail an audit.
+    /// Whether its findings are tolerated, and so do not fail an audit.
     pub is_note: bool,
     /// The number of certain violations.
     pub violations: usize,

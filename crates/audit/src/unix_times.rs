@@ -101,7 +101,7 @@ fn are_calls_too_short(history: &History) -> bool {
 }
 
 fn change_times(history: &mut History, range: Range<Nanos>, change: fn(Nanos) -> Nanos) {
-    for record in &mut history.records {
+    for record in history.records_with_unmapped() {
         for time in [&mut record.start, &mut record.end] {
             if range.contains(time) {
                 *time = change(*time);

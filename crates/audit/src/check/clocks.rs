@@ -60,7 +60,7 @@ pub(super) struct Timeline<'a> {
     pub(super) precision: Nanos,
     /// Each event's rank by `seq`, from 1, if that orders all events.
     positions: Option<Vec<u32>>,
-    /// Each event's client and host. The rules read these out of order, and whole records would not stay in the cache.
+    /// Each event's client, and the host whose clock gave its times. The rules read these out of order, and whole records would not stay in the cache.
     origins: Vec<(Name, Option<Name>)>,
     has_one_host: bool,
     /// The lock, if the history names exactly one.
@@ -108,13 +108,19 @@ impl<'a> Timeline<'a> {
                 precision(records)
             }
         };
+        let origins = Vec::from_iter(records.iter().map(|record| {
+            let server = || history.servers.get(&record.client).copied();
+            (record.client, record.host.or_else(server))
+        }));
+        let first_host = origins.first().and_then(|(_, host)| *host);
+        let is_first = |host: &Option<Name>| host.is_some() && *host == first_host;
         Ok(Timeline {
             history,
             skew: options.skew.or(history.default_skew).unwrap_or(0),
             precision: history.precision.unwrap_or_else(inferred),
             positions,
-            origins: records.iter().map(|it| (it.client, it.host)).collect(),
-            has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
+            has_one_host: origins.iter().all(|(_, host)| is_first(host)),
+            origins,
             only_lock: history.only_lock(),
         })
     }

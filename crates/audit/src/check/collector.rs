@@ -72,8 +72,22 @@ impl<'a> Collector<'a> {
     }
 
     pub(super) fn is_asked(&self, property: Property) -> bool {
+        self.tallies[property as usize].is_asked || self.count(property) > 0
+    }
+
+    /// The number of certain and possible findings so far.
+    pub(super) fn count(&self, property: Property) -> usize {
         let tally = &self.tallies[property as usize];
-        tally.is_asked || tally.violations + tally.possible > 0
+        tally.violations + tally.possible
+    }
+
+    pub(super) fn is_violated(&self, property: Property) -> bool {
+        self.tallies[property as usize].violations > 0
+    }
+
+    /// Makes the findings of a property a note, which does not count for the exit code.
+    pub(super) fn tolerate(&mut self, property: Property) {
+        self.tallies[property as usize].is_note = true;
     }
 
     pub(super) fn is_violation(&self, property: Property, culprit: Id) -> bool {

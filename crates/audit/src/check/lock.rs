@@ -81,6 +81,8 @@ pub(super) struct Lock {
     pub(super) beliefs: Vec<Span>,
     /// The writes that were not refused, each with an index into `grants`.
     pub(super) writes: Vec<(Write, Option<usize>)>,
+    /// The writes that the store refused, each with its client's latest grant.
+    pub(super) rejected_writes: Vec<(Id, usize)>,
     /// For a write that has the same time as its grant, the oldest grant that it may be under instead.
     pub(super) older_grants: BTreeMap<Id, usize>,
     /// The releases that name no `owner`, and the writes without `token` and `based-on`, of clients that lack the lock.
@@ -250,7 +252,9 @@ impl Client<'_, '_> {
         let record = self.timeline.record(id);
         let (is_ok, has_holds) = (record.result == Outcome::Ok, self.lock.has_holds);
         match record.begins {
-            Begins::Nothing => {}
+            Begins::Nothing | Begins::PossibleHold => {}
+            // A `hold` follows the acquisition.
+            Begins::NewHold if record.op == Op::Acquire => self.abandon_belief(),
             Begins::NewHold => {
                 self.abandon_belief();
                 self.hold(id);
@@ -276,6 +280,10 @@ impl Client<'_, '_> {
             Op::Renew if is_ok => self.renew(id),
             Op::Hold => self.hold(id),
             Op::Release | Op::Lost => self.give_up(id),
+            Op::Write if record.result == Outcome::Refused => {
+                let rejected = self.grant.map(|grant| (id, grant));
+                self.lock.rejected_writes.extend(rejected);
+            }
             Op::Renew | Op::Read | Op::Write | Op::Drop => {}
         }
         self.extend_belief(id);
@@ -414,7 +422,9 @@ impl Client<'_, '_> {
     }
 
     fn abandon_grant(&mut self) {
-        if let Some(grant) = self.grant.filter(|_| self.is_open) {
+        // In a server's log, `grant-overlap` judges a grant without a release.
+        let needs_end = self.is_open && !self.timeline.history.is_server_log;
+        if let Some(grant) = self.grant.filter(|_| needs_end) {
             let event = self.lock.grants[grant].event;
             self.found.unmatched(Unmatched::Grant, event);
         }

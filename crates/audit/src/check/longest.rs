@@ -1,13 +1,27 @@
 //! The running maximum of the rules that compare different clients.
 
-use super::clocks::Point;
-use crate::history::Name;
+use super::clocks::{Point, Timeline};
+use crate::history::{Id, Name};
 
 /// The latest end of some spans, and the latest among those of other clients, each with the index of its span.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Longest([Option<(Name, Point, u32)>; 2]);
 
 impl Longest {
+    /// The value for each prefix of `spans`, from the empty prefix on. `key` gives an event of the span's client, and its end.
+    pub(super) fn prefixes<T>(
+        timeline: &Timeline<'_>,
+        spans: &[T],
+        key: impl Fn(&T) -> (Id, Point),
+    ) -> Vec<Longest> {
+        let mut prefixes = vec![Longest::default()];
+        for (index, (event, until)) in (0..).zip(spans.iter().map(key)) {
+            let client = timeline.client_name(event);
+            prefixes.push(prefixes[index as usize].with(client, until, index));
+        }
+        prefixes
+    }
+
     pub(super) fn with(self, client: Name, until: Point, index: u32) -> Longest {
         let ([first, second], new) = (self.0, Some((client, until, index)));
         let beats = |old: Option<(Name, Point, u32)>| old.is_none_or(|it| it.1 < until);

@@ -6,6 +6,7 @@ mod clocks;
 mod collector;
 mod coverage;
 mod cursor;
+mod fence;
 mod grant_order;
 mod lease;
 mod lock;
@@ -14,9 +15,11 @@ mod near_misses;
 mod one_client;
 mod outsiders;
 mod overlap;
+mod pairing;
 mod prefix;
 mod renewals;
 mod stale_overwrite;
+mod terms;
 mod ties;
 mod versions;
 mod zones;
@@ -24,12 +27,13 @@ mod zones;
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Id, Name};
-use crate::report::{Report, Term};
-use crate::time::{FOREVER, Nanos};
+use crate::report::Report;
+use crate::time::Nanos;
 
 use clocks::Timeline;
 use collector::Collector;
-use lock::{Lock, Span};
+use fence::Fenced;
+use lock::Lock;
 use versions::Versions;
 
 /// What is known beyond the events.
@@ -67,6 +71,8 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     let versions = Versions::of(timeline);
     versions.lost_updates(&mut found);
     let (mut grants, mut has_legal_order) = (0, true);
+    let mut fenced = Fenced::default();
+    let log_end = history.records.iter().map(|record| record.end).max();
     for events in by_lock(timeline).chunk_by(|a, b| a.0 == b.0) {
         let mut events: Vec<Id> = events.iter().map(|it| it.2).collect();
         for of_client in
@@ -74,16 +80,18 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         {
             ties::order(timeline, options.ttl, of_client);
         }
+        fenced.begin_lock(&found);
         let lock = Lock::of(timeline, options, &versions, &events, &mut found)?;
         grants += lock.grants.len();
         if history.logs_only_holds || history.is_server_log {
-            let first = terms.len();
-            terms.extend(lock.beliefs.iter().map(|it| term(timeline, it)));
-            terms[first..].sort_by_key(|it| (it.from, it.until));
+            terms.extend(terms::of(timeline, &lock, log_end.unwrap_or(0)));
         }
         overlap::grants(&lock, &mut found);
         let zones = zones::find(&lock, &mut found);
         overlap::beliefs(&lock, &zones, &mut found);
+        fenced.end_lock(&lock, &found);
+        let unpaired = pairing::find(&lock, &events, options.ttl, &mut found);
+        outsiders::unread_grants(&lock, &unpaired, &mut found);
         overlap::without_ends(&lock, &events, &mut found);
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
         let tokens_rise = grant_order::tokens(&lock, &mut found);
@@ -93,6 +101,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     }
     outsiders::report(intrusions, &mut found);
     one_client::find(&mut found);
+    fenced.tolerate(&mut found);
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));
     Ok(Report {
@@ -107,26 +116,6 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
             .collect(),
         warnings: [history.warnings.clone(), found.warnings()].concat(),
     })
-}
-
-fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {
-    let possible = belief.possible(timeline);
-    // A server's log shows no end of a lease that expires.
-    let expires = timeline.history.is_server_log && !belief.has_end(timeline);
-    let lease = timeline
-        .record(belief.last.unwrap_or(belief.first))
-        .ttl()
-        .filter(|it| expires && *it < FOREVER);
-    Term {
-        event: belief.first as usize,
-        // A server can log the end of an acquisition after the start of its release.
-        from: belief.from.min(belief.until).time,
-        until: belief.until.time,
-        possibly_from: possible.from.min(belief.until).time,
-        possibly_until: possible.until.time.saturating_add(lease.unwrap_or(0)),
-        has_end: belief.has_end(timeline),
-        is_only_possible: belief.is_only_possible(timeline),
-    }
 }
 
 /// All events with their locks and clients, sorted by those and by time.

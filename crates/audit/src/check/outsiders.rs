@@ -4,8 +4,9 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lock::{Lock, Span};
 use super::longest::Longest;
+use super::pairing::Unpaired;
 use crate::event::Op;
-use crate::history::Id;
+use crate::history::{Id, Name};
 use crate::property::Property;
 use crate::report::Verdict;
 
@@ -20,12 +21,7 @@ pub(super) fn find(timeline: &Timeline<'_>, lock: &Lock) -> Vec<Intrusion> {
     if lock.outside_calls.is_empty() {
         return Vec::new();
     }
-    let holds = holds(timeline, lock);
-    let mut prefixes = vec![Longest::default()];
-    for (index, hold) in (0..).zip(&holds) {
-        let client = timeline.client_name(hold.first);
-        prefixes.push(prefixes[index as usize].with(client, hold.until, index));
-    }
+    let holds = Holds::of(timeline, lock);
     let intrusion = |&call: &Id| {
         let start = timeline.start(call);
         // A release that starts before a hold may be what has let its holder in.
@@ -34,12 +30,59 @@ pub(super) fn find(timeline: &Timeline<'_>, lock: &Lock) -> Vec<Intrusion> {
         } else {
             timeline.end(call)
         };
-        let begun = holds.partition_point(|hold| hold.from < latest);
-        let (until, index) = prefixes[begun].except(timeline.client_name(call))?;
-        let hold = holds[index as usize];
-        (start < until).then_some(Intrusion { call, hold })
+        let hold = holds.of_rival(timeline.client_name(call), start, latest)?;
+        Some(Intrusion { call, hold })
     };
     lock.outside_calls.iter().filter_map(intrusion).collect()
+}
+
+/// A client that releases the lock without a grant may have taken it in a line that was left out. Reports the releases for
+/// which that could have been during another client's hold.
+pub(super) fn unread_grants(lock: &Lock, releases: &[Unpaired], found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    // If there are unmapped lines with a lease, a lock or a token, the reading that includes them decides.
+    let is_needed = !releases.is_empty() && timeline.history.unmapped.is_empty();
+    let advice = timeline.history.advice_on_other_lines.as_ref();
+    let Some(advice) = advice.filter(|_| is_needed) else {
+        return;
+    };
+    let holds = Holds::of(timeline, lock);
+    for &Unpaired { end, since } in releases {
+        let Some(hold) = holds.of_rival(timeline.client_name(end), since, timeline.start(end))
+        else {
+            continue;
+        };
+        let [client, rival] = [end, hold.first].map(|id| timeline.client(id));
+        found.add(Property::BeliefOverlap, Verdict::Possible, end, || Evidence {
+            message: format!(
+                "{client} releases the lock without a logged grant, so it may have taken the lock \
+                 while {rival} held it. {advice}"
+            ),
+            events: [hold.first].into_iter().chain(hold.last).collect(),
+            skew: None,
+        });
+    }
+}
+
+/// The holds of a lock, with the latest ends among the holds before each.
+struct Holds {
+    spans: Vec<Span>,
+    prefixes: Vec<Longest>,
+}
+
+impl Holds {
+    fn of(timeline: &Timeline<'_>, lock: &Lock) -> Holds {
+        let spans = holds(timeline, lock);
+        let prefixes = Longest::prefixes(timeline, &spans, |span| (span.first, span.until));
+        Holds { spans, prefixes }
+    }
+
+    /// A hold of another client that lasts beyond `from` and begins before `until`.
+    fn of_rival(&self, client: Name, from: Point, until: Point) -> Option<Span> {
+        let begun = self.spans.partition_point(|hold| hold.from < until);
+        let (end, index) = self.prefixes[begun].except(client)?;
+        (from < end).then_some(self.spans[index as usize])
+    }
 }
 
 /// The beliefs and the leases, sorted by their starts. A lease of unknown length may last until the next grant.

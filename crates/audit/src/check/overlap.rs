@@ -88,6 +88,47 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
             },
         );
     }
+    grants_without_ttl(lock, found);
+}
+
+/// A lock server logs each release, so a grant without a duration may last until its release.
+fn grants_without_ttl(lock: &Lock, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    if !timeline.history.is_server_log || lock.leases.iter().all(|lease| lease.ttl.is_some()) {
+        return;
+    }
+    let mut spans = Vec::from_iter(lock.leases.iter().map(|lease| {
+        let start = timeline.start(lease.event);
+        let expiry = lease
+            .least_ttl
+            .map_or(lease.replaced_by, |ttl| start.expiry(ttl));
+        let given_up = lease.given_up.map_or(Point::MAX, |id| timeline.start(id));
+        Span {
+            first: lease.event,
+            last: lease.given_up.filter(|_| given_up <= expiry),
+            from: timeline.end(lease.event),
+            until: expiry.min(given_up),
+        }
+    }));
+    let evidence = |old: &Span, new: &Span| {
+        let [first, second] = [old, new].map(|span| timeline.client(span.first));
+        Evidence {
+            message: format!(
+                "The server grants the lock to {second} although {first} has not released it. That is \
+                 an overlap unless {first}'s grant had expired. Give the length of a lease with \
+                 `--ttl`, or pass `--ttl forever` if grants do not expire"
+            ),
+            events: [old.first].into_iter().chain(old.last).collect(),
+            skew: None,
+        }
+    };
+    find(
+        &mut spans,
+        Property::GrantOverlap,
+        Verdict::Possible,
+        found,
+        evidence,
+    );
 }
 
 /// Holds in different `zones` are not compared. A client without one may be in any.
@@ -107,6 +148,7 @@ pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>
     let timeline = found.timeline;
     let is_end = |id: &Id| matches!(timeline.record(*id).op, Op::Release | Op::Lost | Op::Drop);
     if timeline.history.has_possible_extents
+        || timeline.history.is_server_log
         || lock.leases.iter().any(|lease| lease.ttl.is_some())
         || events.iter().any(is_end)
         // Repeated `hold` lines show how long a hold lasts.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use super::names::{NAMES, OP, index_of};
+use super::names::{LOCK, NAMES, OP, index_of};
 use super::profile::{Profile, Restart};
 use crate::event::{Op, Outcome};
 use crate::time::Nanos;
@@ -96,6 +96,11 @@ impl Dialect {
         self.renamed()
             .find(|it| it.0 == field)
             .map_or(NAMES[field], |it| it.1)
+    }
+
+    /// Whether the user has said which field names the lock, or that none does.
+    pub(super) fn maps_lock(&self) -> bool {
+        self.renamed().any(|(field, _)| field == LOCK)
     }
 
     /// The fields that a key is mapped to.

@@ -8,14 +8,15 @@ use super::dialect::Dialect;
 use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::listed::Listed;
-use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TTL, VERSION};
+use super::lock_fields::{Hint, LockFields};
+use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TOKEN, TTL, VERSION};
 use super::profile::import::Import;
 use super::profile::{self, Line, Profile};
 use super::unwrap::{self, Batch};
 use super::{BadLine, input};
 use crate::error::Error;
-use crate::event::{Op, Outcome};
-use crate::history::History;
+use crate::event::{Event, Op, Outcome};
+use crate::history::{History, Unmapped};
 use crate::place::Place;
 use crate::unit::Unit;
 use crate::{stamp, unix_times};
@@ -24,6 +25,8 @@ use crate::{stamp, unix_times};
 #[derive(Debug, Default)]
 pub(super) struct OtherLines {
     count: usize,
+    /// How many of them the audit tries as calls to the lock.
+    tried: usize,
     first: Option<u32>,
     first_broken: Option<u32>,
     /// The first that has an unknown `op` and a `start`, but no `client`.
@@ -53,6 +56,7 @@ pub(super) struct Events {
     /// Whether some event has its key.
     keys: [bool; NAMES.len()],
     ignored: Listed,
+    lock_fields: LockFields,
     /// The values of `op` that `--map` neither translates nor skips.
     unmapped: Listed,
     /// The number of calls with a known result but no end.
@@ -175,14 +179,80 @@ impl Events {
             self.other.first_without_client.get_or_insert(line);
         }
         self.other.add(line);
-        match fields.values[OP].word() {
-            Some(word) => {
-                self.other.words.add(&word);
-                if dialect.has_own_events() && !dialect.skips(&word) {
-                    self.unmapped.add(&word);
-                }
+        let Some(word) = fields.values[OP].word() else {
+            for (name, _) in &fields.ignored {
+                self.other.keys.add(name);
             }
-            None => fields.ignored.iter().for_each(|it| self.other.keys.add(it)),
+            return Ok(());
+        };
+        self.other.words.add(&word);
+        if dialect.has_own_events() && !dialect.skips(&word) {
+            self.unmapped.add(&word);
+            if dialect.profile.is_none() && may_use_lock(&fields, dialect) {
+                let word = word.into_owned();
+                let added = self.add_unmapped(fields, word, line, dialect);
+                added.map_err(|why| (line, why))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Keeps a line whose event is not mapped, so that the audit can try it as a call to the lock.
+    fn add_unmapped(
+        &mut self,
+        mut fields: Fields<'_>,
+        word: String,
+        line: u32,
+        dialect: &Dialect,
+    ) -> Result<(), String> {
+        fields.values[OP] = Scalar::Text(Op::Acquire.name().into());
+        fields.values[RESULT] = Scalar::Text(Outcome::Ok.name().into());
+        fields.fill(CLIENT, || Some("an unnamed client".into()));
+        let units = [self.unit_of(&fields), self.history.ttl_unit()];
+        let pushed = fields.event(units, dialect).and_then(|event| {
+            let end = event.end.or(Some(event.start));
+            self.history.push(&Event { end, ..event }, line)
+        });
+        // A line that cannot be read as an event is about something else.
+        if pushed.is_err() {
+            return self.history.memory.require(0);
+        }
+        self.complete_record(&fields, dialect)?;
+        let history = &mut self.history;
+        let place = history.place(history.len() - 1);
+        let file_bytes = place.file.as_ref().map_or(0, String::len);
+        history.memory.charge(word.len() + file_bytes)?;
+        let record = history.records.pop();
+        let unmapped = record.map(|record| Unmapped {
+            record,
+            word,
+            place,
+        });
+        history.unmapped.extend(unmapped);
+        self.other.tried += 1;
+        Ok(())
+    }
+
+    /// The unit in which the times of a line are first read, if they are plain numbers.
+    fn unit_of(&self, fields: &Fields<'_>) -> Unit {
+        let unix_unit = self.unix_unit_of(fields);
+        unix_unit.map_or(self.history.unit, unix_times::first_reading)
+    }
+
+    fn unix_unit_of(&self, fields: &Fields<'_>) -> Option<Unit> {
+        let start = fields.plain_number(START)?;
+        Unit::since_1970(start).filter(|_| !self.history.has_given_unit)
+    }
+
+    /// Adds to the last record what its [`Event`] does not have.
+    fn complete_record(&mut self, fields: &Fields<'_>, dialect: &Dialect) -> Result<(), String> {
+        let (history, is_plain) = (&mut self.history, fields.plain_number(TTL).is_some());
+        history.has_plain_ttl |= is_plain;
+        if let Some(record) = history.records.last_mut() {
+            record.has_ttl_unit = record.ttl().is_some() && !is_plain;
+        }
+        for (path, value) in fields.ignored.iter().filter(|_| !dialect.maps_lock()) {
+            (self.lock_fields).add(history, (path, value), Hint::of, Hint::Nothing)?;
         }
         Ok(())
     }
@@ -202,11 +272,19 @@ impl Events {
             &text.replace('\u{a0}', " ")
         };
         let history = &mut self.history;
+        let count = history.len();
         let matches = self
             .import
             .add(&Line::new(text, entries), line, history, dialect);
         // The import defers its errors, but this one must end the reading.
         history.memory.require(0).map_err(|why| (line, why))?;
+        // A profile does not say which fields it uses, and collectors add many, so only the name of a field counts.
+        if history.len() > count && dialect.profile.is_some() && !dialect.maps_lock() {
+            for (path, value) in &entries.0 {
+                let added = (self.lock_fields).add(history, (path, value), Hint::of, Hint::Lock);
+                added.map_err(|why| (line, why))?;
+            }
+        }
         Ok(matches)
     }
 
@@ -230,23 +308,18 @@ impl Events {
         {
             return Err("the line is not UTF-8; convert the file".to_owned());
         }
-        fields.ignored.iter().for_each(|it| self.ignored.add(it));
+        for (name, _) in &fields.ignored {
+            self.ignored.add(name);
+        }
         for (seen, has_key) in self.keys.iter_mut().zip(fields.has_key) {
             *seen |= has_key;
         }
         for (seen, value) in self.seen.iter_mut().zip(&fields.values) {
             *seen |= value.is_present();
         }
-        let history = &mut self.history;
-        let [start, ttl] = [START, TTL].map(|field| fields.plain_number(field));
-        self.has_plain_times |= start.is_some();
-        history.has_plain_ttl |= ttl.is_some();
-        let unix_unit = start
-            .filter(|_| !history.has_given_unit)
-            .and_then(Unit::since_1970);
-        self.unix_units.extend(unix_unit);
-        let unit = unix_unit.map_or(history.unit, unix_times::first_reading);
-        let units = [unit, history.ttl_unit()];
+        self.has_plain_times |= fields.plain_number(START).is_some();
+        self.unix_units.extend(self.unix_unit_of(fields));
+        let units = [self.unit_of(fields), self.history.ttl_unit()];
         let (event, zones) = (fields.event(units, dialect), self.import.file_zones());
         zones.has_known |= event.is_ok();
         let mut event = event.or_else(|why| {
@@ -267,11 +340,8 @@ impl Events {
         }
         let is_unfinished = event.end.is_none() && event.result != Outcome::Unknown;
         self.unfinished += usize::from(is_unfinished);
-        history.push(&event, line)?;
-        if let Some(record) = history.records.last_mut() {
-            record.has_ttl_unit = event.ttl.is_some() && ttl.is_none();
-        }
-        Ok(())
+        self.history.push(&event, line)?;
+        self.complete_record(fields, dialect)
     }
 
     /// Reports the other lines of a file.
@@ -298,11 +368,19 @@ impl Events {
             return Ok(());
         };
         let words = other.words.titled("; their events").unwrap_or_default();
+        if has_events && other.count == other.tried {
+            return Ok(());
+        }
         if has_events {
             let count = other.count;
             let warning =
                 format!("lines about other things: {count}, first at {name}:{first}{words}");
             self.history.warnings.push(warning);
+            if dialect.profile.is_some() {
+                let advice = "If a line that no rule fits takes the lock, add a rule for it to the \
+                              file of `--profile`";
+                self.history.advice_on_other_lines = Some(advice.to_owned());
+            }
             return Ok(());
         }
         let advice = match (&self.import.profile, other.keys.titled("; their fields")) {
@@ -364,11 +442,18 @@ impl Events {
     }
 
     /// The history, with what was assumed and what is doubtful.
-    pub(super) fn finish(self, dialect: &Dialect) -> Result<History, Error> {
+    pub(super) fn finish(mut self, dialect: &Dialect) -> Result<History, Error> {
         let mut history = self.history;
         self.import.finish(&mut history, dialect)?;
         history.has_assumed_unit = self.has_plain_times && !history.has_given_unit;
         unix_times::place(&mut history, &self.unix_units);
+        self.lock_fields.finish(&mut history);
+        for field in &history.lock_fields {
+            self.ignored.remove(&field.path);
+        }
+        if let Some(advice) = self.unmapped.advice_on_events() {
+            history.advice_on_other_lines = Some(advice);
+        }
         if !self.seen[BASED_ON] && !self.seen[VERSION] {
             ignore_empty_bases(&mut history);
         }
@@ -409,6 +494,14 @@ impl Events {
         history.warnings.extend(warnings);
         Ok(history)
     }
+}
+
+/// Whether a line has a lease, a lock or a token, and no result that shows a refusal.
+fn may_use_lock(fields: &Fields<'_>, dialect: &Dialect) -> bool {
+    let has = |field: &usize| fields.values[*field].is_present();
+    let result = fields.values[RESULT].word();
+    [TTL, LOCK, TOKEN].iter().any(has)
+        && result.and_then(|word| dialect.result(&word)) != Some(Outcome::Refused)
 }
 
 /// Whether a line has an `op` at any depth, or a `result`. No other line is taken for an event.

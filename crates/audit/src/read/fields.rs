@@ -20,8 +20,8 @@ pub(super) struct Fields<'a> {
     pub(super) has_key: [bool; NAMES.len()],
     /// A field that the line has twice.
     repeated: Option<usize>,
-    /// The names of other fields.
-    pub(super) ignored: Vec<Cow<'a, str>>,
+    /// The names and values of other fields.
+    pub(super) ignored: Vec<(Cow<'a, str>, Scalar<'a>)>,
 }
 
 /// A field with its name, for error messages.
@@ -57,7 +57,7 @@ impl<'a> Fields<'a> {
                 is_used = true;
             }
             if !(is_used || is_flattened && matches!(value, Scalar::Object(_))) {
-                fields.ignored.push(path);
+                fields.ignored.push((path, value));
             }
         }
         fields

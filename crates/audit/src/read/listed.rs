@@ -21,9 +21,21 @@ impl Listed {
         }
     }
 
+    pub(super) fn remove(&mut self, name: &str) {
+        self.0.remove(name);
+    }
+
     /// "WHAT: `a`, `b`", unless there are no names.
     pub(super) fn titled(&self, what: &str) -> Option<String> {
         (!self.0.is_empty()).then(|| format!("{what}: {self}"))
+    }
+
+    /// How to have these unmapped events read, unless there are none.
+    pub(super) fn advice_on_events(&self) -> Option<String> {
+        self.titled(
+            "Translate an event that takes the lock with `--map acquire=WORD`, and leave out the \
+             others with `--map skip=WORD`. These events are not mapped",
+        )
     }
 }
 

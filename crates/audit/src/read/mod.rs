@@ -13,6 +13,7 @@ mod joined;
 mod json;
 mod lines;
 mod listed;
+mod lock_fields;
 mod logfmt;
 mod names;
 mod profile;

@@ -11,6 +11,7 @@ pub(super) const LOCK: usize = 4;
 pub(super) const START: usize = 6;
 pub(super) const END: usize = 7;
 pub(super) const TTL: usize = 8;
+pub(super) const TOKEN: usize = 9;
 pub(super) const VERSION: usize = 10;
 pub(super) const BASED_ON: usize = 11;
 

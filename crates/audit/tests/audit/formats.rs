@@ -3,7 +3,7 @@
 use std::io::{BufReader, Read, Write};
 
 use fencepost_audit::{
-    Dialect, Error, History, Options, Reader, Summary, Unit, check_in_likely_units,
+    Dialect, Error, History, Options, Reader, Summary, Unit, check_likely_readings,
 };
 use flate2::{Compression, write::GzEncoder};
 use serde_json::json;
@@ -324,7 +324,7 @@ fn leases_shorter_than_their_calls_need_a_unit() {
             ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
             ..Options::default()
         };
-        check_in_likely_units(&history, &options, ttl)?;
+        check_likely_readings(&history, &options, ttl)?;
         Summary::of(&history, ttl)
     };
     let short = "acquire,A,0,40,30\nacquire,B,100,140,30";

@@ -160,7 +160,7 @@ fn a_value_is_used_or_reported() {
         (named("\"x\"", "\"y\""), "lock=value", NotSeen, None),
         (named(":x", ":y"), "client=value", Violated, None),
         (named("{:lock 1}", "{:lock 2}"), "", NotSeen, None),
-        (named("1", "2"), "", Violated, Some("--map lock=value")),
+        (named("1", "2"), "lock=-", Violated, None),
         (named("{:id 1}", "{:id 2}"), "lock=value.id", NotSeen, None),
         (
             named(":x", ":x"),

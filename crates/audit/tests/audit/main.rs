@@ -2,17 +2,21 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod calls;
 mod collectors;
 mod elections;
 mod encodings;
 mod ends;
+mod fences;
 mod formats;
 mod guesses;
 mod jepsen;
 mod joined;
 mod leases;
+mod lock_fields;
 mod long_logs;
 mod mid_term;
+mod new_terms;
 mod one_client;
 mod profiles;
 mod random;
@@ -22,14 +26,17 @@ mod roles;
 mod rounding;
 mod rules;
 mod search;
+mod servers;
+mod shared_names;
 mod stamps;
 mod starts;
 mod templates;
 mod unix_times;
+mod unmapped;
 mod zones;
 
 use fencepost_audit::{
-    Dialect, Error, History, Nanos, Options, Reader, Report, Verdict, check, check_in_likely_units,
+    Dialect, Error, History, Nanos, Options, Reader, Report, Verdict, check, check_likely_readings,
 };
 
 const MS: Nanos = 1_000_000;
@@ -77,7 +84,7 @@ fn strongest_in_likely_units(
         ttl: ttl.map(|ttl| history.ttl_unit().duration(ttl).unwrap()),
         ..Options::default()
     };
-    let results = check_in_likely_units(&history, &options, ttl)
+    let results = check_likely_readings(&history, &options, ttl)
         .unwrap()
         .properties;
     let result = results.iter().min_by_key(|result| result.verdict).unwrap();

@@ -2,9 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::Value;
+
 use super::{BadLine, Call, Import, Stamp};
 use crate::event::{Event, Op, Outcome};
 use crate::history::History;
+use crate::read::entries::Scalar;
+use crate::read::lock_fields::{Hint, LockFields};
 
 /// All times are read on the node that runs the test.
 const HOST: &str = "control";
@@ -25,6 +29,7 @@ pub(super) fn add_events(import: &Import<'_>, history: &mut History) -> Result<(
             .unwrap_or(it.position)
     };
     let mut held: BTreeMap<String, Locks<'_>> = BTreeMap::new();
+    let mut lock_fields = LockFields::default();
     for call in &import.calls {
         let client = import.clients.get(&call.process).cloned();
         let client = client.unwrap_or_else(|| format!("process {}", call.process));
@@ -46,13 +51,35 @@ pub(super) fn add_events(import: &Import<'_>, history: &mut History) -> Result<(
                 .try_for_each(|lock| push(Op::Lost, lock))?;
         } else if let Some(op) = follow(call, locks) {
             push(op, call.lock.as_deref())?;
+            if !call.is_explained && !import.dialect.maps_lock() {
+                let value = ("value", &scalar(&call.argument));
+                let added = lock_fields.add(history, value, hint, Hint::Lock);
+                added.map_err(|why| (call.line, why))?;
+            }
         }
     }
+    lock_fields.finish(history);
     for (client, _) in held.iter().filter(|it| !it.1.is_empty()) {
         let client = history.intern(client).map_err(|it| (1, it))?;
         history.survivors.insert(client);
     }
     Ok(())
+}
+
+/// A test can pass the name of the lock as `:value`, or under any key of it.
+fn hint(path: &str) -> Hint {
+    match path.strip_prefix("value.").map(Hint::of) {
+        Some(Hint::Metadata) => Hint::Metadata,
+        _ => Hint::Lock,
+    }
+}
+
+fn scalar(value: &Value) -> Scalar<'static> {
+    match value {
+        Value::Null => Scalar::Absent,
+        Value::Object(_) => Scalar::Object(value.to_string().into()),
+        _ => Scalar::Text(super::text(value).into()),
+    }
 }
 
 /// The event of a call, if it has one. Of nested acquisitions and releases, the outermost are the grant.

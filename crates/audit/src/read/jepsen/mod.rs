@@ -90,7 +90,10 @@ impl<'a> Import<'a> {
     pub(super) fn new(unit: Unit, dialect: &'a Dialect) -> Import<'a> {
         Import {
             dialect,
-            unseen: dialect.renamed().into_set(),
+            unseen: dialect
+                .renamed()
+                .filter(|(_, path)| *path != "-")
+                .into_set(),
             unit,
             calls: Vec::new(),
             pending: HashMap::new(),
@@ -117,6 +120,7 @@ impl<'a> Import<'a> {
         };
         match self.op(function) {
             Some(op) => self.pair(operation, process, kind, op, line)?,
+            None if self.dialect.skips(function) => {}
             None => self.other_functions.add(function),
         }
         if kind == "info" {
@@ -266,6 +270,7 @@ impl<'a> Import<'a> {
             let assumption = "operations happen in the order of their lines";
             history.assumptions.push(assumption.to_owned());
         }
+        history.advice_on_other_lines = self.other_functions.advice_on_events();
         history
             .warnings
             .extend(self.other_functions.titled("ignored operations"));

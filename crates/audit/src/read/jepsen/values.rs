@@ -1,4 +1,4 @@
-//! The meaning of `:value`, which each Jepsen test chooses for itself. What is inferred or ignored is reported.
+//! The meaning of `:value`, which each Jepsen test chooses for itself. The report states what is inferred.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -16,9 +16,9 @@ use crate::read::dialect::Dialect;
 /// If no two processes have the same one, it could name the client just as well. Where that matters, the user must say.
 pub(super) fn name_locks(calls: &mut [Call], history: &mut History) -> Result<(), BadLine> {
     let invoked = || calls.iter().filter(|it| it.op != Op::Lost);
-    let Some(example) = invoked().find(|it| !it.argument.is_null() && !it.is_explained) else {
+    if invoked().all(|call| call.argument.is_null() || call.is_explained) {
         return Ok(());
-    };
+    }
     let are_names = invoked().all(|it| it.argument.is_string() && !it.is_explained);
     let mut users = HashMap::new();
     if are_names
@@ -34,11 +34,6 @@ pub(super) fn name_locks(calls: &mut [Call], history: &mut History) -> Result<()
     } else if are_names && let Some(line) = second_holder(calls) {
         let question = "two processes hold at once, and each has a `:value` of its own; pass `--map lock=value` if that names the lock, or else `--map client=value`";
         return Err((line, question.to_owned()));
-    } else {
-        history.warnings.push(format!(
-            "ignored the `:value` of invocations, as for line {}; if it names the lock, pass `--map lock=value` or `--map lock=value.KEY`",
-            example.line
-        ));
     }
     Ok(())
 }

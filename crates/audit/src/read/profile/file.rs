@@ -66,6 +66,14 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
         let help = "add a `[[rule]]` with `match` and `op`";
         return Err(error(&root, "the profile has no rule").help([help]));
     }
+    // A server knows only its grants, and not what its clients believe.
+    for rule in profile.rules.iter_mut().filter(|_| profile.is_server) {
+        rule.meaning = match rule.meaning {
+            Meaning::Event(Op::Hold) | Meaning::NewHold => Meaning::Event(Op::Acquire),
+            Meaning::Event(Op::Drop) => Meaning::Event(Op::Release),
+            other => other,
+        };
+    }
     let patterns = profile
         .rules
         .iter()

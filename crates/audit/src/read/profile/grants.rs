@@ -44,13 +44,14 @@ pub(super) fn follow(history: &mut History, marks: &mut [Mark]) {
             continue;
         };
         marks[index].meaning = Meaning::Skip;
+        let place = history.place(marks[index].record);
         for (&name, lock) in &mut locks {
             if name.is_some_and(|it| history.text(it).starts_with(&prefix)) {
                 lock.apply_pending(history, marks, record.start);
                 let mut copy = record.clone();
                 copy.lock = name;
                 if lock.update(&mut copy, &marks[index]) {
-                    events.push(history.push_copy(marks[index].record, copy));
+                    events.push(history.push_copy(&place, copy));
                 }
             }
         }
@@ -86,8 +87,6 @@ fn warn(history: &mut History, events: &[usize]) {
     };
     let [acquisitions, releases] =
         [Op::Acquire, Op::Release].map(|it| select(it, Outcome::Unknown));
-    let mut grants = select(Op::Acquire, Outcome::Ok);
-    grants.retain(|it| history.records[*it].ttl().is_none());
     history.warn(
         "acquisitions with an unknown outcome",
         &acquisitions,
@@ -97,11 +96,6 @@ fn warn(history: &mut History, events: &[usize]) {
         "releases with an unknown outcome",
         &releases,
         "Each counts as the end of its grant",
-    );
-    history.warn(
-        "grants without a duration",
-        &grants,
-        "Their overlaps show only with `--ttl`",
     );
 }
 
@@ -180,6 +174,7 @@ impl Lock {
         match (record.op, record.result) {
             (_, Outcome::Refused) => {}
             (Op::Release, _) => self.grant = None,
+            (Op::Lost, _) if own.is_some() => self.grant = None,
             (Op::Renew, _) if own.is_none() => {}
             (Op::Acquire | Op::Renew, _) => {
                 record.op = held.map_or(Op::Acquire, |_| Op::Renew);

@@ -563,6 +563,7 @@ impl Import {
         calendar::complete(history, &self.marks, &self.logs);
         if profile.is_server {
             grants::follow(history, &mut self.marks);
+            processes::name_servers(history, &self.marks, &self.logs);
         } else {
             if profile.kind == Some(Kind::Election) {
                 run_on::check_names(history, &self.marks)?;

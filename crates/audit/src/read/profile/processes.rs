@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 use fencepost_document::collections::IntoTree;
 use regex::Regex;
 
+use super::Meaning;
 use super::log::{Log, Mark};
 use crate::history::{History, Name};
 use crate::time::Nanos;
@@ -97,6 +98,20 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
         by_pid,
         unnamed: unnamed.filter(|it| !named.contains_key(it)).into_set(),
     }
+}
+
+/// Finds the lock server that wrote the lines of each client, if there is only one. Its clock then gave all their times.
+pub(super) fn name_servers(history: &mut History, marks: &[Mark], logs: &[Log]) {
+    let (files, sources) = (by_file(history, logs), by_source(history, logs));
+    let events = marks.iter().filter(|mark| mark.meaning != Meaning::Skip);
+    let servers = grouped(events.map(|mark| {
+        let server = sources[mark.log].unwrap_or(files[mark.log]);
+        (history.records[mark.record].client, server)
+    }));
+    let only = servers.into_iter().filter_map(|(client, servers)| {
+        Some((client, *servers.first().filter(|_| servers.len() == 1)?))
+    });
+    history.servers = only.into_map();
 }
 
 /// Processes of one client that use the lock, and whose lines interleave, each become a client.

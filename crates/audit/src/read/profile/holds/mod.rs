@@ -1,5 +1,6 @@
 //! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
 
+mod doubles;
 mod mid_term;
 mod starts;
 
@@ -91,11 +92,15 @@ pub(super) fn follow(
         lines.map_or(&[][..], Vec::as_slice)
     };
     history.lacks_start_rule = kind.is_some() && !profile.has_rule(Meaning::NewHold);
+    history.marks_starts = kind.is_some() || profile.has_rule(Meaning::NewHold);
     if history.lacks_start_rule {
         starts::mark(history, marks, activity_of);
     }
     if kind == Some(Kind::Task) {
         for_each_holder(history, marks, threads::separate);
+    } else if !profile.has_rule(Meaning::Demoting) {
+        // A demotion can take several lines, so a second end would show nothing.
+        doubles::mark(history, marks);
     }
     for mark in marks.iter().filter(|it| it.stamp.is_some()) {
         if history.has_possible_extents && calendar::zone_of(mark, &logs[mark.log]).is_none() {

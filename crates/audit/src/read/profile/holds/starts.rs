@@ -4,18 +4,19 @@ use std::collections::BTreeSet;
 
 use super::{HOLD, for_each_holder, lines_in};
 use crate::event::Op;
-use crate::history::{History, Name};
+use crate::history::{Begins, History, Name};
 use crate::read::profile::Meaning;
 use crate::read::profile::log::Mark;
 use crate::read::profile::restart::{self, Logged};
 
 /// For a profile that has no other rule for a start. A `hold` rule marks one, unless some holder logs its line during a hold.
+/// If that rule also fits the first line of a hold, each of its lines may still be a start, after a crash.
 pub(super) fn mark<'a>(
     history: &mut History,
     marks: &mut [Mark],
     activity_of: impl Fn(Name) -> &'a [Logged<'a>],
 ) {
-    let mut repeated = BTreeSet::new();
+    let (mut repeated, mut opening) = (BTreeSet::new(), BTreeSet::new());
     for_each_holder(history, marks, |history, marks| {
         let activity = activity_of(history.records[marks[0].record].client);
         let mut last_hold = None;
@@ -25,6 +26,8 @@ pub(super) fn mark<'a>(
                     let last = last_hold.replace(mark);
                     if last.is_some_and(|last| continues(history, activity, last, mark)) {
                         repeated.insert(mark.rule);
+                    } else if last.is_none() {
+                        opening.insert(mark.rule);
                     }
                 }
                 Meaning::Idle | Meaning::Demoting | Meaning::Event(Op::Drop | Op::Lost) => {
@@ -38,6 +41,8 @@ pub(super) fn mark<'a>(
         if mark.meaning == HOLD && !repeated.contains(&mark.rule) {
             mark.meaning = Meaning::NewHold;
             history.assume("each `hold` that no holder repeats is the start of a hold");
+        } else if mark.meaning == HOLD && opening.contains(&mark.rule) {
+            history.records[mark.record].begins = Begins::PossibleHold;
         }
     }
 }

@@ -1,22 +1,19 @@
-//! A verdict does not rest on a guessed unit. A wrong one hides overlaps, or makes them up.
+//! Tries another unit for times and leases. A wrong unit hides overlaps, or makes them up.
 
+use super::comparison::{Reading, doubt_differences};
+use super::lease_unit::{self, other_unit};
 use crate::check::{Options, check};
 use crate::error::Error;
 use crate::history::History;
-use crate::lease_unit::{self, other_unit};
-use crate::report::{Report, Verdict};
+use crate::report::Report;
 use crate::time::is_plain_number;
 use crate::unit::Unit;
 use crate::unix_times::as_uptime;
 
 const TIME_ADVICE: &str = "give the unit of times with `--time-unit`: `s`, `ms`, `us` or `ns`";
 
-/// Like [`check`]. If the times or the leases may have another unit, a verdict that would differ in that unit is only
-/// *possible*. `ttl` is [`Options::ttl`] as the user wrote it.
-///
-/// # Errors
-/// Those of [`check`], and if the assumed unit is clearly wrong.
-pub fn check_in_likely_units(
+/// `ttl` is [`Options::ttl`] as the user wrote it.
+pub(super) fn check_in_likely_units(
     history: &History,
     options: &Options,
     ttl: Option<&str>,
@@ -28,7 +25,7 @@ pub fn check_in_likely_units(
         let options = reread_option(options, is_option_plain, lease_units);
         let other = check_with_likely_leases(&uptime, &options, is_option_plain)?;
         let units = [history.unit, uptime.unit];
-        doubt_differences(&mut report, other, "times", units, TIME_ADVICE);
+        doubt_units(&mut report, other, "times", units, TIME_ADVICE);
     }
     Ok(report)
 }
@@ -44,7 +41,7 @@ fn check_with_likely_leases(
         let (units, mut reread) = ([history.ttl_unit(), unit], history.clone());
         reread.reread_leases(history.ttl_unit(), unit);
         let other = check(&reread, &reread_option(options, is_option_plain, units))?;
-        doubt_differences(&mut report, other, "leases", units, lease_unit::ADVICE);
+        doubt_units(&mut report, other, "leases", units, lease_unit::ADVICE);
     }
     Ok(report)
 }
@@ -57,31 +54,19 @@ fn reread_option(options: &Options, is_plain: bool, [from, to]: [Unit; 2]) -> Op
     options
 }
 
-/// Where two reports differ, keeps the stronger findings as *possible*. `units` are those of the `numbers` in each.
-fn doubt_differences(
+/// The two units are those of the `numbers` in each report.
+fn doubt_units(
     report: &mut Report,
     other: Report,
     numbers: &str,
-    [own_unit, other_unit]: [Unit; 2],
+    [assumed_unit, other_unit]: [Unit; 2],
     advice: &str,
 ) {
-    for (result, other) in report.properties.iter_mut().zip(other.properties) {
-        let [own_weight, other_weight] = [&*result, &other].map(|one| (one.is_note, one.verdict));
-        if own_weight == other_weight || result.verdict.min(other.verdict) >= Verdict::NotSeen {
-            continue;
-        }
-        let mut unit = own_unit;
-        if other_weight < own_weight {
-            (*result, unit) = (other, other_unit);
-        }
-        result.verdict = Verdict::Possible;
-        result.possible += std::mem::take(&mut result.violations);
-        let condition = format!(
-            ". That is so if the {numbers} are in {}; {advice}",
-            unit.name()
-        );
-        for finding in &mut result.findings {
-            finding.message += &condition;
-        }
-    }
+    doubt_differences(report, other, |reading, _| {
+        let unit = match reading {
+            Reading::Assumed => assumed_unit,
+            Reading::Other => other_unit,
+        };
+        format!("the {numbers} are in {}; {advice}", unit.name())
+    });
 }

@@ -13,11 +13,11 @@ const YEAR: Nanos = 365 * 86_400 * SECOND;
 /// A number that gives a shorter lease is not meant in that unit.
 const SHORTEST_LEASE: Nanos = 100 * MILLISECOND;
 
-pub(crate) const ADVICE: &str =
+pub(super) const ADVICE: &str =
     "give the unit of leases with `--ttl-unit`: `s`, `ms`, `us` or `ns`";
 
 /// The unit in which the leases would look more usual. `default` is the lease of grants that state none.
-pub(crate) fn other_unit(history: &History, default: Option<Nanos>) -> Result<Option<Unit>, Error> {
+pub(super) fn other_unit(history: &History, default: Option<Nanos>) -> Result<Option<Unit>, Error> {
     let lease = |record: &Record| plain_lease(record, default);
     let leases = || history.records.iter().filter_map(lease);
     let Some(typical) = median(leases()) else {
