@@ -19,7 +19,7 @@ pub(super) fn add(check: &JobCheck, block: &mut Block) {
         written: Vec::new(),
     };
     block.fix.extend(fix::sentences(check, &mut lines));
-    block.needs = super::needs::of(check);
+    block.needs = super::needs::listed(check);
     for question in &advice.questions {
         block.questions.push(with_answer(question));
         block.questions.extend(lines.of(&question.restatement.jobs));

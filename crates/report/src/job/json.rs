@@ -170,7 +170,7 @@ fn job(check: &JobCheck) -> Value {
         "fix": advice.fix.as_ref().map(fix),
         "unchecked": null,
         "without_key": Value::from_iter(advice.without_key.iter().map(fix)),
-        "needs": needs::of(check),
+        "needs": needs::labelled(check),
         "restatements": Value::from_iter(advice.questions.iter().map(question)),
         "lock": check.lock.as_ref().map(|lost| lock::sentence(lost, design)),
     })

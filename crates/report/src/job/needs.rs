@@ -5,8 +5,41 @@ use fencepost_check::job::{Assessment, JobCheck};
 use fencepost_job_line::{Coverage, Fault, Job, Proof};
 use indexmap::IndexSet;
 
-/// One item for each condition. Unless the jobs pass, each item names the column of the table that relies on it.
-pub(super) fn of(check: &JobCheck) -> Vec<String> {
+/// The conditions on which the same columns of the table rely. Jobs that pass have one column, which needs no label.
+struct Group {
+    label: Option<&'static str>,
+    conditions: IndexSet<String>,
+}
+
+/// A list for people, with a heading for each group.
+pub(super) fn listed(check: &JobCheck) -> Vec<String> {
+    let items = |group: Group| {
+        let heading = group.label.map(|label| format!("{label}:"));
+        let conditions = group.conditions.into_iter().map(|own| format!("- {own}"));
+        heading.into_iter().chain(conditions)
+    };
+    let filled = groups(check)
+        .into_iter()
+        .filter(|own| !own.conditions.is_empty());
+    filled.flat_map(items).collect()
+}
+
+/// A list for programs, in which each condition begins with the label of its group.
+pub(super) fn labelled(check: &JobCheck) -> Vec<String> {
+    let items = |group: Group| {
+        let label = group
+            .label
+            .map(|label| format!("{label}: "))
+            .unwrap_or_default();
+        group
+            .conditions
+            .into_iter()
+            .map(move |own| label.clone() + &own)
+    };
+    groups(check).into_iter().flat_map(items).collect()
+}
+
+fn groups(check: &JobCheck) -> Vec<Group> {
     let (design, advice) = (&check.plan.jobs.design, &check.advice);
     if !check.plan.jobs.omissions.is_empty() {
         return Vec::new();
@@ -15,7 +48,10 @@ pub(super) fn of(check: &JobCheck) -> Vec<String> {
     let faults = design.faults.as_slice();
     let own = of_column(&design.jobs, &check.assessment, passes.then_some(faults));
     if passes {
-        return own.into_iter().collect();
+        return vec![Group {
+            label: None,
+            conditions: own,
+        }];
     }
     let fixed =
         (advice.fix.as_ref()).map(|fix| of_column(&fix.jobs, &advice.with_fix, Some(faults)));
@@ -25,12 +61,11 @@ pub(super) fn of(check: &JobCheck) -> Vec<String> {
         ("In both cases", &fixed & &own),
         ("As it is", &own - &fixed),
     ];
-    let labelled = |(label, needs): (&'static str, IndexSet<String>)| {
-        needs
-            .into_iter()
-            .map(move |need| format!("{label}: {need}"))
+    let group = |(label, conditions)| Group {
+        label: Some(label),
+        conditions,
     };
-    groups.into_iter().flat_map(labelled).collect()
+    groups.map(group).into()
 }
 
 /// The conditions of the safe rows. If the jobs pass although a row has an accepted violation, the pass has conditions too.
