@@ -226,6 +226,13 @@ fn a_call_without_any_fix_can_be_accepted_as_lost() {
 }
 
 #[test]
+fn fewer_faults_do_not_change_a_fix_that_passes_under_all_faults() {
+    let job = "on message: lock; read points; write points; call notify; unlock";
+    let fix = fix_of(job, "").unwrap();
+    assert_eq!(fix_of(job, "--set only-fault=crash"), Some(fix));
+}
+
+#[test]
 fn a_fix_passes_with_denied_warnings() {
     let options = "--accept duplicate-effect --deny-warnings";
     let fixed = fix_of(

@@ -270,7 +270,7 @@ fn other_steps_have_their_conditions() {
         ),
         (
             "on request: insert outbox | on schedule with retry: publish event with key",
-            "If it sends a row of `outbox`, use the row's id",
+            "If it sends a row of `outbox`, use the row's id instead of the time, and select all unsent rows",
         ),
     ] {
         passes_if(jobs, "", &[condition]);
@@ -285,7 +285,7 @@ fn a_lock_has_conditions_only_if_the_result_relies_on_it() {
         &[
             "Commit `write row` before `unlock`",
             "`read row` must not reuse",
-            "All work that shares `row` must use the same key for `lock`",
+            "All work that takes `lock` for `row` must use the same key",
             "No other code may change `row`",
         ],
     );
@@ -421,13 +421,11 @@ fn a_long_report_prints_every_condition_at_the_start_of_a_line() {
     let jobs = "on message: lock user; read balance; call pay; write balance; unlock";
     let all = needs(jobs, "");
     assert!(all.len() > 8, "{all:#?}");
-    let text = shows(
-        &check(jobs, ""),
-        1,
-        &Vec::from_iter(all.iter().map(String::as_str)),
-    );
-    for need in &all {
-        let starts = |line: &str| line.get(8..).is_some_and(|it| it.starts_with(&need[..40]));
-        assert!(text.lines().any(starts), "{need}\n{text}");
+    let conditions = Vec::from_iter(all.iter().map(|need| need.split_once(": ").unwrap().1));
+    let text = shows(&check(jobs, ""), 1, &conditions);
+    assert!(text.contains("Needs   With the fix:\n"), "{text}");
+    for condition in conditions {
+        let start = format!("\n        - {}", &condition[..30]);
+        assert!(text.contains(&start), "{condition}\n{text}");
     }
 }

@@ -38,17 +38,13 @@ pub(super) fn search(check: &JobCheck, searcher: &mut Searcher) -> JobAdvice {
     searcher.begin_part("the fix", FOR_PART);
     let (plan, own) = (&check.plan, &check.plan.jobs.design);
     let design = own.with_faults(&Fault::possible(&own.jobs));
-    // A violation that the user tolerates, or whose faults are turned off, may stay. But no edit may add a violation.
-    let all_but = |tolerated: Harms, searcher: &mut Searcher| {
-        let may_stay = |harm: &Harm| {
-            let is_denied = plan.denies_warnings && check.accepted_without_fault().contains(*harm);
-            let is_excused = tolerated.contains(*harm) && !is_denied
-                || check.assessment.proved.contains(*harm) && *own != design;
-            is_excused
-                && design.harms().contains(*harm)
-                && searcher.has(&design, *harm) == Some(true)
-        };
-        Harms::ALL - Harm::ALL.into_iter().filter(may_stay).collect()
+    // A violation that may stay must already be possible, so that no edit adds a violation.
+    let all_but = |excused: Harms, searcher: &mut Searcher| {
+        let is_denied =
+            |harm| plan.denies_warnings && check.accepted_without_fault().contains(harm);
+        let may_stay =
+            |harm: &Harm| !is_denied(*harm) && searcher.has(&design, *harm) == Some(true);
+        Harms::ALL - (excused & design.harms()).iter().filter(may_stay).collect()
     };
     let forbidden = all_but(plan.tolerated(), searcher);
     let mut search = Search {
@@ -60,9 +56,10 @@ pub(super) fn search(check: &JobCheck, searcher: &mut Searcher) -> JobAdvice {
         is_stopped: false,
     };
     let mut fix = search.fix();
-    // With `--property`, a fix ends the other violations too, unless no edit can.
-    if fix.is_none() && plan.asked_by_name {
-        search.forbidden = all_but(Harms::ALL - plan.properties, search.searcher);
+    // If no edit can prevent the other violations, `--property` and `only-fault` excuse them.
+    if fix.is_none() && (plan.asked_by_name || *own != design) {
+        let unselected = (Harms::ALL - plan.properties) | check.assessment.proved;
+        search.forbidden = all_but(plan.tolerated() | unselected, search.searcher);
         fix = search.fix();
     }
     let mut advice = JobAdvice {

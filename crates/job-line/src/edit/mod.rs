@@ -100,7 +100,6 @@ impl Edit {
                 FinishLast,
                 CallLast,
                 Retry,
-                ExtendLock,
             ],
             Harm::StaleCache => &[MoveUnderLock, DeleteAfterWrite, ReadPrimary, ExpireEntries],
             Harm::StuckLock => &[SortKeys],

@@ -24,12 +24,17 @@ pub(super) fn join_read(job: &mut Job, index: usize, all: &[Job]) {
     }
 }
 
-/// Moves the operations of a step to the start of a later transaction, whose `claim` stays first.
+/// Moves the operations of a step to the start of a later transaction, whose `claim` stays first. The keys that have
+/// covered the step are released only after that transaction.
 fn join(job: &mut Job, index: usize, target: usize) {
+    let held = Vec::from_iter(job.held_keys(index).into_iter().map(String::from));
     let moved = std::mem::take(&mut job.steps[index].operations);
     let joined = &mut job.steps[target].operations;
     joined.splice(0..0, moved);
     joined.sort_by_key(|operation| *operation != Operation::Claim);
+    joined.dedup_by(merge_rows);
+    let releases = |own: &Operation| held.iter().any(|key| own.unlocked_key() == Some(key));
+    job.steps[index..=target].sort_by_key(|step| step.has(releases));
 }
 
 /// Postpones a step with a change to the next change, unless a step between them may rely on it. A change
@@ -56,7 +61,6 @@ pub(super) fn join_change(job: &mut Job, index: usize, all: &[Job]) {
         (index + 1..job.steps.len()).take_while(|later| !job.steps[*later].has(may_rely));
     if let Some(target) = later.find(|later| job.steps[*later].has(Operation::is_change)) {
         join(job, index, target);
-        job.steps[target].operations.dedup_by(merge_rows);
     }
 }
 

@@ -1,7 +1,7 @@
 //! The conditions on locks, and on the order of the steps around them.
 
 use fencepost_document::wording::joined;
-use indexmap::IndexSet;
+use indexmap::{IndexMap, IndexSet};
 
 use super::proof::{Proof, acts_on_reads, list, modifies, rows_of};
 use crate::design::Fault;
@@ -9,8 +9,9 @@ use crate::job::{Job, Step};
 use crate::operation::{Operation, is_per_unit};
 
 pub(super) fn needs(proof: &Proof) -> Vec<String> {
-    let all = [commit, fresh_read, same_key, own_connection, expiry];
-    all.iter().filter_map(|need| need(proof)).collect()
+    let first = [commit(proof), fresh_read(proof)].into_iter().flatten();
+    let last = [own_connection(proof), expiry(proof)].into_iter().flatten();
+    first.chain(same_keys(proof)).chain(last).collect()
 }
 
 fn commit(proof: &Proof) -> Option<String> {
@@ -76,23 +77,22 @@ fn fresh_read(proof: &Proof) -> Option<String> {
     ))
 }
 
-fn same_key(proof: &Proof) -> Option<String> {
-    let (mut locks, mut rows) = (Vec::new(), Vec::new());
+fn same_keys(proof: &Proof) -> Vec<String> {
+    let mut keys = IndexMap::<_, (&Operation, Vec<&String>)>::new();
     for (job, position, operation) in proof.places() {
         for lock in job.held_locks(position.step) {
             let is_shared = lock.locked_key().is_some_and(|key| !is_per_unit(key));
             if is_shared && (proof.relies_on(lock) || operation.has_token()) {
-                locks.push(lock);
+                let (_, rows) = keys.entry(lock.locked_key()).or_insert((lock, Vec::new()));
                 rows.extend(operation.rows().filter(|row| proof.is_changed(row)));
             }
         }
     }
-    let locks = list(locks, "and")?;
-    let workers = list(rows, "or").map_or_else(
-        || "All instances of a job".to_owned(),
-        |rows| format!("All work that shares {rows}"),
-    );
-    Some(format!("{workers} must use the same key for {locks}."))
+    let sentence = |(lock, rows): (&Operation, Vec<&String>)| match list(rows, "or") {
+        Some(rows) => format!("All work that takes `{lock}` for {rows} must use the same key."),
+        None => format!("All instances of a job must use the same key for `{lock}`."),
+    };
+    keys.into_values().map(sentence).collect()
 }
 
 fn own_connection(proof: &Proof) -> Option<String> {

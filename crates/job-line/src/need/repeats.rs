@@ -43,7 +43,7 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
     });
     let sender = list(outboxes, "or")
         .filter(|_| job.operations().any(Operation::is_call))
-        .map(|rows| format!(" If it sends a row of {rows}, use the row's id instead of the time."));
+        .map(|rows| format!(" If it sends a row of {rows}, use the row's id instead of the time, and select all unsent rows, not the rows after the last id."));
     Some(format!(
         "Identify a run by the job's name plus its scheduled time.{}",
         sender.unwrap_or_default()

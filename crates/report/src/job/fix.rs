@@ -73,8 +73,9 @@ fn pattern(harm: Harm, design: &Design) -> String {
         Harm::StuckLock => "Take all keys at the start, in one order. See docs/jobs/transfer.md.",
         _ if !stores.is_empty() => {
             return format!(
-                "A transaction of the main database cannot include {}. Keep the data that must agree in one store, or make \
-                 each change safe to repeat, with `set` or `ensure`, and retry the job until it succeeds.",
+                "A transaction of the main database cannot include {}. If that store has transactions or scripts, join its \
+                 steps with `and`. Otherwise move the data that must agree into the main database, or make each change safe \
+                 to repeat, with `set` or `ensure`, and retry the job until it succeeds.",
                 listed(stores, "or")
             );
         }
@@ -131,6 +132,17 @@ pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
             None => format!("The check passes if you {accept}"),
         });
         sentences.extend(lines.of(&choice.jobs));
+    }
+    if !advice.without_key.is_empty() {
+        let moves_call = |choice: &Revision| choice.edits().contains(&Edit::CallLast);
+        let caveat = if advice.without_key.iter().any(moves_call) {
+            "A call can follow the commit only if no change needs its response. "
+        } else {
+            ""
+        };
+        sentences.push(format!(
+            "{caveat}Check your choice again to see what it needs."
+        ));
     }
     sentences.extend(one_database(advice.fix.iter().chain(&advice.without_key)));
     sentences

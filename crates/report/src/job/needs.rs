@@ -71,28 +71,20 @@ fn groups(check: &JobCheck) -> Vec<Group> {
 /// The conditions of the safe rows. If the jobs pass although a row has an accepted violation, the pass has conditions too.
 fn of_column(jobs: &[Job], assessment: &Assessment, passed: Option<&[Fault]>) -> IndexSet<String> {
     let safe = Vec::from_iter(assessment.rows.iter().filter(|row| row.is_safe()));
-    let of_rows = (!safe.is_empty()).then(|| {
-        Proof::new(
-            jobs,
-            Coverage {
-                faults: safe.iter().flat_map(|row| row.faults.clone()).collect(),
-                tolerates_lost_lock: safe.iter().all(|row| row.tolerates_lost_lock),
-                relies_on_next_run: safe.iter().any(|row| row.relies_on_next_run),
-            },
-        )
-    });
-    let is_implied = !safe.is_empty() && safe.len() == assessment.rows.len();
-    let of_pass = passed.filter(|_| !is_implied).map(|faults| {
-        Proof::new(
-            jobs,
-            Coverage {
-                faults: faults.to_vec(),
-                tolerates_lost_lock: faults.contains(&Fault::LostLock),
-                relies_on_next_run: assessment.relies_on_next_run,
-            },
-        )
-    });
-    (of_rows.iter().chain(&of_pass))
-        .flat_map(Proof::needs)
-        .collect()
+    if safe.is_empty() && passed.is_none() {
+        return IndexSet::new();
+    }
+    let beyond_rows = passed.filter(|_| safe.is_empty() || safe.len() < assessment.rows.len());
+    let of_rows = safe.iter().flat_map(|row| &row.faults);
+    let coverage = Coverage {
+        faults: of_rows
+            .chain(beyond_rows.unwrap_or_default())
+            .copied()
+            .collect(),
+        tolerates_lost_lock: safe.iter().all(|row| row.tolerates_lost_lock)
+            && beyond_rows.is_none_or(|faults| faults.contains(&Fault::LostLock)),
+        relies_on_next_run: safe.iter().any(|row| row.relies_on_next_run)
+            || beyond_rows.is_some() && assessment.relies_on_next_run,
+    };
+    Proof::new(jobs, coverage).needs().into_iter().collect()
 }

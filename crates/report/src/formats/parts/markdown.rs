@@ -59,7 +59,10 @@ pub(crate) fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
 
 /// The block of one property, and perhaps its Mermaid diagram.
 pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
-    let mut text = format!("\n**{}**\n", prose(&block.result));
+    let mut text = String::new();
+    if !block.result.is_empty() {
+        let _ = write!(text, "\n**{}**\n", prose(&block.result));
+    }
     let is_pasted = |item: &String| block.pasted.contains(item);
     for (label, items) in block.detail_fields().filter(|(label, _)| *label != "Scope") {
         let _ = write!(text, "\n{label}:");
@@ -68,6 +71,7 @@ pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
             text += &match (is_pasted(&group[0]), index) {
                 (true, 0) => format!("\n\n{}", code_block(&group.join("\n"))),
                 (true, _) => format!("\n{}", code_block(&group.join("\n"))),
+                (false, 0) if label == "Needs" => format!("\n\n{}\n", prose(&group[0])),
                 (false, 0) => format!(" {}\n", prose(&group[0])),
                 (false, _) => format!("\n{}\n", prose(&group[0])),
             };
