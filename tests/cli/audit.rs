@@ -214,6 +214,7 @@ release,ok,A,30,34";
     let picture = roxmltree::Document::parse(svg).unwrap();
     let bars = picture
         .descendants()
+        .filter(|it| !it.ancestors().any(|it| it.has_attribute("data-legend")))
         .filter(|it| it.attribute("fill-opacity") == Some("0.2"));
     let bars = bars
         .map(|bar| ["y", "height"].map(|it| bar.attribute(it).unwrap().parse::<f64>().unwrap()));
@@ -232,7 +233,7 @@ release,{result},A,200,300"
         );
         stdout(&audit(&history, &["--format=html"]))
     });
-    let answers = |page: &str| page.matches(r#"stroke-dasharray="4 3""#).count();
+    let answers = |page: &str| page.matches(r#"data-arrow="answer""#).count();
     assert_eq!(
         [&ok, &unknown, &refused].map(|page| answers(page)),
         [6, 4, 6]

@@ -176,6 +176,24 @@ mod unix {
         }
     }
 
+    #[test]
+    fn a_killed_check_leaves_no_old_pass_in_its_report_directory() {
+        let directory = directory_with(&[("m.toml", MODEL)]);
+        let page = || read(&directory, "out/index.html");
+        run_in(&directory, "check m.toml --report out");
+        assert!(page().contains("PASSED"));
+        let line = "check --fencing reads --clients 6 --no-reductions --threads 1 --report out";
+        let mut process = command(&words(line));
+        process.current_dir(&directory).stdout(Stdio::null());
+        let (mut child, deadline) = (process.spawn().unwrap(), Instant::now() + WATCHDOG);
+        while !page().contains("did not finish") && Instant::now() < deadline {
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert!(page().contains("did not finish") && !page().contains("PASSED"));
+    }
+
     fn in_shell(directory: &TempDir, script: &str) -> String {
         let mut shell = Command::new("sh");
         shell

@@ -216,7 +216,7 @@ class Worker:
             self.piece = self.attempt.piece = shared[1]
         elif lost := re.fullmatch(r"loses (?:the lock|lock (\w+))", text):
             if_running(lambda: self.attempt.lose_lock(lost[1] or ""))
-        elif text in ("crashes", "gets no answer"):
+        elif text == "crashes" or text.startswith("gets no answer"):
             if_running(lambda: self.end(has_failed=True))
         elif text.endswith(" arrives, but times out"):
             if_running(self.time_out)

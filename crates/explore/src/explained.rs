@@ -31,6 +31,8 @@ pub(super) struct Explained<'a> {
     /// Where the loop starts, as a number of actions.
     pub loop_from: Option<usize>,
     pub comparison: Option<&'a Comparison>,
+    /// The property whose counterexample the path is.
+    counterexample: Option<&'static str>,
     /// The steps of each action.
     ranges: Vec<Range<usize>>,
 }
@@ -85,6 +87,7 @@ impl Content {
             violations,
             loop_from: known.first().and_then(|it| it.loop_from()),
             comparison: known.first().and_then(|it| it.comparison.as_ref()),
+            counterexample: known.first().map(|it| it.property),
             ranges: path.iter().map(range).collect(),
         })
     }
@@ -126,21 +129,18 @@ impl Explained<'_> {
                 cause: violation.cause.clone(),
             }
         };
-        let compared = self.content.findings.iter().filter_map(|entry| {
-            Some((
-                entry.rank,
-                entry.address.as_ref()?,
-                entry.comparison.as_ref()?,
-            ))
-        });
-        let other = compared
-            .min_by_key(|(rank, ..)| *rank)
-            .filter(|_| self.comparison.is_none());
-        let hint = other.map(|(_, address, comparison)| {
-            path_header::without_comparison(&comparison.options, address)
-        });
+        let mut findings = Vec::from_iter(&self.content.findings);
+        findings.order_by(|entry| (entry.comparison.is_none(), entry.rank));
+        let links =
+            (findings.iter()).filter_map(|entry| Some((entry.property, entry.address.clone()?)));
+        let compared = findings.first().and_then(|entry| entry.comparison.as_ref());
+        let hint = compared
+            .filter(|_| self.counterexample.is_none())
+            .map(|comparison| path_header::without_comparison(&comparison.options, links));
         path_header::html(
             &self.content.name,
+            None,
+            self.counterexample,
             &Vec::from_iter(self.violations.iter().map(heading)),
         ) + &hint.unwrap_or_default()
     }

@@ -35,6 +35,8 @@ struct Walk<'a> {
     playback: Playback,
     /// The violations so far. If the path is a counterexample of the check, its violation comes first.
     stories: Vec<Story>,
+    /// The property whose counterexample the path is.
+    counterexample: Option<Harm>,
     rerun: Option<&'a Rerun>,
 }
 
@@ -103,6 +105,7 @@ impl JobPages {
             playback: Playback::of(&execution),
             execution,
             stories,
+            counterexample: known.map(|(harm, ..)| *harm),
             rerun: known.and_then(|(_, _, rerun)| rerun.as_ref()),
         })
     }
@@ -118,17 +121,19 @@ impl JobPages {
             meaning: story.finding.possibility.clone(),
             cause: story.cause(),
         };
-        let compared = self
+        let has_rerun = self
             .counterexamples
             .iter()
-            .find(|(_, _, rerun)| rerun.is_some() && walk.rerun.is_none());
-        let hint = compared
-            .zip(self.check.advice.fix.as_ref())
-            .map(|((_, path, _), fix)| {
-                path_header::without_comparison(&options(&fix.jobs), &fragment(path))
-            });
+            .any(|(.., rerun)| rerun.is_some());
+        let links =
+            (self.counterexamples.iter()).map(|(harm, path, _)| (harm.name(), fragment(path)));
+        let hint = (self.check.advice.fix.as_ref())
+            .filter(|_| has_rerun && walk.counterexample.is_none())
+            .map(|fix| path_header::without_comparison(&options(&fix.jobs), links));
         path_header::html(
             &self.check.plan.configuration_name(),
+            Some(&self.check.plan.jobs.design.line()),
+            walk.counterexample.map(Harm::name),
             &Vec::from_iter(walk.stories.iter().map(heading)),
         ) + &hint.unwrap_or_default()
     }

@@ -15,14 +15,20 @@ const STYLE: [&str; 4] = [
     include_str!("page/app.css"),
 ];
 /// The parts share one global scope.
-const SCRIPT: [&str; 5] = [
+const SCRIPT: [&str; 6] = [
     panels::SCRIPT,
+    RETURN_SCRIPT,
     include_str!("page/address.js"),
     include_str!("page/server.js"),
     include_str!("page/view.js"),
     include_str!("page/app.js"),
 ];
-const PANEL_SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("stateright/page.mjs")];
+const PANEL_SCRIPT: [&str; 3] = [
+    panels::SCRIPT,
+    RETURN_SCRIPT,
+    include_str!("stateright/page.mjs"),
+];
+const RETURN_SCRIPT: &str = include_str!("page/return.js");
 const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
 
 /// Route prefix of path queries; action indices follow.

@@ -23,10 +23,23 @@ impl Heading {
 }
 
 /// Like the header of the entry page, but with the cause of this path. The causes of further violations are folded.
-pub(super) fn html(name: &str, headings: &[Heading]) -> String {
-    let name = markup(name);
+///
+/// `jobs` is the line of the jobs, and `counterexample` is the property whose counterexample the path is.
+pub(super) fn html(
+    name: &str,
+    jobs: Option<&str>,
+    counterexample: Option<&str>,
+    headings: &[Heading],
+) -> String {
+    let jobs = jobs.map(|line| format!("<p><code>{}</code></p>", markup(line)));
+    let start = format!(
+        "<header class=\"answer\" data-counterexample=\"{}\"><h1>{}</h1>{}",
+        markup(counterexample.unwrap_or_default()),
+        markup(name),
+        jobs.unwrap_or_default()
+    );
     let Some((first, others)) = headings.split_first() else {
-        return format!("<header class=\"answer\"><h1>{name}</h1></header>");
+        return start + "</header>";
     };
     let others = String::from_iter(others.iter().map(|other| {
         format!(
@@ -38,19 +51,31 @@ pub(super) fn html(name: &str, headings: &[Heading]) -> String {
     }));
     let (class, label) = first.kind;
     format!(
-        "<header class=\"answer\"><h1>{name}</h1><dl class=\"cause closing {class}\">\
+        "{start}<dl class=\"cause closing {class}\">\
          <dt>{label}</dt><dd>{}</dd><dt>Cause</dt><dd>{}</dd>{others}</dl></header>",
         first.title(),
         prose(&first.cause)
     )
 }
 
-/// Why a path of the user's own has no second drawing, although the counterexample at this address has one.
-pub(super) fn without_comparison(options: &str, address: &str) -> String {
+/// Why a path of the user's own has no second drawing, although a counterexample has a drawing with these options.
+///
+/// Each of the `counterexamples` is a property and an address. Only one link is shown, which `return.js` chooses.
+pub(super) fn without_comparison<'a>(
+    options: &str,
+    counterexamples: impl Iterator<Item = (&'a str, String)>,
+) -> String {
+    let link = |(index, (property, address)): (usize, (&str, String))| {
+        let (property, hidden) = (markup(property), if index == 0 { "" } else { " hidden" });
+        format!(
+            "<a class=\"return\" href=\"{}\" data-property=\"{property}\"{hidden}>Back to the counterexample: {property}</a>",
+            markup(&address)
+        )
+    };
     format!(
         "<p class=\"hint\">The drawing with <code>{}</code> replays only the check's counterexample, and this is \
-         another path. <a class=\"return\" href=\"{}\">Back to the counterexample</a></p>",
+         another path. {}</p>",
         markup(options),
-        markup(address),
+        String::from_iter(counterexamples.enumerate().map(link)),
     )
 }

@@ -3,13 +3,33 @@
 use fencepost_document::wording::joined;
 use fencepost_job::{Member, State};
 use fencepost_job_line::program::Rows;
-use fencepost_job_line::{Harm, Operation, Trigger};
+use fencepost_job_line::{Harm, Operation, Step, Trigger};
 
-use crate::history::{Act, History, lock_phrase};
-use crate::line::{Line, LineKind, Thing};
+use crate::history::{Act, History};
+use crate::line::{Line, LineKind, Thing, lock_phrase};
 use crate::names::{self, worker};
 
 const NO_ORDER: &str = "No serial order has this result.";
+
+/// How hard the damage is to undo. The worst comes first, because a row can be corrected, but a call cannot be taken back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    RepeatedCall,
+    /// A call that depends on old data, or that is never made.
+    WrongCall,
+    Internal,
+}
+
+impl Severity {
+    /// The severity of a step that acts on old data or never happens.
+    fn of_wrong(step: &Step) -> Severity {
+        if step.has(Operation::is_call) {
+            Severity::WrongCall
+        } else {
+            Severity::Internal
+        }
+    }
+}
 
 /// A violation in words.
 #[derive(Clone, Debug)]
@@ -18,6 +38,7 @@ pub struct Finding {
     pub words: &'static str,
     /// For the verdict: "`call mail` can happen twice".
     pub possibility: String,
+    pub severity: Severity,
     /// The end of the cause, as whole sentences.
     pub(crate) conclusion: String,
     /// The steps that touch one of these things matter for the violation.
@@ -50,6 +71,7 @@ impl<'a> History<'a> {
         };
         found.unwrap_or_else(|| Finding {
             words: "has a wrong result",
+            severity: Severity::Internal,
             possibility: harm.violation().to_owned(),
             conclusion: NO_ORDER.to_owned(),
             things: acts
@@ -106,6 +128,7 @@ impl<'a> History<'a> {
         };
         Some(Finding {
             words: "loses an update",
+            severity: Severity::Internal,
             possibility: format!("an update of {row} can be lost", row = row.quoted()),
             conclusion: format!(
                 "{} has not seen {whose} update of {row}, which is lost.",
@@ -164,6 +187,7 @@ impl<'a> History<'a> {
         Some(Finding {
             words,
             possibility,
+            severity: Severity::Internal,
             conclusion,
             things,
             event: last.event,
@@ -250,6 +274,7 @@ impl<'a> History<'a> {
         };
         Some(Finding {
             words,
+            severity: Severity::of_wrong(last.step),
             possibility: format!(
                 "`{}` can act on {value} value of {row}",
                 last.step,
@@ -298,6 +323,7 @@ impl<'a> History<'a> {
         };
         Some(Finding {
             words: "mixes the writes",
+            severity: Severity::Internal,
             possibility: format!("the changes of {names} can be mixed"),
             conclusion: format!("In the end, {outcome}. {NO_ORDER}"),
             event: things
@@ -333,6 +359,7 @@ impl<'a> History<'a> {
             } else {
                 "writes twice"
             },
+            severity: call.map_or(Severity::Internal, |_| Severity::RepeatedCall),
             possibility: format!("`{}` can happen twice", repeat.step),
             conclusion: format!(
                 "That is the second time for one {}.",
@@ -393,6 +420,7 @@ impl<'a> History<'a> {
             } else {
                 "is half done"
             },
+            severity: Severity::of_wrong(step),
             possibility: format!("`{step}` can be left out permanently"),
             conclusion: format!("{reason}, so `{step}` never happens."),
             things: touched.chain(read).chain([self.record(member)]).collect(),
@@ -418,6 +446,7 @@ impl<'a> History<'a> {
             .find(|act| act.made.get(row) > Some(copied));
         Some(Finding {
             words: "leaves a stale entry",
+            severity: Severity::Internal,
             possibility: format!(
                 "the cache can keep an old value of {row}",
                 row = row.quoted()
@@ -449,11 +478,7 @@ impl<'a> History<'a> {
             let holder =
                 self.team
                     .holder(state, own.member, job.steps[attempt.step].locked_key())?;
-            waits.push(Line::new(
-                index,
-                LineKind::Plain,
-                format!("waits for {}", lock_phrase(&key).replace('`', "")),
-            ));
+            waits.push(Line::waiting(index, &key));
             phrases.push(format!(
                 "{} waits for {} to release {}",
                 worker(index),
@@ -464,6 +489,7 @@ impl<'a> History<'a> {
         }
         Some(Finding {
             words: "deadlocks",
+            severity: Severity::Internal,
             possibility: "the workers can deadlock".to_owned(),
             conclusion: format!("{}: a deadlock.", phrases.join(", and ")),
             things,

@@ -8,8 +8,8 @@ use fencepost_job::{Action, Answer, Effects, Event, Execution, Member, State, Te
 use fencepost_job_line::program::{Rows, members};
 use fencepost_job_line::{Operation, Step, Trigger};
 
-use crate::line::{Line, LineKind, Thing};
-use crate::names::{self, the_lock};
+use crate::line::{IGNORED, Line, LineKind, Thing, lock_phrase};
+use crate::names;
 
 /// The version of each row. A row that is missing has its first value, or has not been read.
 pub(crate) type Versions = BTreeMap<Thing, usize>;
@@ -36,6 +36,8 @@ pub(crate) struct Memory {
     pub reads: Versions,
     /// The number of earlier attempts of its worker.
     number: usize,
+    /// The last step that it has taken.
+    last_step: Option<String>,
 }
 
 pub(crate) struct History<'a> {
@@ -47,8 +49,6 @@ pub(crate) struct History<'a> {
     late: BTreeMap<usize, Memory>,
     /// The versions in the cache's entry.
     pub cache: Versions,
-    /// The number of calls that each receiver has accepted.
-    pub calls: BTreeMap<Thing, usize>,
     pub acts: Vec<Act<'a>>,
 }
 
@@ -61,7 +61,6 @@ impl<'a> History<'a> {
             attempts: BTreeMap::new(),
             late: BTreeMap::new(),
             cache: Versions::new(),
-            calls: BTreeMap::new(),
             acts: Vec::new(),
         }
     }
@@ -204,6 +203,14 @@ impl<'a> History<'a> {
                 } else {
                     self.stop(member, step, event.effects.answer, &mut line);
                 }
+                memory.last_step = Some(step.to_string());
+            }
+            (Action::LoseAnswer(_), next) => {
+                // Before the first step there is no response to lose, so the first request is lost.
+                let step = memory.last_step.clone().or(next.map(Step::to_string));
+                let step = step.unwrap_or_default();
+                line.phrase = format!("{} to `{step}`", line.text);
+                line.text = format!("{} to {step}", line.text);
             }
             (Action::Delay(_), Some(step)) => {
                 line.phrase = format!("gives up waiting for `{step}`");
@@ -232,11 +239,16 @@ impl<'a> History<'a> {
                 );
             }
         }
+        // Nobody waits for the response to a late request.
+        line.is_response_lost = is_late;
         if !is_late {
             let has_failed = event.effects.answer == Answer::Refused
                 || action.fault().is_some() && !matches!(action, Action::LoseLock(..));
             let is_running = after.workers[worker].attempt.is_some();
             line.ends_attempt = has_failed || !is_running;
+            line.is_response_lost = !line.ends_attempt
+                && matches!(action, Action::Step(_) | Action::ReadOld(..))
+                && self.loses_response(index);
             if has_failed && is_running {
                 line.text += ", starts again";
             }
@@ -245,7 +257,7 @@ impl<'a> History<'a> {
                 if line.ends_attempt {
                     Memory {
                         number: memory.number + usize::from(is_running),
-                        reads: Versions::new(),
+                        ..Memory::default()
                     }
                 } else {
                     memory
@@ -255,11 +267,25 @@ impl<'a> History<'a> {
         line
     }
 
+    /// Whether the next thing that the worker of this event notices is that it gets no answer.
+    fn loses_response(&self, event: usize) -> bool {
+        let worker = self.execution.events[event].action.worker();
+        let is_noticed = |action: &Action| {
+            action.worker() == worker
+                && !matches!(
+                    action,
+                    Action::LoseLock(..) | Action::Expire(..) | Action::Deliver(_)
+                )
+        };
+        let later = self.execution.events[event + 1..].iter();
+        later.map(|event| event.action).find(is_noticed) == Some(Action::LoseAnswer(worker))
+    }
+
     fn execute(
         &mut self,
         event: &Event,
         step: &'a Step,
-        Memory { reads, number }: &mut Memory,
+        Memory { reads, number, .. }: &mut Memory,
         line: &mut Line,
     ) {
         let (index, state, worker) = (self.position() - 1, self.state(), line.worker);
@@ -398,11 +424,10 @@ impl<'a> History<'a> {
                     event.effects.is_repeated_call,
                 );
                 let is_ignored = is_repeat && *with_key;
-                *self.calls.entry(thing.clone()).or_default() += usize::from(!is_ignored);
                 line.put(
                     thing,
                     if is_ignored {
-                        "ignored"
+                        IGNORED
                     } else if is_repeat {
                         "sent again"
                     } else {
@@ -497,8 +522,4 @@ impl<'a> History<'a> {
         };
         step.operations.iter().flat_map(of_operation).collect()
     }
-}
-
-pub(crate) fn lock_phrase(key: &Thing) -> String {
-    the_lock(key.to_string().trim_prefix("lock").trim_start())
 }

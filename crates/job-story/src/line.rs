@@ -6,6 +6,9 @@ use fencepost_job_line::{Harms, with_key_name};
 
 use crate::names;
 
+/// The cell of a repeated call that has an idempotency key.
+pub(crate) const IGNORED: &str = "ignored";
+
 /// What a step touches. The order is that of the columns.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Thing {
@@ -26,6 +29,10 @@ impl Thing {
             other => format!("`{other}`"),
         }
     }
+}
+
+pub(crate) fn lock_phrase(key: &Thing) -> String {
+    names::the_lock(key.to_string().trim_prefix("lock").trim_start())
 }
 
 impl fmt::Display for Thing {
@@ -60,6 +67,8 @@ pub struct Line {
     pub kind: LineKind,
     pub cells: Vec<(Thing, String)>,
     pub ends_attempt: bool,
+    /// Whether the step has been executed, but its response never reaches the worker.
+    pub is_response_lost: bool,
     /// What the state after it violates.
     pub violated: Harms,
     /// The subject of a sentence about it: "A", "A's retry" or "A's late request".
@@ -79,6 +88,7 @@ impl Line {
             kind,
             cells: Vec::new(),
             ends_attempt: false,
+            is_response_lost: false,
             violated: Harms::NONE,
             subject: names::worker(worker),
             phrase: String::new(),
@@ -86,10 +96,26 @@ impl Line {
         }
     }
 
+    /// The line of a worker that cannot take this lock yet.
+    pub(crate) fn waiting(worker: usize, key: &Thing) -> Line {
+        let text = format!("waits for {}", lock_phrase(key).replace('`', ""));
+        Line::new(worker, LineKind::Plain, text)
+    }
+
     /// A transaction shows the last state of what it touches twice.
     pub(crate) fn put(&mut self, thing: Thing, text: impl Into<String>) {
         self.cells.retain(|(other, _)| *other != thing);
         self.cells.push((thing, text.into()));
+    }
+
+    /// The receiver, if the step has made a call.
+    pub(crate) fn receiver(&self) -> Option<&Thing> {
+        let mut things = self.cells.iter().map(|(thing, _)| thing);
+        things.find(|thing| matches!(thing, Thing::Receiver(_)))
+    }
+
+    pub(crate) fn is_ignored_call(&self) -> bool {
+        self.cells.iter().any(|(_, text)| text == IGNORED)
     }
 
     /// "row: v1, record: done".

@@ -6,7 +6,7 @@ use std::ops::Range;
 use fencepost_job::{Execution, Worker};
 use fencepost_job_line::Operation;
 
-use crate::history::History;
+use crate::history::{Act, History};
 use crate::line::{Line, Thing};
 use crate::names;
 
@@ -101,12 +101,7 @@ impl History<'_> {
                 );
                 if let Operation::Call { receiver, .. } = operation {
                     let thing = Thing::Receiver(receiver.clone());
-                    let text = match self.calls.get(&thing).copied().unwrap_or(0) {
-                        0 => "not sent".to_owned(),
-                        1 => "sent".to_owned(),
-                        count => format!("sent {count} times"),
-                    };
-                    things.insert(thing, text);
+                    things.insert(thing.clone(), self.calls_to(&thing));
                 }
             }
         }
@@ -117,6 +112,48 @@ impl History<'_> {
                 .map(|(thing, text)| (thing.to_string(), text))
                 .collect(),
             workers: state.workers.iter().enumerate().map(progress).collect(),
+        }
+    }
+
+    /// The calls that the receiver has accepted. It ignores a repeated call with an idempotency key.
+    fn accepted_calls(&self, receiver: &Thing) -> impl Iterator<Item = &Act<'_>> {
+        self.acts.iter().filter(move |act| {
+            !(act.effects.is_repeated_call && act.step.has(Operation::has_key))
+                && self.targets(act.member, act.step).contains(receiver)
+        })
+    }
+
+    /// "sent 2 times" always means a repeated call. Calls for different units of work are counted separately.
+    fn calls_to(&self, receiver: &Thing) -> String {
+        let calls = Vec::from_iter(self.accepted_calls(receiver));
+        let mut units = BTreeMap::new();
+        for call in &calls {
+            let is_same = |other: &&&Act<'_>| {
+                other.member == call.member && std::ptr::eq(other.step, call.step)
+            };
+            let count = units
+                .entry(names::owner(self.team, call.member))
+                .or_default();
+            *count = calls.iter().filter(is_same).count().max(*count);
+        }
+        let members = &self.team.members;
+        let has_one_unit = members.iter().all(|member| *member == members[0]);
+        let of_unit = |(owner, count): (usize, usize)| {
+            let (name, unit) = (
+                names::worker(owner),
+                self.team.job(members[owner]).trigger.unit(),
+            );
+            match (count, has_one_unit) {
+                (1, true) => "sent".to_owned(),
+                (_, true) => format!("sent {count} times"),
+                (1, false) => format!("sent once for {name}'s {unit}"),
+                (_, false) => format!("sent {count} times for {name}'s {unit}"),
+            }
+        };
+        if units.is_empty() {
+            "not sent".to_owned()
+        } else {
+            Vec::from_iter(units.into_iter().map(of_unit)).join(", ")
         }
     }
 

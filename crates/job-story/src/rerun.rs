@@ -1,160 +1,268 @@
-//! [`Rerun`]: the schedule of a counterexample with corrected jobs, and the step at which it turns out differently.
-//!
-//! An edit moves, joins and adds steps. So for each step of the original, its worker runs on to the step with the same subject.
+//! [`Rerun`]: the schedule of a counterexample with corrected jobs, and the steps that turn out differently.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_job::{Action, Answer, Execution, Team};
-use fencepost_job_line::program::Program;
-use fencepost_job_line::{Fault, Job, Operation, Step};
+use fencepost_document::wording::counted;
+use fencepost_job::{Action, Execution, Member, State, Team};
+use fencepost_job_line::program::{Program, members};
+use fencepost_job_line::{Harm, Job};
 
+use crate::finding::Severity;
+use crate::follower::{Counterpart, Fate, Follower, sender};
+use crate::history::{Act, History};
+use crate::line::{Line, LineKind, Thing, lock_phrase};
 use crate::names;
 use crate::playback::Playback;
 use crate::story::Story;
 
 #[derive(Clone, Debug)]
 pub struct Rerun {
-    /// After the difference, it continues without faults.
-    pub playback: Playback,
-    /// The index of the line of the original that turns out differently.
-    pub original_line: usize,
-    /// The index of its counterpart, unless it cannot happen.
-    pub line: Option<usize>,
+    /// The description of the first step, which starts the workers.
+    pub start: String,
+    /// The other steps. They go on without faults until all work is done.
+    pub rows: Vec<RerunRow>,
+    /// The names of the things that the rows touch.
+    pub things: Vec<String>,
+    /// The numbers of the original's steps that turn out differently. The last of them prevents the violation.
+    pub differences: Vec<usize>,
+    /// What that step has become, as whole sentences.
     pub sentence: String,
 }
 
-/// What has become of one event of the original.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Counterpart {
-    /// It has this index in the new execution.
-    Same(usize),
-    /// The step with this index is skipped or refused in only one of the executions.
-    Changed(usize),
-    /// The worker has no such step left.
-    Moved,
-    Impossible,
+#[derive(Clone, Debug)]
+pub struct RerunRow {
+    /// The number of the original's step that it stands for. A step that only the rerun has is not numbered.
+    pub number: Option<usize>,
+    pub line: Line,
+}
+
+/// One event of the original beside its counterpart.
+struct Pair<'a> {
+    number: usize,
+    before: &'a Line,
+    /// What stands for it in the rerun.
+    after: Option<Line>,
+    /// The rest of a sentence that begins with the step.
+    clause: String,
+    fate: Fate,
+    /// Whether it has another result, and not just other words.
+    has_other_outcome: bool,
+    is_relevant: bool,
+}
+
+struct Comparison<'a> {
+    original: &'a Execution,
+    story: &'a Story,
+    history: History<'a>,
+    /// The line of each event of the rerun.
+    lines: &'a [Line],
 }
 
 impl Rerun {
     /// `story` is that of the `original`. Returns `None` if no step turns out differently.
     pub fn of(original: &Execution, story: &Story, fixed: &[Job]) -> Option<Rerun> {
         let team = Team::new(&Arc::new(Program::of(fixed)), &original.team.members)?;
-        let (mut rerun, mut counterparts) = (Execution::new(&Arc::new(team)), Vec::new());
-        let is_decisive = |counterpart: &Counterpart| {
-            matches!(
-                counterpart,
-                Counterpart::Changed(_) | Counterpart::Impossible
-            )
+        let mut follower = Follower {
+            original,
+            rerun: Execution::new(&Arc::new(team)),
         };
-        for index in 0..original.events.len() {
-            counterparts
-                .push(follow(&mut rerun, original, index).unwrap_or(Counterpart::Impossible));
-            if is_decisive(&counterparts[index]) {
-                break;
-            }
+        let counterparts = follower.follow_all();
+        let (playback, history) = Playback::with_history(&follower.rerun);
+        let comparison = Comparison {
+            original,
+            story,
+            history,
+            lines: &playback.lines[playback.starts..],
+        };
+        let pairs = counterparts.iter().enumerate();
+        let pairs = Vec::from_iter(pairs.map(|(index, own)| comparison.pair(index, own)));
+        let decisive = decisive(&pairs)?;
+        let differs = |pair: &&Pair<'_>| pair.has_other_outcome && pair.number < decisive.number;
+        let earlier = Vec::from_iter(pairs.iter().filter(differs));
+
+        let rows = comparison.rows(&counterparts, &pairs);
+        let cells = rows.iter().flat_map(|row| &row.line.cells);
+        let things = BTreeSet::from_iter(cells.map(|(thing, _)| thing));
+        let mut sentence = format!("With the fix, {}.", decisive.description());
+        if let Some(first) = earlier.first() {
+            sentence += &format!(
+                " The first difference comes earlier: {}.",
+                first.description()
+            );
         }
-        rerun.finish();
-        let (playback, starts) = (Playback::of(&rerun), story.playback.starts);
-        let differs = |index: &usize| match counterparts.get(*index) {
-            Some(Counterpart::Same(own)) => {
-                playback.lines[starts + own].label() != story.playback.lines[starts + index].label()
-            }
-            other => other.is_some(),
-        };
-        let candidates = counterparts
-            .iter()
-            .position(is_decisive)
-            .into_iter()
-            .chain([story.damage - starts]);
-        let index = candidates.chain(0..counterparts.len()).find(differs)?;
-        let own = &story.playback.lines[starts + index];
-        let (line, clause) = match counterparts[index] {
-            Counterpart::Same(own) | Counterpart::Changed(own) => (
-                Some(starts + own),
-                format!("becomes `{}`", playback.lines[starts + own].label()),
-            ),
-            Counterpart::Moved => (None, "is no longer at that place of the job".to_owned()),
-            Counterpart::Impossible => (None, "cannot happen at that point".to_owned()),
-        };
-        // The first step of a path starts the workers.
-        let sentence = format!(
-            "With the fix, step {} (`{}: {}`) {clause}.",
-            index + 2,
-            names::worker(own.worker),
-            own.text
-        );
+        sentence.extend(accepted_calls(story, &rows));
         Some(Rerun {
-            playback,
-            original_line: starts + index,
-            line,
+            start: playback.labels().swap_remove(0),
+            things: things.into_iter().map(Thing::to_string).collect(),
+            differences: earlier
+                .into_iter()
+                .chain([decisive])
+                .map(|pair| pair.number)
+                .collect(),
+            rows,
             sentence,
         })
     }
 }
 
-/// Follows the event of the original with this index. `None` if it cannot happen.
-fn follow(rerun: &mut Execution, original: &Execution, index: usize) -> Option<Counterpart> {
-    let (event, worker) = (
-        &original.events[index],
-        original.events[index].action.worker(),
-    );
-    let mut action = event.action;
-    if let Action::Step(_) | Action::ReadOld(..) | Action::Delay(_) | Action::TimeOut(_) = action {
-        let own = rerun.state().workers.get(worker)?;
-        let (steps, next) = (
-            rerun.team.job(own.member).source.steps.clone(),
-            own.attempt?.step,
+/// The step that prevents the violation: the first step that matters for the violation and has another outcome.
+///
+/// If there is no such step, the fix has only added something, such as an outbox. The step that shows the addition is then chosen.
+fn decisive<'p, 'a>(pairs: &'p [Pair<'a>]) -> Option<&'p Pair<'a>> {
+    let prevents =
+        |pair: &&Pair<'_>| pair.has_other_outcome && pair.is_relevant || pair.fate.ends_schedule();
+    let reworded = pairs.iter().filter_map(|pair| {
+        let after = pair.after.as_ref()?;
+        let adds_nothing = after.cells.len() <= pair.before.cells.len();
+        let rank = (
+            !pair.is_relevant,
+            adds_nothing,
+            after.kind == LineKind::Lock,
         );
-        let target = match names::step(&original.team, &original.states[index], action) {
-            Some(step) => (next..steps.len()).find(|own| has_same_subject(&steps[*own], step)),
-            None => Some(steps.len()),
-        };
-        let Some(target) = target else {
-            return Some(Counterpart::Moved);
-        };
-        for _ in next..target {
-            if take(rerun, Action::Step(worker))? != Answer::Executed {
-                return Some(Counterpart::Changed(rerun.events.len() - 1));
+        (after.text != pair.before.text).then_some((rank, pair))
+    });
+    let best = reworded.min_by_key(|(rank, _)| *rank).map(|(_, pair)| pair);
+    let other = pairs.iter().find(|pair| pair.has_other_outcome);
+    pairs.iter().find(prevents).or(best).or(other)
+}
+
+/// " In the end, `pay` has accepted 1 call.", if the violation is that a call is repeated or never made.
+fn accepted_calls(story: &Story, rows: &[RerunRow]) -> Option<String> {
+    let last = story.last_lines().first();
+    let receiver = last
+        .unwrap_or(&story.playback.lines[story.damage])
+        .receiver()?;
+    let is_accepted =
+        |row: &&RerunRow| row.line.receiver() == Some(receiver) && !row.line.is_ignored_call();
+    let calls = counted(rows.iter().filter(is_accepted).count(), "call");
+    (story.finding.severity == Severity::RepeatedCall || story.harm == Harm::LostWork)
+        .then(|| format!(" In the end, {} has accepted {calls}.", receiver.quoted()))
+}
+
+impl Pair<'_> {
+    fn description(&self) -> String {
+        let (worker, text) = (names::worker(self.before.worker), &self.before.text);
+        format!("step {} (`{worker}: {text}`) {}", self.number, self.clause)
+    }
+}
+
+impl<'a> Comparison<'a> {
+    /// `index` is that of the original's event.
+    fn pair(&self, index: usize, Counterpart { events, fate }: &Counterpart) -> Pair<'a> {
+        let position = self.story.playback.starts + index;
+        let (before, rerun) = (&self.story.playback.lines[position], self.history.execution);
+        let (worker, state) = (before.worker, &rerun.states[events.end]);
+        let (after, clause, has_other_outcome) = match *fate {
+            Fate::Missing => (None, String::new(), false),
+            Fate::Moved(job) => {
+                let text = format!("leaves {} to job {}", self.step_of(index), job + 1);
+                let clause = format!(
+                    "is left out, because job {} makes the call after the commit",
+                    job + 1
+                );
+                (Some(Line::new(worker, LineKind::Plain, text)), clause, true)
             }
-        }
-        if matches!(action, Action::ReadOld(..)) && !rerun.enabled(&[]).contains(&action) {
-            action = Action::Step(worker);
+            Fate::Waits => {
+                let member = state.workers[worker].member;
+                let step = names::step(&rerun.team, state, Action::Step(worker));
+                let name = step.and_then(|step| step.locked_key()).unwrap_or_default();
+                let (key, held) = self.history.lock(state, member, name);
+                let clause = format!("has to wait for {} ({held})", lock_phrase(&key));
+                (Some(Line::waiting(worker, &key)), clause, true)
+            }
+            Fate::Same | Fate::Changed => {
+                let after = &self.lines[events.end - 1];
+                let is_on_the_way =
+                    |act: &&Act<'_>| (events.start..events.end - 1).contains(&act.event);
+                let overtaken = self.history.acts.iter().rfind(is_on_the_way);
+                let order = overtaken.map(|act| format!(", and comes after `{}`", act.step));
+                let is_retried = |state: &State| state.workers[worker].attempt.is_some();
+                let differs = *fate == Fate::Changed
+                    || order.is_some()
+                    || has_other_value(before, after)
+                    || is_retried(state) != is_retried(&self.original.states[index + 1]);
+                let clause = format!("becomes `{}`{}", after.label(), order.unwrap_or_default());
+                (Some(after.clone()), clause, differs)
+            }
+        };
+        Pair {
+            // The first step of a path starts the workers.
+            number: index + 2,
+            before,
+            after,
+            clause,
+            fate: *fate,
+            has_other_outcome,
+            is_relevant: self.story.is_relevant[position],
         }
     }
-    let is_same = take(rerun, action)? == event.effects.answer;
-    Some(if is_same {
-        Counterpart::Same
-    } else {
-        Counterpart::Changed
-    }(rerun.events.len() - 1))
-}
 
-fn take(execution: &mut Execution, action: Action) -> Option<Answer> {
-    execution
-        .enabled(&Fault::ALL)
-        .contains(&action)
-        .then(|| execution.push(action))?;
-    Some(execution.events.last()?.effects.answer)
-}
+    fn step_of(&self, event: usize) -> String {
+        let (team, state) = (&self.original.team, &self.original.states[event]);
+        let step = names::step(team, state, self.original.events[event].action);
+        step.map(ToString::to_string).unwrap_or_default()
+    }
 
-fn has_same_subject(one: &Step, other: &Step) -> bool {
-    let overlap = |rows: &[String], others: &[String]| rows.iter().any(|row| others.contains(row));
-    let are_alike = |one: &Operation, other: &Operation| match (one, other) {
-        (Operation::Lock { key, .. }, Operation::Lock { key: other, .. })
-        | (Operation::Unlock { key, .. }, Operation::Unlock { key: other, .. })
-        | (
-            Operation::Call { receiver: key, .. },
-            Operation::Call {
-                receiver: other, ..
-            },
-        ) => key == other,
-        _ => {
-            one == other
-                || one.sets_record() && other.sets_record()
-                || one.fills_cache() && other.fills_cache()
-                || overlap(one.read_rows(), other.read_rows())
-                || overlap(one.changed_rows(), other.changed_rows())
+    fn rows(&self, counterparts: &[Counterpart], pairs: &[Pair<'_>]) -> Vec<RerunRow> {
+        let added = |line: &Line| RerunRow {
+            number: None,
+            line: line.clone(),
+        };
+        let (mut rows, mut end) = (Vec::new(), 0);
+        for (counterpart, pair) in counterparts.iter().zip(pairs) {
+            end = counterpart.events.end;
+            let has_own_event = matches!(pair.fate, Fate::Same | Fate::Changed);
+            let further = counterpart.events.start..end - usize::from(has_own_event);
+            rows.extend(self.lines[further].iter().map(added));
+            let number = Some(pair.number);
+            rows.extend(pair.after.clone().map(|line| RerunRow { number, line }));
         }
-    };
-    one.has(|own| other.has(|theirs| are_alike(own, theirs)))
+        rows.extend(self.lines[end..].iter().map(added));
+        rows.extend(self.outbox_calls().iter().map(added));
+        rows
+    }
+
+    /// The sender of an outbox is not among the counterexample's workers. It runs at the end, once for each row of the outbox.
+    fn outbox_calls(&self) -> Vec<Line> {
+        let (old, new) = (&self.original.team.program, &self.history.team.program);
+        let worker = self.history.state().workers.len();
+        let is_new = |row: &usize| old.rows.iter().all(|own| own.name != new.rows[*row].name);
+        let of_act = |act: &Act<'_>| {
+            let outbox = &new.rows[members(act.effects.changed).find(is_new)?].name;
+            let mut steps = old.jobs.get(act.member.job)?.source.steps.iter();
+            let job = steps.find_map(|step| sender(old, new, step))?;
+            let team = Team::new(new, &[Member { job, unit: 0 }])?;
+            let mut execution = Execution::new(&Arc::new(team));
+            execution.finish();
+            let owner = names::worker(act.worker);
+            let text = format!(
+                "{}{} for {owner}'s row in {outbox}",
+                names::STARTS_JOB,
+                job + 1
+            );
+            let calls = Playback::of(&execution).lines.into_iter();
+            let calls = calls.filter(|line| line.receiver().is_some());
+            let start = Line::new(worker, LineKind::Plain, text);
+            Some(
+                [start]
+                    .into_iter()
+                    .chain(calls.map(move |line| Line { worker, ..line })),
+            )
+        };
+        self.history
+            .acts
+            .iter()
+            .filter_map(of_act)
+            .flatten()
+            .collect()
+    }
+}
+
+/// Whether a row, a receiver or the cache that both lines touch has different values in them.
+fn has_other_value(before: &Line, after: &Line) -> bool {
+    before.cells.iter().any(|(thing, value)| {
+        let differs = |(other, own): &(Thing, String)| other == thing && own != value;
+        !matches!(thing, Thing::Lock(_) | Thing::Record(_)) && after.cells.iter().any(differs)
+    })
 }

@@ -20,7 +20,7 @@ pub struct Story {
     /// The heading of each worker's column.
     pub workers: Vec<String>,
     /// Whether each line of the playback matters for the violation.
-    is_relevant: Vec<bool>,
+    pub(crate) is_relevant: Vec<bool>,
 }
 
 impl Story {
@@ -138,6 +138,7 @@ impl Story {
     /// The lines of a timeline, and the number of them up to the mark of the violation.
     ///
     /// `shows_earlier` and `shows_later` add the steps before and after the damage that do not matter for it.
+    /// A call that is made more than once is always shown, and the steps before it count as earlier steps.
     pub fn timeline(&self, shows_earlier: bool, shows_later: bool) -> (Vec<&Line>, usize) {
         let (mut lines, mut marked) = (Vec::new(), 0);
         // A column of a lock is confusing without the steps that take and release that lock.
@@ -150,13 +151,20 @@ impl Story {
                 .iter()
                 .any(|(thing, _)| matches!(thing, Thing::Lock(_)) && has_column(thing))
         };
-        for (index, line) in self.playback.lines.iter().enumerate() {
-            let is_wanted = if index <= self.damage {
+        let all = &self.playback.lines;
+        let is_repeated_call = |line: &Line| {
+            let has_same_receiver = |other: &&Line| other.receiver() == line.receiver();
+            line.receiver().is_some() && all.iter().filter(has_same_receiver).count() > 1
+        };
+        let last_call = all.iter().rposition(is_repeated_call).unwrap_or(0);
+        for (index, line) in all.iter().enumerate() {
+            let is_wanted = if index <= self.damage.max(last_call) {
                 shows_earlier || explains_column(line)
             } else {
                 shows_later
             };
             if self.is_relevant[index]
+                || is_repeated_call(line)
                 || is_wanted && (line.kind != LineKind::Routine || !line.cells.is_empty())
             {
                 lines.push(line);

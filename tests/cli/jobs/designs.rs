@@ -161,7 +161,7 @@ fn two_messages_can_mix_their_writes() {
 
 #[test]
 fn a_timeline_folds_the_steps_after_the_violation() {
-    let job = "on request: lock; read row; write row; call audit at most once; unlock";
+    let job = "on request: lock; read row; write row; increment audit; unlock";
     let has_audit = |options: &str| {
         let text = shows(
             &check(job, &format!("--property lost-update {options}")),
@@ -172,7 +172,7 @@ fn a_timeline_folds_the_steps_after_the_violation() {
             .unwrap()
             .1
             .lines()
-            .any(|line| line.trim().starts_with("call audit"))
+            .any(|line| line.trim().starts_with("increment audit"))
     };
     assert!(!has_audit("") && has_audit("--verbose"));
 }

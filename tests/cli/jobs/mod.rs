@@ -5,6 +5,7 @@ mod fixes;
 mod interfaces;
 mod large;
 mod lines;
+mod pages;
 mod random;
 mod schedules;
 

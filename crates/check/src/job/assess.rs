@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use fencepost_job::{Execution, Findings};
 use fencepost_job_line::{Design, Fault, Harm, Harms};
+use fencepost_job_story::Story;
 use fencepost_search::Limit;
 
 use super::searcher::{FOR_PART, Goal, Searcher};
@@ -14,7 +15,7 @@ const AFTER_FAILURE_IN_ROW: usize = 8_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct Assessment {
-    /// One counterexample for each violated property. Those with the fewest faults come first.
+    /// One counterexample for each violated property. Those with the fewest faults come first, and among those the worst.
     pub violations: Vec<Violation>,
     /// The properties that cannot be violated.
     pub proved: Harms,
@@ -55,6 +56,13 @@ impl Assessment {
             .iter()
             .map(|violation| violation.harm)
             .collect()
+    }
+
+    /// For a lock that is lost although nothing fails, a lost lock is more likely than any real fault.
+    pub(super) fn put_lost_lock_first(&mut self) {
+        let of_rows = self.rows.iter().flat_map(|row| &row.violations);
+        let all = self.violations.iter().chain(of_rows).cloned().collect();
+        self.violations = first_of_each(all, Some(Fault::LostLock));
     }
 }
 
@@ -104,10 +112,26 @@ fn best(all: &[Violation], faults: &[Fault]) -> Vec<Violation> {
             .iter()
             .all(|fault| faults.contains(fault))
     });
-    // Among equally many faults, a lost lock comes first, because it is what users of a lock expect least.
+    first_of_each(best, None)
+}
+
+/// Sorts the counterexamples, and keeps the first for each property. The fault `uncounted` is not included in their numbers of faults.
+fn first_of_each(mut best: Vec<Violation>, uncounted: Option<Fault>) -> Vec<Violation> {
+    // For one property, a lost lock comes before any other fault, because it is what users of a lock expect least.
     best.sort_by_cached_key(|Violation { harm, execution }| {
         let faults = execution.faults();
-        (faults.len(), *harm, faults, execution.team.members.len())
+        let counted = faults
+            .iter()
+            .filter(|fault| Some(**fault) != uncounted)
+            .count();
+        let severity = Story::of(execution, *harm).map(|story| story.finding.severity);
+        let needs_fault = !faults.is_empty();
+        (
+            (needs_fault, counted, severity, *harm),
+            faults.len(),
+            faults,
+            execution.team.members.len(),
+        )
     });
     let mut seen = Harms::NONE;
     best.retain(|violation| {

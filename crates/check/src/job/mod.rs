@@ -46,13 +46,16 @@ pub fn check_jobs(plan: &JobPlan, wants_fix: bool, session: &mut Session) -> Job
     }
     let plan = Arc::new(plan);
     let mut searcher = Searcher::new(session, &plan.jobs);
-    let assessment = if plan.jobs.is_ambiguous || plan.properties.is_empty() {
+    let mut assessment = if plan.jobs.is_ambiguous || plan.properties.is_empty() {
         Assessment::default()
     } else if plan.checks_expectations() {
         searcher.verdicts(&plan.jobs.design, plan.properties, Harms::NONE)
     } else {
         searcher.assess(&plan.jobs.design, plan.properties, plan.decisive())
     };
+    if lock.as_ref().is_some_and(LostLock::is_lost_without_fault) {
+        assessment.put_lost_lock_first();
+    }
     let mut check = JobCheck {
         plan,
         assessment,

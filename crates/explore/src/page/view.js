@@ -55,6 +55,7 @@ function showFindings({ header, difference }, address) {
   }
   if (byId("explanation").shown !== header) {
     byId("explanation").innerHTML = byId("explanation").shown = header;
+    offerReturn(byId("explanation"));
   }
   const both = element("a", { href: byId("stateright").href }, "Show both drawings");
   byId("replay").replaceChildren(...(difference ? [...prose(difference), " ", both] : []));

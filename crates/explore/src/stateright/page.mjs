@@ -1,4 +1,4 @@
-// Added to stateright's page, after `panels.js`. It runs before stateright's own script, which is served unchanged.
+// Added to stateright's page, after `panels.js` and `return.js`. It runs before stateright's own script, which is served unchanged.
 //
 // It sends that script's requests to this page's configuration, and asks for the brief responses of `responses.rs`.
 // These have no drawings, so it loads one for the whole path.
@@ -70,6 +70,7 @@ async function draw(path) {
   const panel = await (await request(`/.panel${path}`)).json();
   const { html, numbers } = panel;
   find("#panel").innerHTML = html;
+  offerReturn(find("#panel"));
   for (const [index, item] of [...find(".path-list").children].entries()) {
     item.setAttribute("data-number", numbers[index - BEFORE_FIRST_ACTION] ?? "");
   }
@@ -113,6 +114,8 @@ async function show() {
   const taken = Math.max(0, page.app.selectedStep().pathSteps().length - BEFORE_FIRST_ACTION);
   document.body.classList.toggle("stepping", isStepping);
   showStep(drawn, taken);
+  find("#back").toggleAttribute("disabled", taken === 0);
+  find("#forth").toggleAttribute("disabled", taken >= drawn.numbers.length);
   markStep(find("#panel"), taken);
   reveal(find(".path-list"), find(".is-selected-state"), 20);
   if (isStepping) {
@@ -147,9 +150,18 @@ function offerPause(isRunning) {
 function groupState() {
   const [box, step] = [document.createElement("div"), document.createElement("span")];
   [box.id, step.id] = ["state", "step"];
-  find(".main-flex-right h2").after(step);
+  find(".main-flex-right h2").after(step, find("#stepper"));
+  find("#back").onclick = () => stepBy(-1);
+  find("#forth").onclick = () => stepBy(1);
   box.append(find(".main-flex-right .heading-with-controls"), find(".font-small"));
   find(".main-flex-right").append(box);
+}
+
+/** @param {number} steps Negative to go back. */
+function stepBy(steps) {
+  const length = page.app.farthestStep().pathSteps().length;
+  const offset = length - page.app.selectedStep().pathSteps().length - steps;
+  location.replace(page.app.farthestStep().computeUriWithOffset(Math.min(Math.max(offset, 0), length - 1)));
 }
 
 /**
@@ -159,13 +171,11 @@ function groupState() {
  * @returns {boolean} Whether the key is left to the browser.
  */
 function stepByKey(_data, { key }) {
-  const move = { j: -1, ArrowDown: -1, k: 1, ArrowUp: 1 }[key];
-  if (move) {
-    const length = page.app.farthestStep().pathSteps().length;
-    const offset = length - page.app.selectedStep().pathSteps().length + move;
-    location.replace(page.app.farthestStep().computeUriWithOffset(Math.min(Math.max(offset, 0), length - 1)));
+  const steps = { j: 1, ArrowDown: 1, k: -1, ArrowUp: -1 }[key];
+  if (steps) {
+    stepBy(steps);
   }
-  return !move;
+  return !steps;
 }
 
 /** Runs once stateright's script has started, and before it gets a response. */

@@ -8,6 +8,8 @@ use std::ops::Range;
 use fencepost_trace::escape::markup;
 use fencepost_trace::svg::Diagram;
 
+use super::parts::prose;
+
 /// Taller drawings do not fit on a sheet of paper.
 const TALLEST_ON_PAPER: f64 = 800.0;
 /// The width of the narrow layout, which fits a phone.
@@ -34,13 +36,23 @@ impl Steps<'_> {
     }
 }
 
+/// The steps that get a dashed frame, because a replay differs there.
+#[derive(Default)]
+pub(super) struct Frames {
+    pub positions: Vec<usize>,
+    /// A sentence about the frames.
+    pub key: &'static str,
+}
+
 pub struct Figure<'a> {
     layouts: [Layout; 2],
     name: &'a str,
     /// What a screen reader calls it.
     label: &'static str,
     steps: Option<&'a Steps<'a>>,
-    pointer: Option<(usize, &'a str)>,
+    frames: Frames,
+    /// It explains the texts in the drawing.
+    notation: Option<&'static str>,
 }
 
 struct Layout {
@@ -53,13 +65,13 @@ struct Layout {
 
 impl<'a> Figure<'a> {
     /// `draw` makes the strip and the diagram with an id and a width. `name` is the stem of the saved file. Without `steps`,
-    /// the rows are no links. `pointer` is the position of a step to frame, and a sentence about the frame.
+    /// the rows are not links.
     pub(super) fn new(
         draw: impl Fn(&str, f64) -> (Option<String>, Diagram),
         name: &'a str,
         width: f64,
         steps: Option<&'a Steps<'a>>,
-        pointer: Option<(usize, &'a str)>,
+        frames: Frames,
     ) -> Figure<'a> {
         let layouts = [("wide", width), ("narrow", NARROW)].map(|(class, width)| {
             let (strip, diagram) = draw(&format!("-{name}.{class}"), width);
@@ -75,7 +87,8 @@ impl<'a> Figure<'a> {
             name,
             label: "Timeline",
             steps,
-            pointer,
+            frames,
+            notation: None,
         }
     }
 
@@ -83,21 +96,26 @@ impl<'a> Figure<'a> {
         Figure { label, ..self }
     }
 
+    pub(super) fn with_notation(self, notation: Option<&'static str>) -> Figure<'a> {
+        Figure { notation, ..self }
+    }
+
     pub fn html(&self) -> String {
         let layouts = self
             .layouts
             .iter()
-            .map(|it| it.html(self.steps, self.pointer.map(|it| it.0)));
+            .map(|it| it.html(self.steps, &self.frames.positions));
         let tall = if self.is_tall() { " tall" } else { "" };
-        let key = self
-            .pointer
-            .map(|it| format!("<span class=\"key\">{}</span>", it.1));
+        let key = (!self.frames.positions.is_empty())
+            .then(|| format!("<span class=\"key\">{}</span>", self.frames.key));
+        let notation =
+            (self.notation).map(|it| format!("<span class=\"notation\">{}</span>", prose(it)));
         format!(
             "<div class=\"drawing{tall}\" role=\"region\" aria-label=\"{}\">{}\
              </div><p class=\"tools\">{}<a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
             self.label,
             String::from_iter(layouts),
-            key.unwrap_or_default(),
+            String::from_iter(notation.into_iter().chain(key)),
             markup(self.name),
         )
     }
@@ -113,8 +131,8 @@ impl<'a> Figure<'a> {
 }
 
 impl Layout {
-    fn html(&self, steps: Option<&Steps<'_>>, pointer: Option<usize>) -> String {
-        let pointer = pointer.and_then(|it| self.pointer(it)).unwrap_or_default();
+    fn html(&self, steps: Option<&Steps<'_>>, framed: &[usize]) -> String {
+        let pointer = String::from_iter(framed.iter().filter_map(|it| self.pointer(*it)));
         let rows = steps.map(|it| self.rows(it)).unwrap_or_default();
         let mut diagram = self
             .diagram

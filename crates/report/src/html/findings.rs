@@ -7,6 +7,8 @@ use super::page::fill;
 
 const STYLE: &str = concat!(include_str!("base.css"), include_str!("diagram.css"));
 
+const HINT: &str = "<p class=\"hint\">In each drawing, time runs down. The <a href=\"#report\">report</a> has all verdicts and what they assume.</p>";
+
 /// A finding with its heading and diagram.
 pub fn section(title: &str, steps: &[Step]) -> String {
     format!("<h2>{}</h2>\n{}\n", markup(title), diagram(steps).html(""))
@@ -18,6 +20,7 @@ pub fn page(report: &str, sections: &str) -> String {
     let parts = [
         ("title", lines.first().map_or("", String::as_str)),
         ("style", STYLE),
+        ("hint", if sections.is_empty() { "" } else { HINT }),
         ("findings", sections),
         ("report", &lines.join("\n")),
     ];

@@ -1,16 +1,18 @@
 //! What every page opens with: the name of the model, the closing block with the verdict, cause and fix, and the table of faults.
 
 use std::fmt::Write as _;
+use std::slice;
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
+use fencepost_document::SpecError;
 use fencepost_trace::escape::markup;
 
 use super::harm_table;
 use super::parts::prose;
 use super::severity::class_of_tone;
 use crate::closing::answer::Answer;
-use crate::closing::{configuration, summary};
+use crate::closing::{configuration, omissions, summary};
 use crate::output::block::Block;
 use crate::tables::harm_table::HarmTable;
 use crate::{Invocation, ReportOptions, Results, job, storage};
@@ -28,6 +30,7 @@ pub fn of_check(
     of_block(
         &plan.configuration_name(),
         &plan.summary,
+        Results::of_model(check),
         &block,
         storage::table::of(check),
     )
@@ -40,17 +43,24 @@ pub fn of_jobs(check: &JobCheck) -> String {
     of_block(
         &plan.configuration_name(),
         &summary,
+        Results::of_jobs(slice::from_ref(check)),
         &job::closing::block(check),
         job::table::of(check),
     )
 }
 
-fn of_block(name: &str, summary: &str, block: &Block, table: Option<HarmTable>) -> String {
+fn of_block(
+    name: &str,
+    summary: &str,
+    results: Results<'_>,
+    block: &Block,
+    table: Option<HarmTable>,
+) -> String {
     let table = table.as_ref().map(harm_table::html);
     html(
         name,
         summary.trim_start(),
-        &(fields(block, None) + &table.unwrap_or_default()),
+        &(errors(results) + &fields(block, None) + &table.unwrap_or_default()),
     )
 }
 
@@ -86,7 +96,35 @@ pub(super) fn of_report(
             harm_table::html(&table?)
         ))
     });
-    html(&models(results), "", &fields(&block, answer)) + &String::from_iter(tables)
+    html(
+        &models(results),
+        "",
+        &(errors(results) + &fields(&block, answer)),
+    ) + &String::from_iter(tables)
+}
+
+/// The errors in the input come before the verdicts, which may be about something other than what the user meant.
+fn errors(results: Results<'_>) -> String {
+    // The marks below a line of the input must stay in their columns, but the other lines can wrap.
+    let line = |text: &str| {
+        let gutter = text.trim_start_matches(|c: char| c == ' ' || c.is_ascii_digit());
+        if gutter.starts_with('|') {
+            markup(text)
+        } else {
+            format!("<span>{}</span>", markup(text))
+        }
+    };
+    let error = |(_, error): (_, &SpecError)| {
+        let lines = Vec::from_iter(error.render(false).lines().map(line));
+        format!(
+            "<pre class=\"error\" tabindex=\"0\">{}</pre>",
+            lines.join("\n")
+        )
+    };
+    omissions::distinct(results)
+        .into_iter()
+        .map(error)
+        .collect()
 }
 
 /// The names of the models, as text.
@@ -147,10 +185,16 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
     for (label, items) in block.fields() {
         if !(items.is_empty() || folds_fixes && label == "Fix") {
             let _ = write!(html, "<dt>{}</dt>", markup(label));
+            let is_list = label == "Needs" && items.len() > 1;
+            let tag = if is_list {
+                "<dd class=\"item\">"
+            } else {
+                "<dd>"
+            };
             html.extend(
                 items
                     .iter()
-                    .map(|item| format!("<dd>{}</dd>", with_jobs_as_code(item))),
+                    .map(|item| format!("{tag}{}</dd>", with_jobs_as_code(item))),
             );
         }
     }

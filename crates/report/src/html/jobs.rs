@@ -11,8 +11,8 @@ use fencepost_trace::capital;
 use fencepost_trace::escape::markup;
 use fencepost_trace::svg::recorded::{Step, diagram_within};
 
-use super::figure::{Figure, Steps};
-use super::panels::{Tab, layout, pointer_label};
+use super::figure::{Figure, Frames, Steps};
+use super::panels::{Tab, layout};
 use super::parts::{cell, prose, table};
 use super::severity::class_of_tone;
 use super::{case, code, verdicts};
@@ -28,8 +28,6 @@ pub struct JobPanels<'a> {
     lanes: Vec<String>,
     /// The row of each choice. The rows that mark a violation belong to no choice.
     ranges: Vec<Range<usize>>,
-    /// The number of lines that start the workers. They share the first row.
-    starts: usize,
     is_counterexample: bool,
     pub width: f64,
     pub rerun: Option<&'a Rerun>,
@@ -61,7 +59,6 @@ impl<'a> JobPanels<'a> {
             rows,
             lanes: lanes(playback),
             ranges,
-            starts: playback.starts,
             is_counterexample: story.is_some(),
             width: case::WIDTH,
             rerun: None,
@@ -78,19 +75,30 @@ impl<'a> JobPanels<'a> {
 
     /// Without `steps`, the rows are not links.
     pub fn figure<'f>(&'f self, steps: Option<&'f Steps<'f>>) -> Figure<'f> {
-        let pointer = self.rerun.map(|rerun| {
-            (
-                self.ranges[rerun.original_line - self.starts + 1].start,
-                pointer_label(rerun.line),
-            )
-        });
-        Figure::new(
-            |_, width| (None, diagram_within(&self.rows, &self.lanes, width)),
-            self.id,
-            self.width,
-            steps,
-            pointer,
-        )
+        let has_rows = (self.check.plan.jobs.design.operations())
+            .any(|operation| operation.rows().next().is_some());
+        self.figure_of(self.id, &self.rows, &self.lanes, steps)
+            .with_notation(has_rows.then_some(VERSIONS))
+    }
+
+    /// Both drawings have the same step numbers, so their frames are found by number.
+    fn figure_of<'f>(
+        &self,
+        name: &'f str,
+        rows: &[Step],
+        lanes: &[String],
+        steps: Option<&'f Steps<'f>>,
+    ) -> Figure<'f> {
+        let differences = self.rerun.iter().flat_map(|rerun| &rerun.differences);
+        let position = |number: &usize| rows.iter().position(|row| row.time == number.to_string());
+        let positions = Vec::from_iter(differences.filter_map(position));
+        let key = if positions.len() == 1 {
+            "The dashed frame marks the step at which the fix prevents the violation."
+        } else {
+            "Dashed frames mark the steps with a different outcome. The fix prevents the violation at the last of them."
+        };
+        let draw = |_: &str, width| (None, diagram_within(rows, lanes, width));
+        Figure::new(draw, name, self.width, steps, Frames { positions, key })
     }
 
     pub fn html(&self, steps: Option<&Steps<'_>>) -> String {
@@ -98,21 +106,8 @@ impl<'a> JobPanels<'a> {
             .rerun
             .zip(self.check.advice.fix.as_ref())
             .map(|(rerun, fix)| {
-                let (name, rows, lanes) = (
-                    format!("{}.compared", self.id),
-                    drawing::of_path(&rerun.playback),
-                    lanes(&rerun.playback),
-                );
-                let pointer = rerun
-                    .line
-                    .map(|line| (line - self.starts + 1, pointer_label(rerun.line)));
-                let figure = Figure::new(
-                    |_, width| (None, diagram_within(&rows, &lanes, width)),
-                    &name,
-                    self.width,
-                    None,
-                    pointer,
-                );
+                let (name, rows) = (format!("{}.compared", self.id), drawing::of_rerun(rerun));
+                let figure = self.figure_of(&name, &rows, &rerun.things, None);
                 Tab::of_replay(
                     figure,
                     true,
@@ -135,6 +130,8 @@ impl<'a> JobPanels<'a> {
         )
     }
 }
+
+const VERSIONS: &str = "`v0` is the first value of a row. `v2 from v0` is its second change, which was computed from `v0`.";
 
 /// It follows the sentence of a [`Rerun`], which is only one execution.
 pub const PROVED_WITH_FIX: &str =
@@ -251,14 +248,6 @@ pub fn of_check(check: &JobCheck, link: &dyn Fn(Harm) -> Option<String>) -> Stri
     html.extend(
         job::verdicts::empty_check(check)
             .map(|message| format!("<p><strong>Error:</strong> {message}.</p>")),
-    );
-    html.extend(
-        check
-            .plan
-            .jobs
-            .omissions
-            .iter()
-            .map(|error| format!("\n<pre>{}</pre>", markup(&error.render(false)))),
     );
     html + &String::from_iter(job::warning::all(check).map(|warning| {
         format!(

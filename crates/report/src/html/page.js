@@ -114,6 +114,7 @@ function followAddress(hash) {
     return false;
   }
   shown = index;
+  sections[index].closest("details")?.toggleAttribute("open", true);
   if (/^[0-9]+$/.test(step ?? "")) {
     taken[index] = Math.min(Number(step), cases[index].steps.length);
   }
@@ -131,9 +132,7 @@ function followLink(hash) {
     followStep(sections[shown]);
   }
   const target = document.getElementById(hash.slice(1));
-  if (target?.localName === "details") {
-    target.open = true;
-  }
+  target?.closest("details")?.toggleAttribute("open", true);
   const top = target?.getBoundingClientRect().top;
   if (top < 0 || top > innerHeight / 2) {
     target.scrollIntoView();
@@ -172,7 +171,7 @@ if (cases.length) {
   addEventListener("change", show);
   addEventListener("keydown", (event) => {
     const go = keys[event.key];
-    if (go && !event.ctrlKey && !event.metaKey && !event.altKey) {
+    if (go && sections[shown].checkVisibility() && !event.ctrlKey && !event.metaKey && !event.altKey) {
       event.preventDefault();
       go();
     }

@@ -3,8 +3,8 @@
 //! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
-use fencepost_check::CheckResult;
 use fencepost_check::advice::compare::Comparison;
+use fencepost_check::{CheckResult, Conclusion};
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
@@ -15,6 +15,8 @@ use crate::{Invocation, Replayed, Results};
 
 const TEMPLATE: &str = include_str!("page.html");
 const KEYS: &str = include_str!("keys.html");
+/// After a pass, the counterexamples are folded under this heading, because they would look like a failure.
+const ALLOWED: &str = "<summary><h2>What can still happen without failing the check</h2></summary>";
 const STYLE: [&str; 3] = [
     include_str!("base.css"),
     panels::STYLE,
@@ -74,11 +76,17 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
             .iter()
             .filter_map(|it| tried_faults::section(it, is_alone, invocation)),
     );
-    opening += &if is_alone {
-        "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned()
-    } else {
-        overview::configurations(results, &job_ids, &ids)
-    };
+    if !is_alone {
+        opening += &overview::configurations(results, &job_ids, &ids);
+    } else if !cases.is_empty() {
+        cases.insert_str(
+            0,
+            "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>\n",
+        );
+    }
+    if !cases.is_empty() && has_passed(results) {
+        cases = format!("<details id=\"allowed\">{ALLOWED}\n{cases}</details>");
+    }
     let has_steps = !moves.is_empty();
     let moves = serde_json::to_string(&{ moves })?;
     fencepost_memory::reserve(2 * (cases.len() + moves.len()));
@@ -98,6 +106,16 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
             ("version", env!("CARGO_PKG_VERSION")),
         ],
     ))
+}
+
+/// A check of expectations does not count, since its counterexamples are the violations that it expects.
+fn has_passed(results: Results<'_>) -> bool {
+    results.conclusion() == Conclusion::Holds
+        && !results
+            .models
+            .iter()
+            .any(|it| it.plan.checks_expectations())
+        && !results.jobs.iter().any(|it| it.plan.checks_expectations())
 }
 
 /// The glossary entries for the kinds of model and of time that occur.

@@ -14,7 +14,7 @@ use fencepost_trace::rounding::rounded;
 use fencepost_trace::svg::Drawing;
 
 use super::code;
-use super::figure::{Figure, Steps};
+use super::figure::{Figure, Frames, Steps};
 use super::parts::prose;
 
 /// The colours and fonts of all pages.
@@ -78,11 +78,17 @@ impl Panels<'_> {
 
     pub(super) fn own(&self, is_compared: bool) -> Figure<'_> {
         let comparison = self.comparison.filter(|_| is_compared);
-        let pointer = comparison.and_then(|it| Some((it.original_step?, pointer_label(it.step))));
+        let frames = comparison.map(|it| frames(it, it.original_step));
         let trace = rounded(self.trace);
         let drawing = Drawing::new(&trace, self.violated, self.notes);
         let draw = |id: &str, width| (drawing.strip(id, width), drawing.diagram(id, width));
-        Figure::new(draw, self.id, self.width, Some(&self.steps), pointer)
+        Figure::new(
+            draw,
+            self.id,
+            self.width,
+            Some(&self.steps),
+            frames.unwrap_or_default(),
+        )
     }
 
     pub fn code(&self) -> String {
@@ -92,13 +98,11 @@ impl Panels<'_> {
 
     fn compared(&self, comparison: &Comparison) -> Tab {
         let name = format!("{}.compared", self.id);
-        let pointer = comparison
-            .step
-            .map(|it| (it, pointer_label(comparison.step)));
+        let frames = frames(comparison, comparison.step);
         let trace = rounded(&comparison.trace);
-        let drawing = Drawing::new(&trace, None, self.notes);
+        let drawing = Drawing::new(&trace, None, self.notes).numbered_as(&comparison.origins);
         let draw = |id: &str, width| (drawing.strip(id, width), drawing.diagram(id, width));
-        let figure = Figure::new(draw, &name, self.width, None, pointer);
+        let figure = Figure::new(draw, &name, self.width, None, frames);
         Tab::of_replay(
             figure,
             comparison.is_fix,
@@ -165,10 +169,13 @@ pub(super) fn layout(
     )
 }
 
-/// `counterpart` is the step of the replay that differs, unless it cannot happen.
-pub(super) fn pointer_label(counterpart: Option<usize>) -> &'static str {
-    match counterpart {
-        Some(_) => "The dashed frame marks the first difference.",
-        None => "The step in the dashed frame can no longer happen.",
+/// The frame around the step at this position, in either drawing of the comparison.
+fn frames(comparison: &Comparison, position: Option<usize>) -> Frames {
+    Frames {
+        positions: Vec::from_iter(position),
+        key: match comparison.step {
+            Some(_) => "The dashed frame marks the first step with a different outcome.",
+            None => "The step in the dashed frame can no longer happen.",
+        },
     }
 }

@@ -67,17 +67,15 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
     )
 }
 
-/// The omissions, the warnings, and the values that were rounded.
+/// The warnings, and the values that were rounded.
 fn remarks(check: &CheckResult) -> String {
     let model = &check.plan.model;
     let warnings = check.warnings().map(|it| ("Warning", warning::located(it)));
     let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
-    let omissions = model.omissions.iter();
-    let omissions = omissions.map(|error| format!("\n<pre>{}</pre>", markup(&error.render(false))));
-    let others = warnings
-        .chain(roundings)
-        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text)));
-    omissions.chain(others).collect()
+    let remark = |(kind, text): (&str, String)| {
+        format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text))
+    };
+    warnings.chain(roundings).map(remark).collect()
 }
 
 fn never_taken(check: &CheckResult) -> String {

@@ -30,7 +30,7 @@ impl<'a> JobCase<'a> {
         })
     }
 
-    /// The counterexamples with the fewest faults come first.
+    /// The counterexamples with the fewest faults come first, and among those the worst.
     pub fn all(check: &'a JobCheck) -> impl Iterator<Item = JobCase<'a>> {
         check
             .assessment

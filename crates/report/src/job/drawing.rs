@@ -1,7 +1,7 @@
 //! The rows of a sequence diagram of jobs, which has a lane for each worker and for each thing that the jobs touch.
 
 use fencepost_check::verdict::verdict_words::TOLERATED;
-use fencepost_job_story::{Line, LineKind, Playback, Story, names};
+use fencepost_job_story::{Line, LineKind, Playback, Rerun, RerunRow, Story, names};
 use fencepost_trace::svg::recorded::{Kind, Step};
 
 fn row(line: &Line) -> Step {
@@ -23,6 +23,7 @@ fn row(line: &Line) -> Step {
         server: lanes.next(),
         further_servers: lanes.collect(),
         ends_hold: line.ends_attempt,
+        is_response_lost: line.is_response_lost,
         ..Step::new(kind, line.with_effects())
     }
 }
@@ -50,6 +51,22 @@ pub(crate) fn of_path(playback: &Playback) -> Vec<Step> {
             time: number.to_string(),
             ..row
         })
+        .collect()
+}
+
+/// The rows of a rerun, with the numbers of the counterexample's steps.
+pub(crate) fn of_rerun(rerun: &Rerun) -> Vec<Step> {
+    let start = Step {
+        time: 1.to_string(),
+        ..Step::new(Kind::Plain, rerun.start.clone())
+    };
+    let numbered = |RerunRow { number, line }: &RerunRow| Step {
+        time: number.map(|number| number.to_string()).unwrap_or_default(),
+        ..row(line)
+    };
+    [start]
+        .into_iter()
+        .chain(rerun.rows.iter().map(numbered))
         .collect()
 }
 

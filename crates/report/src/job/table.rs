@@ -15,7 +15,7 @@ pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {
         [] if design.jobs.iter().any(Job::takes_lock) => "the lock holds",
         [] => "nothing fails",
         [fault] => fault.label(),
-        _ if row.is_of_lost_lock() => "a lost lock and a redelivery",
+        _ if row.is_of_lost_lock() => "a lost lock, a redelivery, or both",
         _ => "all of them together",
     }
 }

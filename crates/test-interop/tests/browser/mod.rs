@@ -2,6 +2,7 @@
 //! `apt-get install chromium npm`, `npm install mermaid`, the environment variable `MERMAID` set to the
 //! path of its `dist/mermaid.min.js`, then `cargo test -p fencepost-test-interop -- --ignored`.
 
+mod branches;
 mod chrome;
 mod devtools;
 mod diagram;

@@ -235,6 +235,7 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
     let (_file, address) = on_disk(&[run]);
     let chrome = Chrome::start();
     chrome.open(&address);
+    chrome.click("#allowed > summary");
     chrome.press("End");
     assert!(step(&chrome).starts_with("Step 200 of 200"));
     // The selected step is scrolled into view in the drawing and in the list.
@@ -342,6 +343,36 @@ fn a_page_without_counterexamples_shows_the_verdicts() {
         "0"
     );
     assert!(chrome.text("document.body.innerText").contains("proved"));
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn after_a_pass_the_counterexamples_are_folded_until_a_link_opens_one() {
+    let job = "on schedule: lock; call mail; unlock";
+    let chrome = Chrome::start();
+    for (arguments, property) in [
+        (&["--fencing", "reads"][..], "belief-overlap"),
+        (
+            &["--job", job, "--accept", "duplicate-effect,lost-work"],
+            "duplicate-effect",
+        ),
+    ] {
+        let (_file, address) = of_command(arguments);
+        chrome.open(&address);
+        chrome.press("k");
+        chrome.picture(&format!("report-passed-{property}"));
+        let page = chrome.text("document.body.innerText");
+        assert!(
+            page.contains("PASSED") && !page.contains("counterexample to"),
+            "{page}"
+        );
+        chrome.click(&format!(".verdicts [href=\"#{property}\"]"));
+        chrome.wait_for(&format!(
+            "document.querySelector('#{property} .drawing').checkVisibility()"
+        ));
+        assert!(chrome.is_on_screen(&format!("document.querySelector('#{property} h2')")));
+    }
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 

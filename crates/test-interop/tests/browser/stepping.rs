@@ -192,7 +192,7 @@ fn a_job_is_shown_in_its_steps_beside_its_fix() {
         let link = format!("http://{}/stateright/path/duplicate-effect", server.addr);
         chrome.visit(&link, IS_LOADED);
         chrome.picture(&format!("job-{width}"));
-        assert!(text(&chrome, ".font-small").contains("*sent 2 times"));
+        assert!(text(&chrome, ".font-small").contains("sent 2 times"));
         assert!(text(&chrome, ".compared").contains("call mail with key"));
         let entries = chrome.text("history.length");
         (0..2).for_each(|_| step_back(&chrome));

@@ -82,6 +82,10 @@ impl Legend {
         signs.sort_unstable();
         let has_unrelated = (0..rows.all.len()).any(|it| rows.is_unrelated(it));
         signs.extend(has_unrelated.then_some(Sign::Unrelated));
+        Legend::of_signs(signs, top, width)
+    }
+
+    pub(super) fn of_signs(signs: impl IntoIterator<Item = Sign>, top: f64, width: f64) -> Legend {
         let (mut entries, mut x, mut y) = (Vec::new(), MARGIN, top + 4.0 + LINE / 2.0);
         for sign in signs {
             let needed = SYMBOL + text_width(sign.meaning());

@@ -62,6 +62,13 @@ impl<'a> Drawing<'a> {
         }
     }
 
+    /// Gives the steps of a replay the numbers of their counterparts. `origins` has the position of each in the original trace.
+    #[must_use]
+    pub fn numbered_as(mut self, origins: &'a [Option<usize>]) -> Drawing<'a> {
+        self.rows.origins = Some(origins);
+        self
+    }
+
     /// The sequence diagram, this many pixels wide if its lanes allow. `id` must be unique on its page.
     #[must_use]
     pub fn diagram(&self, id: &str, width: f64) -> Diagram {

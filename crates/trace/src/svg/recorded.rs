@@ -7,6 +7,7 @@ use fencepost_language::program::{ClientId, LockId, ServiceId};
 use super::Diagram;
 use super::elements::{Actor, Condition, Fate, Symbol};
 use super::lanes::Lanes;
+use super::legend::{Legend, Sign};
 use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, length, text_width, towards};
 use super::rows::{Band, Text};
 use crate::timeline::cell::TextStyle;
@@ -14,6 +15,8 @@ use crate::timeline::cell::TextStyle;
 /// Real requests are longer than those of a model.
 const COLUMNS: usize = 72;
 const FEWEST_COLUMNS: usize = 24;
+/// A lost response ends this far before its client's lifeline, which is clear of the client's bar.
+const SHORT: f64 = 21.0;
 
 /// One row of a diagram.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +33,8 @@ pub struct Step {
     pub kind: Kind,
     /// Whether it ends its client's bar, as [`Kind::Drop`] does, whatever its kind.
     pub ends_hold: bool,
+    /// Whether the server responds, but the response does not reach the client.
+    pub is_response_lost: bool,
     /// What stands beside it.
     pub text: String,
 }
@@ -69,6 +74,32 @@ impl Step {
         }
     }
 
+    /// The fates of its request and of its response. `None` stands for a message that it does not have.
+    fn messages(&self) -> [Option<Fate>; 2] {
+        let response = if self.is_response_lost {
+            Fate::Lost
+        } else {
+            Fate::Arrives
+        };
+        [
+            (self.kind != Kind::Notice).then_some(Fate::Arrives),
+            (self.kind != Kind::Unanswered).then_some(response),
+        ]
+    }
+
+    /// The symbols of the step that a legend must explain.
+    fn signs(&self) -> impl Iterator<Item = Sign> {
+        let own = match self.kind {
+            Kind::Refused => Some(Sign::Mark(Symbol::Refused)),
+            Kind::Fault => Some(Sign::Mark(Symbol::Fault)),
+            Kind::Hold => Some(Sign::Bar(Condition::Holder(ClientId(0), LockId(0)))),
+            _ => None,
+        };
+        let messages = self.messages().into_iter().zip([false, true]);
+        let arrows = messages.filter_map(|(fate, is_reply)| Some(Sign::Arrow(fate?, is_reply)));
+        arrows.filter(|_| self.server.is_some()).chain(own)
+    }
+
     fn paragraph(&self) -> Text {
         match (&self.client, self.kind) {
             (_, Kind::Violation) => Text::new(self.text.clone(), TextStyle::Violation),
@@ -86,6 +117,7 @@ struct Scene<'a> {
     /// Those of the clients, then those of the servers.
     lanes: Lanes,
     bands: Vec<Band>,
+    legend: Legend,
     width: f64,
     bottom: f64,
 }
@@ -112,7 +144,7 @@ fn draw(scene: &Scene<'_>) -> Diagram {
         svg: scene.paint(),
         header: scene.lanes.header(scene.width),
         width: scene.width,
-        height: scene.bottom,
+        height: scene.legend.bottom,
         rows: scene.bands.iter().map(|it| (it.top, it.bottom)).collect(),
     }
 }
@@ -147,8 +179,11 @@ impl<'a> Scene<'a> {
         let bands = steps
             .iter()
             .map(|it| Band::stacked(&mut bottom, &[it.paragraph()], columns));
+        let bands = bands.collect();
+        let signs = steps.iter().flat_map(Step::signs).into_set();
         Scene {
-            bands: bands.collect(),
+            bands,
+            legend: Legend::of_signs(signs, bottom, width_with(columns)),
             width: width_with(columns),
             steps,
             clients,
@@ -160,7 +195,7 @@ impl<'a> Scene<'a> {
 
     fn paint(&self) -> String {
         let description = counted(self.steps.len(), "step");
-        let mut canvas = Canvas::new((self.width, self.bottom), "Timeline", &description);
+        let mut canvas = Canvas::new((self.width, self.legend.bottom), "Timeline", &description);
         let mut time = "";
         for (step, band) in self.steps.iter().zip(&self.bands) {
             let is_new =
@@ -176,6 +211,9 @@ impl<'a> Scene<'a> {
             self.draw_step(&mut canvas, index);
         }
         self.lanes.draw_names(&mut canvas, self.width);
+        let (left, right) = ((0.0, self.bottom), (self.width, self.bottom));
+        canvas.line(left, right, Colour::GRID, 1.0);
+        canvas.group("legend", "", |canvas| self.legend.draw(canvas));
         canvas.finish()
     }
 
@@ -200,19 +238,23 @@ impl<'a> Scene<'a> {
         let servers = step.server.iter().chain(&step.further_servers);
         for server in servers.filter_map(|name| self.servers.iter().position(|own| *own == name)) {
             let server = &self.lanes.all[self.clients.len() + server];
-            let mut arrow = |from, to, is_reply| {
-                canvas.arrow(
-                    [from, towards(to, from, GAP)],
-                    is_reply,
-                    Fate::Arrives,
-                    lane.colour(),
-                );
+            let [request, response] = step.messages();
+            let mut arrow = |from, to, is_reply, fate| {
+                let gap = if fate == Fate::Lost { SHORT } else { GAP };
+                canvas.group("arrow", Sign::Arrow(fate, is_reply).meaning(), |canvas| {
+                    canvas.arrow(
+                        [from, towards(to, from, gap)],
+                        is_reply,
+                        fate,
+                        lane.colour(),
+                    );
+                });
             };
-            if step.kind != Kind::Notice {
-                arrow((lane.x, y), (server.x, y), false);
+            if let Some(fate) = request {
+                arrow((lane.x, y), (server.x, y), false, fate);
             }
-            if step.kind != Kind::Unanswered {
-                arrow((server.x, y + 7.0), (lane.x, y + 7.0), true);
+            if let Some(fate) = response {
+                arrow((server.x, y + 7.0), (lane.x, y + 7.0), true, fate);
             }
             let symbol = if step.kind == Kind::Refused {
                 Symbol::Refused

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, LockId, ServiceId};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo};
@@ -70,6 +71,8 @@ pub(super) struct Rows<'a> {
     /// The steps on which a counterexample's violation depends.
     pub slice: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
+    /// For a replay, the position of each step in the original trace. Steps without one have no number.
+    pub origins: Option<&'a [Option<usize>]>,
 }
 
 impl<'a> Rows<'a> {
@@ -97,6 +100,7 @@ impl<'a> Rows<'a> {
             remarks,
             slice,
             losses: LossRuns::of(trace),
+            origins: None,
         }
     }
 
@@ -198,7 +202,12 @@ impl<'a> Rows<'a> {
             .map_or(self.trace.steps.len(), |it| it.position);
         let own =
             (self.all[index].position..end).filter(|it| self.moment(*it) == Moment::at(index));
-        match Vec::from_iter(own.map(|it| it + 1))[..] {
+        let origin = |position: usize| match self.origins {
+            Some(origins) => *origins.get(position)?,
+            None => Some(position),
+        };
+        let numbers = own.filter_map(origin).map(|it| it + 1).into_set();
+        match Vec::from_iter(numbers)[..] {
             [] => Vec::new(),
             [only] => vec![only.to_string()],
             [first, .., last] if is_compact => vec![first.to_string(), format!("–{last}")],

@@ -37,6 +37,8 @@ pub struct Comparison {
     pub is_fix: bool,
     /// The schedule in the other configuration, as far as it can happen.
     pub trace: Trace,
+    /// For the steps of `trace`, the position of the original's step that each stands for.
+    pub origins: Vec<Option<usize>>,
     /// The position of the first differing or impossible step in the original trace.
     pub original_step: Option<usize>,
     /// Its position in `trace`, unless it cannot happen.
@@ -119,6 +121,7 @@ impl Comparison {
             options: other.options,
             is_fix: other.is_fix,
             verdict: other.verdict,
+            origins: replayed.origins,
             trace: with_monitors_of(trace, replayed.trace, &model),
         }
     }

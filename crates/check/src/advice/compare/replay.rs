@@ -24,6 +24,8 @@ const MAX_LOOP_STEPS: usize = 600;
 
 pub(super) struct Replayed {
     pub trace: Trace,
+    /// See [`Comparison::origins`](super::Comparison::origins).
+    pub origins: Vec<Option<usize>>,
     /// The first step that has another outcome, or cannot happen.
     pub difference: Option<Difference>,
     /// Without one: the step that is most likely to explain another verdict.
@@ -45,6 +47,7 @@ enum Counterpart {
 struct Replay<'a> {
     schedule: &'a Schedule,
     run: Rerun,
+    origins: Vec<Option<usize>>,
     surplus: Surplus,
     /// The steps that were due before the schedule asked for them, with their positions in the replay.
     early: Vec<(usize, Move)>,
@@ -60,6 +63,7 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
     let mut replay = Replay {
         schedule: &schedule,
         run: Rerun::new(product),
+        origins: Vec::new(),
         surplus: Surplus::default(),
         early: Vec::new(),
         difference: None,
@@ -72,6 +76,7 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
     if is_complete && stem < schedule.len() {
         (is_complete, loop_from) = replay.repeat(stem);
     }
+    replay.origins.truncate(replay.run.len());
     let first = replay
         .difference
         .as_ref()
@@ -80,6 +85,7 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
     let trace = Trace::replay(product, &replay.run.events(), loop_from);
     Replayed {
         trace: trace.unwrap_or(replay.run.trace),
+        origins: replay.origins,
         difference: postponed.or(replay.difference),
         minor_difference: replay.surplus.first(Fact::is_major).or(replay.reworded),
         is_complete,
@@ -243,6 +249,7 @@ impl Replay<'_> {
             return false;
         };
         let (position, taken) = self.early.remove(index);
+        self.origins[position] = Some(at);
         if taken.facts != wanted.facts {
             self.differs(at, Kind::Changed(position));
         }
@@ -326,6 +333,9 @@ impl Replay<'_> {
             true => Kind::Changed(position),
             false => Kind::Added(position),
         };
+        let is_counterpart = it.actor == self.schedule.at(at).actor;
+        self.origins.truncate(position);
+        self.origins.push(is_counterpart.then_some(at));
         let source = Difference { original: at, kind };
         self.surplus.add(&it, expected, &source);
         self.run.trace.steps.push(it.step);
