@@ -1,7 +1,7 @@
-// Reads a command with `--job`, which is pasted into the job's editor or comes from a link of the manual.
+// Reads a command with `--job`, which is pasted into the job's editor or comes from a link of the manual, and options that change the current input.
 
 /** @import { Catalogue, Input } from "./protocol.mjs" */
-import { JOBS, inputOf, jobsValue, locksOf } from "./subjects.mjs";
+import { JOBS, RULE, STORAGE, inputOf, jobsValue, locksOf } from "./subjects.mjs";
 
 const PART_OF_WORD = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|[^\s'"\\]/gs;
 const WORD = new RegExp(`(?:${PART_OF_WORD.source})+`, "gs");
@@ -36,7 +36,8 @@ export function parseCommand(command, catalogue, current) {
   const start = program.findIndex((word) => word === "check" || word === "explore") + 1;
   const rest = words.slice(start || Number(words[0] === "Fix"));
   const input = structuredClone((!start && current) || inputOf(catalogue.idealLock));
-  const set = new Map([[JOBS, ""], ...input.set]);
+  const needsJobs = Boolean(start) || !current || isCommand(command);
+  const set = new Map(needsJobs ? [[JOBS, ""], ...input.set] : input.set);
   /** @type {string[]} */
   const jobs = [];
   const given = new Set();
@@ -50,6 +51,8 @@ export function parseCommand(command, catalogue, current) {
   const options = new Map(Object.entries({
     "--job": (job) => jobs.push(job),
     "--clients": (count) => setOnce("client.count", count),
+    "--storage": (storage) => setOnce(STORAGE, storage),
+    "--fencing": (rule) => setOnce(RULE, rule),
     "--variant": (name) => (input.variant = name),
     "--property": (name) => input.property.push(name),
     "--accept": (name) => input.accept.push(name),
@@ -64,7 +67,7 @@ export function parseCommand(command, catalogue, current) {
     const [, flag, joined] = word.match(/^(-[^=]*)(?:=(.*))?$/s) ?? [];
     if (flag) {
       const [take, value] = [options.get(flag), joined ?? rest.shift()];
-      if (!take) throw new Error(`the playground takes no \`${flag}\` with a job`);
+      if (!take) throw new Error(`the playground takes no \`${flag}\``);
       if (value === undefined) throw new Error(`\`${flag}\` has no value`);
       take(value);
     } else {
@@ -79,6 +82,6 @@ export function parseCommand(command, catalogue, current) {
     if (JSON.parse(value).length !== jobs.length) throw new Error("each `--job` needs one trigger, such as `on request:`");
     set.set(JOBS, value);
   }
-  if (!set.get(JOBS)) throw new Error("it has no `--job`");
+  if (needsJobs && !set.get(JOBS)) throw new Error("it has no `--job`");
   return { ...input, set: [...set], tryFaults: false };
 }

@@ -93,6 +93,8 @@ function showModels(current) {
 function showVariants(subject, { variants }, { text, variant, set }) {
   const without = new Option(variants.length && !set.length ? "(all variants)" : "(no variant)", "");
   fill("variant", [without], variants.map(({ name }) => name), variant);
+  // The name of a variant can contradict a setting, such as that of a fix.
+  if (variant && subject === "model" && set.length) byId("variant").querySelector(":checked")?.append(", changed");
   /** @type {HTMLElement} */ (byId("variant").parentElement).hidden = !variant && !(subject === "model" && variants.length);
   // A summary often states a result, which an edit or a setting can change.
   const isAsWritten = isBuiltIn(text) && !set.length;

@@ -10,8 +10,8 @@ import { nameOf } from "./menus.mjs";
 import * as result from "./result.mjs";
 import * as session from "./session.mjs";
 import { LISTS, typedNames } from "./settings.mjs";
-import { download, downloadJobs, share } from "./sharing.mjs";
-import { drafts } from "./storage.mjs";
+import { downloadJobs, downloadModel, share } from "./sharing.mjs";
+import { drafts, rememberTimeLimit, storedTimeLimit } from "./storage.mjs";
 import { JOBS, RULE, STORAGE, inputOf, jobsText, jobsValue, settingOf } from "./subjects.mjs";
 import { createView } from "./view.mjs";
 
@@ -109,11 +109,13 @@ function apply(action, complete) {
 /**
  * Returns false, with a message, if the playground cannot make the command's check.
  * @param {string} command
+ * @param {() => void} [clear] Removes the command from its field, once it is known to be valid.
  */
-function takeCommand(command) {
+function takeCommand(command, clear) {
   try {
     const parsed = parseCommand(command, catalogue, session.input());
     notify();
+    clear?.();
     apply(() => session.replace(parsed));
     return true;
   } catch (error) {
@@ -124,6 +126,7 @@ function takeCommand(command) {
 
 /** Moves the text of `--set` to a field of its own, if it is a setting. */
 function takeOtherSetting() {
+  if (isOptions(session.other())) return void takeCommand(session.other(), () => session.editOther(""));
   const [, key, value] = session.other().match(/^\s*([^=]*[^=\s])\s*=\s*(.*\S)\s*$/) ?? [];
   if (!key) return;
   change(() => {
@@ -140,7 +143,8 @@ function takeTyped() {
   takeOtherSetting();
   if (session.other()) {
     byId("settings").toggleAttribute("open", true);
-    return /** @type {HTMLInputElement} */ (byId("other")).reportValidity();
+    if (!isOptions(session.other())) /** @type {HTMLInputElement} */ (byId("other")).reportValidity();
+    return false;
   }
   const jobs = session.subject() === "job" ? jobsText(session.input()) : "";
   return !isCommand(jobs) || takeCommand(jobs);
@@ -194,8 +198,9 @@ byId("variant").onchange = () => {
   apply(() => session.replace({ ...(session.subject() === "model" ? inputOf(input.text) : input), variant }));
 };
 byId("storage").onchange = () => {
+  // Each storage has its own rules.
   const kept = session.input().set.filter(([key]) => key !== STORAGE && key !== RULE);
-  apply(() => session.edit({ set: [[STORAGE, byId("storage").value], ...kept], tryFaults: false }));
+  apply(() => session.replace({ ...session.input(), set: [[STORAGE, byId("storage").value], ...kept], tryFaults: false }));
 };
 byId("rule").onchange = () => apply(() => session.edit({ ...withSetting(RULE, byId("rule").value), tryFaults: false }));
 for (const [id, step] of /** @type {const} */ ([["undo", -1], ["redo", 1]])) {
@@ -213,8 +218,17 @@ byId("fields").oninput = ({ target }) => target instanceof HTMLInputElement && e
 for (const option of LISTS) byId(option).oninput = () => edit({ [option]: typedNames(option) });
 byId("other").oninput = () => change(() => session.editOther(byId("other").value));
 byId("other").onchange = takeOtherSetting;
+// Reports suggest settings as options, which can be pasted into any field.
+byId("settings").onpaste = (event) => {
+  const text = event.clipboardData?.getData("text/plain") ?? "";
+  if (!isOptions(text)) return;
+  event.preventDefault();
+  takeCommand(text);
+};
+byId("seconds").onchange = () => rememberTimeLimit(byId("seconds").value);
 
 byId("edit").onclick = () => byId("source").scrollIntoView();
+byId("verdict").onclick = () => byId("result").scrollIntoView();
 byId("check").onclick = () => submit(false);
 byId("check-edits").onclick = () => {
   byId("state").focus({ preventScroll: true });
@@ -234,9 +248,9 @@ byId("share").onclick = () => takeTyped() && share(session.input());
 byId("download").onclick = async () => {
   if (!takeTyped()) return;
   if (session.subject() === "job") return downloadJobs(session.input());
-  const { text } = session.input();
+  const input = session.input();
   await view.describe();
-  download(view.fileName(), text);
+  await downloadModel(view.fileName(), input);
 };
 byId("discard").onclick = () => {
   if (!confirm(`Delete your edited ${view.fileName()} from this browser?`)) return;
@@ -250,6 +264,7 @@ addEventListener("storage", view.show);
 addEventListener("pageshow", ({ persisted }) => persisted && !session.isUnsaved && apply(session.restore));
 addEventListener("hashchange", () => location.hash && openLink());
 
+for (const option of byId("seconds").querySelectorAll("option")) if (option.value === storedTimeLimit()) option.selected = true;
 session.restore();
 if (!location.hash) check();
 // After a damaged link, the report of another input could be taken for the link's, so nothing is checked.

@@ -25,6 +25,7 @@
  * @property {() => Catalogue} catalogue
  * @property {(input: Input) => Description} describe
  * @property {(input: Input) => { text: string } | { error: string }} jobFile
+ * @property {(input: Input) => { text: string, variant: string | null } | { error: string }} modelFile
  * @property {(input: Input, seconds: number, mebibytes: number) => Reports} check
  */
 

@@ -10,6 +10,9 @@ const MEBIBYTES = 1024;
 /** A search ends itself at its time limit, except within a long step. It gets this much longer to report. */
 const GRACE_MS = 10_000;
 
+/** The label of a text report's closing block. On a phone it is repeated beside Check, because the report begins far below. */
+const VERDICT = /^(?:PASSED|FAILED|UNKNOWN|AS EXPECTED)\b/m;
+
 /** @type {AbortController | null} */
 let running = null;
 let checked = "";
@@ -116,6 +119,9 @@ function setBusy(isBusy) {
 /** @param {{ status: string, command?: string, text?: string, fixed?: Input | null }} parts */
 function show({ status, command = "", text = "", fixed }) {
   byId("fix").hidden = !fixed;
+  const verdict = text.match(VERDICT)?.[0];
+  byId("verdict").hidden = !verdict;
+  byId("verdict").textContent = `${verdict ?? ""} ↓`;
   byId("status").textContent = status;
   byId("command").textContent = command;
   byId("text").replaceChildren(...markCarets(text));

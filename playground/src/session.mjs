@@ -113,6 +113,9 @@ export function open(linked) {
   const next = { ...linked, text: linked.text.replace(/\r\n?/g, "\n") };
   if (isSame(input(), next)) return;
   choose(subjectOf(next, catalogue));
+  // Undo must not lead to the page's own example, which the user has not written and may never have seen.
+  if (work().inputs.length === 1 && isSame(input(), first[subject()])) work().inputs = [next];
+  save(false);
   replace(next);
 }
 

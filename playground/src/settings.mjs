@@ -3,7 +3,7 @@
 /** @import { Input, Model, Setting } from "./protocol.mjs" */
 /** @import { Subject } from "./subjects.mjs" */
 import { byId, element } from "./dom.mjs";
-import { JOBS, OWN_KEYS, STORAGE } from "./subjects.mjs";
+import { JOBS, OWN_KEYS, RULE, STORAGE, settingOf } from "./subjects.mjs";
 
 /** The options whose fields hold a list of names. */
 export const LISTS = /** @type {const} */ (["property", "accept"]);
@@ -66,7 +66,7 @@ export function showReplaced(written, model, { set }) {
 }
 
 /**
- * Names the settings that the last lock, variant, model or link has removed.
+ * Names the settings that the last lock, storage, variant, model or link has removed.
  * @param {Subject} subject
  * @param {Input | undefined} earlier
  * @param {Input} input
@@ -74,7 +74,9 @@ export function showReplaced(written, model, { set }) {
 export function showDropped(subject, earlier, input) {
   /** @type {(input: Input) => Map<string, string>} */
   const typed = (of) => new Map([...of.set, ...LISTS.filter((option) => of[option].length).map((option) => /** @type {const} */ ([`--${option}`, String(of[option])]))]);
-  const kept = new Set([...typed(input).keys(), ...OWN_KEYS[subject]]);
-  const dropped = [...typed(earlier ?? input)].filter(([key]) => !kept.has(key)).map((setting) => setting.join("="));
+  // With the same lock and storage, only the user can have turned the rule off.
+  const isRuleChosen = subject === "storage" && earlier?.text === input.text && settingOf(earlier, STORAGE) === settingOf(input, STORAGE);
+  const kept = new Set([...typed(input).keys(), ...(isRuleChosen ? [RULE] : [])]);
+  const dropped = [...typed(earlier ?? input)].filter(([key]) => !kept.has(key)).map(([key, value]) => (key === RULE && subject === "storage" ? `the rule ${value}` : `${key}=${value}`));
   byId("dropped").textContent = dropped.length ? `Your earlier settings are not applied: ${dropped.join(", ")}. Undo returns to them.` : "";
 }

@@ -22,7 +22,7 @@ export async function share(input) {
  * @param {string} name
  * @param {string} text
  */
-export function download(name, text) {
+function download(name, text) {
   element("a", { download: name, href: URL.createObjectURL(new Blob([text], { type: "application/toml" })) }).click();
 }
 
@@ -31,4 +31,20 @@ export async function downloadJobs(input) {
   const file = await call("jobFile", [input]).catch((error) => ({ error: messageOf(error) }));
   if ("error" in file) notify(`Nothing was downloaded: ${file.error}.`);
   else download("job.toml", file.text);
+}
+
+/**
+ * The user's text is downloaded even if it has an error, because the download may be its only copy.
+ * @param {string} name
+ * @param {Input} input
+ */
+export async function downloadModel(name, input) {
+  const file = await call("modelFile", [input]).catch((error) => ({ error: messageOf(error) }));
+  download(name, "error" in file ? input.text : file.text);
+  if ("error" in file) {
+    notify(`${name} has only the text of the editor, without your settings: ${file.error}.`);
+  } else if (file.variant) {
+    const added = file.text === input.text ? "" : `Your settings are saved in ${name}, as its last variant. `;
+    notify(`${added}To repeat this check, run:`, element("code", {}, `fencepost check ${name} --variant ${file.variant}`));
+  }
 }

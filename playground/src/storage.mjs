@@ -20,6 +20,7 @@ import { SUBJECTS } from "./subjects.mjs";
 
 const CURRENT = "fencepost-input";
 const DRAFTS = "fencepost-drafts";
+const TIME_LIMIT = "fencepost-time-limit";
 
 /**
  * @param {"sessionStorage" | "localStorage"} storage
@@ -71,4 +72,16 @@ export function remember(session) {
 export function replaceDraft(oldText, draft) {
   const others = drafts().filter(({ input }) => input.text !== oldText && input.text !== draft?.input.text);
   localStorage.setItem(DRAFTS, JSON.stringify(draft ? [draft, ...others] : others));
+}
+
+/** @returns {unknown} The seconds that this tab has chosen, as text. */
+export const storedTimeLimit = () => read("sessionStorage", TIME_LIMIT);
+
+/** @param {string} seconds */
+export function rememberTimeLimit(seconds) {
+  try {
+    sessionStorage.setItem(TIME_LIMIT, JSON.stringify(seconds));
+  } catch {
+    // The limit then lasts until the next reload.
+  }
 }

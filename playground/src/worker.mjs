@@ -1,7 +1,7 @@
 // Runs the functions of the module, away from the page's thread.
 
 /** @import { Calls, Input, Reply } from "./protocol.mjs" */
-import { catalogue, check, describe, initSync, jobFile } from "../generated/fencepost.js";
+import { catalogue, check, describe, initSync, jobFile, modelFile } from "../generated/fencepost.js";
 
 const PROGRESS_INTERVAL_MS = 100;
 let nextProgress = 0;
@@ -31,7 +31,7 @@ Object.assign(globalThis, { fencepostHost });
 onmessage = ({ data: [module, name, input, ...limits] }) => {
   try {
     initSync({ module });
-    reply({ result: { catalogue, check, describe, jobFile }[name](JSON.stringify(input), ...limits) });
+    reply({ result: { catalogue, check, describe, jobFile, modelFile }[name](JSON.stringify(input), ...limits) });
   } catch (error) {
     reply({ crash: String(error) });
   }

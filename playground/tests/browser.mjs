@@ -103,10 +103,10 @@ export async function typeJobs(page, text) {
   await page.keyboard.insertText(text);
 }
 
-/** Pastes into the job's editor, through the clipboard. */
-export async function paste(page, text) {
+/** Pastes into a field or the job's editor, through the clipboard. */
+export async function paste(page, text, field = page.getByRole("textbox", { name: "Jobs" })) {
   await page.context().grantPermissions(["clipboard-write"]);
-  await page.getByRole("textbox", { name: "Jobs" }).click();
+  await field.click();
   await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
   await page.keyboard.press("Control+V");
 }

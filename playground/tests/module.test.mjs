@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { SITE } from "../site.mjs";
 import { parseCommand } from "../src/command.mjs";
 import { decode } from "../src/link.mjs";
-import { locksOf } from "../src/subjects.mjs";
+import { jobsText, jobsValue, locksOf } from "../src/subjects.mjs";
 import { builtIn, catalogue, directory, instance, models, ofText, run, withoutTimes } from "./support.mjs";
 
 /** A variant is small if all its searches together need no more states or zones. */
@@ -146,6 +146,55 @@ test("the fix of a file of jobs is written where the checked jobs are", () => {
   const fixed = JOB.replace("mail", "mail with key");
   assert.equal(module.check(ofText(file(JOB, JOB), "other")).fixed.text, file(JOB, fixed));
   assert.equal(module.check(ofText(file(JOB, JOB), null, { "client.count": "2" })).fixed.text, file(fixed, JOB));
+});
+
+test("the download of a model gets the verdicts of its check", () => {
+  for (const input of [
+    builtIn("study-guide", "fenced", { "lock.ttl": "7", "client.count": "any" }),
+    { ...builtIn("study-guide", "unfenced"), accept: ["lost-update", "stale-overwrite"] },
+    { ...builtIn("study-guide", "fenced"), property: ["lost-update"] },
+    builtIn("redis-single", "no-pauses", { "adversary.pauses": "any", "sql-fence": "true" }),
+    builtIn("redis-single", null, { "resource.fencing": "cas", "resource.storage": "sql", work: "4s" }),
+    ofText(`name = "mailer"\njobs = ["${JOB}"]\n`, null, { "only-fault": "none" }),
+  ]) {
+    const [{ text, variant }, { command, exitCode }] = [module.modelFile(input), module.check(input)];
+    writeFileSync(`${directory}/${module.describe(input).fileName}`, text);
+    const [ofFile, ofCommand] = [`fencepost check ${module.describe(input).fileName} --variant ${variant}`, command].map((line) => {
+      const { status, stdout } = run(`${line} --format json`);
+      assert.equal(status, exitCode, line);
+      return JSON.parse(stdout).runs[0].properties.map(({ name, verdict }) => `${name} ${verdict}`);
+    });
+    assert.deepEqual(ofCommand.filter((verdict) => !ofFile.includes(verdict)), []);
+  }
+});
+
+test("a fix that adds, joins or removes steps keeps the layout of the job", () => {
+  const fixed = (text) => jobsText(module.check(ofText(catalogue.idealLock, null, { jobs: jobsValue(text) })).fixed);
+  assert.match(
+    fixed("on request:\n\tinsert orders # first\n\tpublish created\n# end"),
+    /^on request:\n\tinsert orders and insert outbox # first\n\t\n# end\non schedule with retry: .*publish created with key/,
+  );
+  assert.equal(
+    fixed("on request:\n  lock\n  read seats from replica # slow\n  insert seats; unlock"),
+    "on request:\n  lock in database\n  read seats # slow\n  insert seats; unlock",
+  );
+  const file = (job) => `name = "mine"\njobs = [\n  "${job}",\n]\n`;
+  assert.equal(module.check(ofText(file(JOB))).fixed.text, file(JOB.replace("mail", "mail with key")));
+});
+
+test("a misspelt row in a file of jobs is an error of the editor", () => {
+  const text = 'name = "mine"\njobs = ["on request: read balanec; write balance"]\n';
+  const [{ from, to }] = module.describe(ofText(text)).errors;
+  assert.equal(text.slice(from, to), "read balanec");
+});
+
+test("every field of a fault, of time or of a count is explained", () => {
+  for (const { name, text } of models) {
+    for (const variant of [null, ...module.describe(ofText(text)).model.variants.map((own) => own.name)]) {
+      const unexplained = module.describe(ofText(text, variant)).model.settings.filter(({ key, about }) => key.includes(".") && !about);
+      assert.deepEqual(unexplained.map(({ key }) => key), [], `${name} ${variant}`);
+    }
+  }
 });
 
 test("the menu of locks has exactly the models that take a storage", () => {

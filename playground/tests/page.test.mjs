@@ -6,9 +6,9 @@ import { test } from "node:test";
 import { deflateSync } from "node:zlib";
 import { encode } from "../src/link.mjs";
 import {
-  DESKTOP, PHONE, assertReportOfCommand, browser, choose, flowTest, focused, open, pageTest, prepend, replaceAll, replaceLine, report, sees, shows, start, url, violations,
+  DESKTOP, PHONE, assertReportOfCommand, browser, choose, download, flowTest, focused, open, pageTest, prepend, replaceAll, replaceLine, report, sees, shows, start, url, violations,
 } from "./browser.mjs";
-import { builtIn, ofText, starter } from "./support.mjs";
+import { builtIn, ofText, run, starter } from "./support.mjs";
 
 const LONG_SEARCH = builtIn("zookeeper", "defaults", { "client.count": "6" });
 
@@ -171,6 +171,31 @@ pageTest("an applied fix keeps the focus, and lasts until another model is paste
   assert.equal(await page.textContent("#command"), "fencepost check my-lock.toml");
 });
 
+pageTest("after the first fix, nothing looks like a failure, and the download has the fix", async (page) => {
+  await start(page);
+  await page.click("#fix");
+  assert.equal(await assertReportOfCommand(page), "fencepost check --fencing reads");
+  const drawn = page.frameLocator("iframe").locator("body", { hasText: "PASSED" });
+  assert.doesNotMatch(await drawn.innerText(), /counterexample to|unfenced/);
+  assert.equal(await page.inputValue("#variant"), "");
+  await drawn.locator(".verdicts a").first().click();
+  await drawn.locator("h2:visible", { hasText: "counterexample to belief-overlap" }).waitFor();
+
+  await download(page);
+  const { status, stdout } = run(await page.textContent("#notice code"));
+  assert.equal(status, 0);
+  assert.match(stdout, /^PASSED +The lock works, and the data is safe/m);
+});
+
+pageTest("the command of a check is hidden once the model is edited", async (page) => {
+  await start(page);
+  assert.ok(await page.isVisible("#command"));
+  await prepend(page, "# mine\n");
+  assert.ok(await page.isHidden("#command"));
+  await page.click("#check");
+  await sees(page, "fencepost check study-guide.toml");
+});
+
 pageTest("an error is shown at its line, and its correction passes", async (page) => {
   await start(page);
   const line = builtIn("study-guide").text.split("\n").indexOf('fencing = "off"') + 1;
@@ -185,9 +210,9 @@ pageTest("an error is shown at its line, and its correction passes", async (page
   await page.keyboard.press("Control+Enter");
   assert.match(await report(page), /^PASSED/m);
   await page.waitForSelector("#errors button", { state: "detached" });
-  const [download] = await Promise.all([page.waitForEvent("download"), page.click("#download")]);
-  assert.equal(download.suggestedFilename(), "study-guide.toml");
-  assert.equal(readFileSync(await download.path(), "utf8").split("\n")[line - 1], 'fencing = "reads"');
+  const { name, text } = await download(page);
+  assert.equal(name, "study-guide.toml");
+  assert.equal(text.split("\n")[line - 1], 'fencing = "reads"');
 });
 
 pageTest("a pasted model is checked without the variant of the previous one", async (page) => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  assertReportOfCommand, browser, button, choose, download, fill, flowTest, jobs, open, pageTest, paste, prepend, report, sees, shows, start, typeJobs,
+  PHONE, assertReportOfCommand, browser, button, choose, download, fill, flowTest, jobs, open, pageTest, paste, prepend, report, sees, shows, start, typeJobs, url,
 } from "./browser.mjs";
 import { builtIn, ofText, run } from "./support.mjs";
 
@@ -24,7 +24,7 @@ flowTest("a typed job is checked and fixed, and the fix can be undone after a re
   await assertOnScreen(page, page.locator("#state"));
   await button(page, "Apply the fix").click();
   assert.match(await report(page), /^job: passed/);
-  assert.match(await jobs(page), /call report with key/);
+  assert.equal(await jobs(page), "on schedule:  lock; skip if done\ncall report with key; mark done; unlock");
   await page.reload();
   await button(page, "Undo").click();
   assert.match(await report(page), /^job: FAILED/);
@@ -81,7 +81,7 @@ flowTest("a subject shows only its own controls", async (page) => {
   ]) {
     await choose(page, subject);
     await page.waitForSelector(`[name='${field}']`, { state: "attached" });
-    const shown = await page.$$eval("#bar :is(button, select):not(#edit), #add-job", (all) => all.filter((control) => control.checkVisibility()).map(({ id }) => id));
+    const shown = await page.$$eval("#bar :is(button, select):not(#edit, #verdict), #add-job", (all) => all.filter((control) => control.checkVisibility()).map(({ id }) => id));
     assert.equal(shown.join(" "), controls);
     assert.deepEqual([await page.isVisible("#job-editor"), await page.isVisible("#editor")], [subject === "job", subject === "model"]);
     assert.equal(await page.evaluate("document.documentElement.scrollWidth"), page.viewportSize().width);
@@ -107,9 +107,111 @@ flowTest("an error in the second job is marked on the screen", async (page) => {
   await shows(page, "#job-editor .cm-lintRange-error", /^unlokc$/);
   await sees(page, /Line 2: .*did you mean `unlock`/s);
   await button(page, "Check").click();
-  assert.equal(await report(page), run(`fencepost check --job '${JOB.replace("unlock", "unlokc")}'`).stderr.trimEnd());
+  assert.equal(await report(page), run(`fencepost check --job '${JOB.replace("unlock", "unlokc")}'`).stderr.trimEnd().replace("--job:1:", "jobs:2:").replace("1 | ", "2 | "));
   assert.equal(await page.textContent("#text mark"), "unlokc");
   await assertOnScreen(page, page.locator("#text mark"));
+});
+
+pageTest("a misspelt row is marked, and its report begins with the error and offers no fix", async (page) => {
+  await start(page, "job");
+  await typeJobs(page, "on message: lock user\nread balanec\ncall pay; write balance; unlock");
+  await shows(page, "#job-editor .cm-lintRange-error", /^read balanec$/);
+  await button(page, "Check").click();
+  assert.doesNotMatch(await report(page), /--job:/);
+  const error = page.frameLocator("iframe").locator(".answer .error", { hasText: /no job changes `balanec`.*jobs:2:1/s });
+  await assertOnScreen(page, error);
+  assert.ok(await page.isHidden("#fix"));
+});
+
+pageTest("errors are worded for the editor", async (page) => {
+  await start(page, "job");
+  for (const [typed, message] of [
+    ["", /there is no job to check yet.*such as `on request:/s],
+    ["# nothing yet", /there is no job to check yet/],
+    [`${MINE}; on request: call sms`, /start each job on a new line/],
+    ["on request: lock with ttl; write row", /choose a lock in the menu Lock/],
+  ]) {
+    await typeJobs(page, typed);
+    await shows(page, "#job-errors", message);
+    await button(page, "Check").click();
+    assert.match(await report(page), message);
+    assert.doesNotMatch(await report(page), /--job/);
+  }
+});
+
+pageTest("a job can have comments, and its fix keeps them and its lines", async (page) => {
+  const text = (call) => `# the nightly report\non schedule:\n  lock // in Redis\n  skip if done\n  ${call}  # é\n  mark done\n  unlock`;
+  await start(page, "job");
+  await typeJobs(page, text("call mail"));
+  await button(page, "Check").click();
+  assert.equal(await assertReportOfCommand(page), `fencepost check --job '${JOB}'`);
+  await button(page, "Apply the fix").click();
+  assert.match(await report(page), /^job: passed/);
+  assert.equal(await jobs(page), text("call mail with key"));
+});
+
+pageTest("options that a report suggests can be typed or pasted into the settings", async (page) => {
+  await start(page, "storage");
+  await fill(page, "#other", "--set ttl=90s");
+  await page.keyboard.press("Enter");
+  await shows(page, "#command", "ttl=90s");
+  assert.deepEqual([await page.inputValue("[name=ttl]"), await page.inputValue("#other")], ["90s", ""]);
+  await paste(page, "--fencing cas --set 'work=4s'", page.locator("[name=work]"));
+  await shows(page, "#command", "work=4s");
+  assert.equal(await assertReportOfCommand(page), "fencepost check redis-single --storage sql --set 'ttl=90s' --fencing cas --set 'work=4s'");
+  await fill(page, "#other", "--set ttl=5s --verbose");
+  await button(page, "Check").click();
+  await sees(page, "not applied: the playground takes no `--verbose`");
+  assert.equal(await page.inputValue("[name=ttl]"), "90s");
+});
+
+pageTest("another storage names the rule that it drops, and can be undone", async (page) => {
+  await open(page, builtIn("redis-single", null, { "resource.storage": "sql", "resource.fencing": "cas" }));
+  await shows(page, "#storage option", "api");
+  await page.selectOption("#storage", "api");
+  await sees(page, "not applied: the rule cas.");
+  await button(page, "Undo").click();
+  assert.equal(await assertReportOfCommand(page), "fencepost check redis-single --storage sql --fencing cas");
+  await page.selectOption("#rule", "");
+  assert.ok(await page.isHidden("#dropped"));
+});
+
+pageTest("a reload keeps the time limit", async (page) => {
+  await start(page, "job");
+  await page.selectOption("#seconds", "600");
+  await page.reload();
+  await report(page);
+  assert.equal(await page.inputValue("#seconds"), "600");
+});
+
+pageTest("after a first visit through a link, there is nothing to undo", async (page) => {
+  await page.goto(`${url}#run=${encodeURIComponent(`fencepost check --job '${MINE}'`)}`);
+  await report(page);
+  assert.equal(await jobs(page), MINE);
+  assert.ok(await page.isHidden("#undo"));
+});
+
+pageTest("on a phone, the verdict of each subject is on the first screen, and leads to the report", async (page) => {
+  await start(page);
+  for (const subject of ["model", "storage", "job"]) {
+    await choose(page, subject);
+    await assertOnScreen(page, button(page, "FAILED ↓"));
+  }
+  await button(page, "FAILED ↓").click();
+  await assertOnScreen(page, page.frameLocator("iframe").locator(".closing dt", { hasText: "FAILED" }));
+  await typeJobs(page, MINE);
+  assert.ok(await page.isHidden("#verdict"));
+}, { ...PHONE, height: 660 }); // The browser's own bars take the rest.
+
+pageTest("every field of Redis is explained", async (page) => {
+  await start(page, "storage");
+  await page.waitForSelector("[name=ttl]");
+  const fields = await page.locator("#fields input").all();
+  assert.ok(fields.length >= 10);
+  for (const field of fields) {
+    await field.focus();
+    assert.match(await page.textContent("#about"), /\w+ \w+/, await field.getAttribute("name"));
+  }
 });
 
 flowTest("a pasted command replaces the job, and its options alone keep the settings", async (page) => {

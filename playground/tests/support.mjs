@@ -20,6 +20,7 @@ export async function instance() {
     catalogue: () => JSON.parse(module.catalogue()),
     describe: (input) => JSON.parse(module.describe(JSON.stringify(input))),
     jobFile: (input) => JSON.parse(module.jobFile(JSON.stringify(input))),
+    modelFile: (input) => JSON.parse(module.modelFile(JSON.stringify(input))),
     check(input, seconds = 600, mebibytes = 1024) {
       let command;
       globalThis.fencepostHost = { started: (it) => (command = it), progress() {}, decided() {}, panicked: console.error };

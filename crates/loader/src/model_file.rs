@@ -491,7 +491,9 @@ impl ModelFile {
         match (variant, storages.first()) {
             (Some(name), _) => self.variant(name)?.apply(&mut document)?,
             (None, Some((_, choice))) if !self.is_short() => {
-                self.as_shipped(&mut document, choice)?;
+                for entry in self.as_shipped(choice)? {
+                    form::apply(&mut document, &entry, VARIANT_LAYER)?;
+                }
             }
             (None, _) => {}
         }
@@ -501,16 +503,37 @@ impl ModelFile {
         Ok(document)
     }
 
-    /// What `--storage` checks without a variant.
-    fn as_shipped(&self, document: &mut Node, choice: &Entry) -> Result<(), SpecError> {
-        if let Some(name) = storage::table::text(&self.document, "variant") {
-            self.variant(name)?.apply(document)?;
+    /// The settings that `--storage` checks without a variant.
+    fn as_shipped(&self, choice: &Entry) -> Result<Vec<Entry>, SpecError> {
+        let variant = storage::table::text(&self.document, "variant");
+        let mut settings = self.as_variant(variant, &[])?;
+        settings.push(storage::single_fault::default_pause(choice));
+        settings.extend(storage::table::settings(&self.document, "set")?);
+        Ok(settings)
+    }
+
+    /// The settings of a single variant that has the same effect as this variant with these overrides.
+    ///
+    /// # Errors
+    /// If there is no such variant.
+    pub fn as_variant(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Vec<Entry>, SpecError> {
+        let entries = overrides.iter().map(|it| it.entry().clone());
+        let (storages, others): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.key == STORAGE);
+        let earlier = match (variant, storages.first()) {
+            (Some(name), _) => self.variant(name)?.settings.clone(),
+            (None, Some(choice)) if !self.is_short() => self.as_shipped(choice)?,
+            (None, _) => Vec::new(),
+        };
+        let mut settings = Vec::<Entry>::new();
+        for entry in [earlier, storages, others].concat() {
+            settings.retain(|other| other.key != entry.key);
+            settings.push(entry);
         }
-        let settings = storage::table::settings(document, "set")?;
-        let mut all = [storage::single_fault::default_pause(choice)]
-            .into_iter()
-            .chain(settings);
-        all.try_for_each(|entry| form::apply(document, &entry, VARIANT_LAYER))
+        Ok(settings)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::convert::Infallible;
 
 use fencepost_check::{Backend, PlanError, Plans, Session};
+use fencepost_loader::ModelFile;
 use fencepost_pipeline::{Error, Reports, Stage};
 use fencepost_report::formats::text;
 use fencepost_report::output::sanitise::Sanitised;
@@ -43,18 +44,20 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
         .since
         .is_some_and(|it| limits.is_over(it).is_some());
     Ok(json!({
-        "fixed": fixed(input, &reports),
-        "html": html.as_str(),
-        "text": reports.text(&invocation, false).as_str(),
+        "fixed": fixed(input, &file, &reports),
+        "html": input.reworded(html.as_str()),
+        "text": input.reworded(reports.text(&invocation, false).as_str()),
         "exitCode": reports.conclusion().exit_code(),
         "reachedLimit": is_out_of_time || reports.checks.iter().any(|it| it.stopped_search().is_some()) || reports.jobs.iter().any(|check| check.assessment.cut_off.is_some()),
     }))
 }
 
 /// The input with the fix, if the check is that of one configuration.
-fn fixed(input: &Input, reports: &Reports) -> Option<Input> {
+fn fixed(input: &Input, file: &ModelFile, reports: &Reports) -> Option<Input> {
     match (&reports.checks[..], &reports.jobs[..]) {
-        ([check], []) => Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan)),
+        ([check], []) => {
+            Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan, file))
+        }
         ([], [check]) => {
             let fix = check
                 .advice

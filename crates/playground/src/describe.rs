@@ -8,23 +8,43 @@ use fencepost_loader::{
 use serde_json::{Value, json};
 
 use crate::input::Input;
+use crate::{job_text, meanings};
 
 pub(crate) fn describe(input: &Input) -> Value {
     let (model, errors) = match input.file() {
-        Ok(file) => (model(&file, input), Vec::new()),
+        Ok(file) => (model(&file, input), omissions(&file, input)),
         Err(errors) => (Value::Null, errors),
     };
-    let text = std::slice::from_ref(&input.text);
-    let lines = input.job_lines().unwrap_or_default();
-    let job_error = (!lines.is_empty())
-        .then(|| jobs::read_jobs(&jobs::option(&lines).entry().node).err())
-        .flatten();
+    let entries = input.job_lines();
+    let typed = entries
+        .as_ref()
+        .map(|entries| entries.join("\n"))
+        .unwrap_or_default();
+    let job_errors = entries.iter().flat_map(|entries| errors_of_jobs(entries));
     json!({
         "fileName": input.file_name(),
         "model": model,
-        "errors": Vec::from_iter(errors.iter().map(|error| diagnostic(error, text))),
-        "jobErrors": Vec::from_iter(job_error.map(|error| diagnostic(&error, &lines))),
+        "errors": Vec::from_iter(errors.iter().map(|error| diagnostic(error, &input.text, input))),
+        "jobErrors": Vec::from_iter(job_errors.map(|error| diagnostic(&error, &typed, input))),
     })
+}
+
+/// The errors in a file of jobs that do not stop its check, such as a misspelt row.
+fn omissions(file: &ModelFile, input: &Input) -> Vec<SpecError> {
+    let is_checked = file.has_jobs() && input.setting(jobs::JOBS).is_none();
+    let jobs = is_checked.then(|| file.jobs(input.variant.as_deref(), &[]).ok());
+    jobs.flatten()
+        .map(|jobs| jobs.omissions)
+        .unwrap_or_default()
+}
+
+/// The errors in the job editor, including those that do not stop the check.
+fn errors_of_jobs(entries: &[String]) -> Vec<SpecError> {
+    let read = || {
+        let setting = job_text::setting(entries).map_err(|error| vec![error])?;
+        ModelFile::ideal_lock()?.jobs(None, &[setting])
+    };
+    read().map_or_else(|errors| errors, |jobs| jobs.omissions)
 }
 
 fn model(file: &ModelFile, input: &Input) -> Value {
@@ -67,7 +87,11 @@ fn job_settings(file: &ModelFile, input: &Input) -> Option<[Value; 2]> {
     } else {
         (&ideal_lock, None)
     };
-    let typed = Vec::from_iter(input.job_lines().map(|lines| jobs::option(&lines)));
+    let typed = Vec::from_iter(
+        input
+            .job_lines()
+            .and_then(|entries| job_text::setting(&entries).ok()),
+    );
     let design = file
         .jobs(variant, &typed)
         .or_else(|_| file.jobs(variant, &[]))
@@ -132,7 +156,8 @@ fn settings(
         fields.push((CLIENT_COUNT.to_owned(), count));
     }
     let with_description = |(key, value): (String, String)| {
-        let about = find(&key).map(about).unwrap_or_default();
+        let about = find(&key).map(about).filter(|text| !text.is_empty());
+        let about = about.unwrap_or_else(|| meanings::of(&key).to_owned());
         let choices = find(&key).map_or(&[][..], |known| &known.choices);
         json!({ "key": key, "value": value, "about": about, "choices": choices })
     };
@@ -147,24 +172,16 @@ fn about(parameter: &Described) -> String {
     parameter.summary.clone() + &String::from_iter(instructions)
 }
 
-/// Offsets count UTF-16 code units in the editor, which has a line break between the texts.
-/// An error without a place in them is at the start.
-fn diagnostic(error: &SpecError, texts: &[String]) -> Value {
+/// Offsets count UTF-16 code units in the editor's `text`. An error without a place in that text is at the start.
+fn diagnostic(error: &SpecError, text: &str, input: &Input) -> Value {
     let mut places = error.primary().into_iter().chain(error.secondary());
-    let place = places.find_map(|(place, label)| {
-        let index = texts
-            .iter()
-            .position(|text| *text == place.text().content)?;
-        let start: usize = texts[..index].iter().map(|text| text.len() + 1).sum();
-        Some((start + place.span().start..start + place.span().end, label))
-    });
-    let (span, label) = place.unwrap_or((0..0, ""));
-    let text = texts.join("\n");
+    let place = places.find(|(place, _)| place.text().content == text);
+    let (span, label) = place.map_or((0..0, ""), |(place, label)| (place.span(), label));
     let offset = |byte| {
         let before = text.char_indices().take_while(|(at, _)| *at < byte);
         before.map(|(_, it)| it.len_utf16()).sum::<usize>()
     };
     let mut lines = vec![error.title().to_owned()];
     lines.extend(draft::details(error, label));
-    json!({ "from": offset(span.start), "to": offset(span.end), "message": harmless(&lines.join("\n")) })
+    json!({ "from": offset(span.start), "to": offset(span.end), "message": harmless(&input.reworded(&lines.join("\n"))) })
 }

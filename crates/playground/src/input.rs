@@ -2,13 +2,15 @@
 
 use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_document::SpecError;
-use fencepost_document::node::Node;
+use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::for_a_shell;
 use fencepost_document::{SourceText, toml};
-use fencepost_loader::{ModelFile, Override, jobs};
+use fencepost_loader::{ModelFile, Override, STORAGE, jobs};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
+
+use crate::job_text;
 
 #[derive(Clone, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -55,9 +57,17 @@ impl Input {
         found.map(|(_, value)| value.as_str())
     }
 
-    /// The text of each `--job`.
+    /// The entries of the job editor.
     pub(crate) fn job_lines(&self) -> Option<Vec<String>> {
         serde_json::from_str(self.setting(jobs::JOBS)?).ok()
+    }
+
+    /// An error or a report, with help that fits the job editor if the jobs come from there.
+    pub(crate) fn reworded(&self, text: &str) -> String {
+        match self.job_lines() {
+            Some(_) => job_text::with_help_for_page(text),
+            None => text.to_owned(),
+        }
     }
 
     pub(crate) fn options(&self) -> Result<Options, SpecError> {
@@ -67,8 +77,7 @@ impl Input {
             ));
         }
         let set = self.set.iter().map(|(key, value)| match self.job_lines() {
-            // An error then points into the line, and not into the list.
-            Some(lines) if key == jobs::JOBS => Ok(jobs::option(&lines)),
+            Some(entries) if key == jobs::JOBS => job_text::setting(&entries),
             _ => Override::parse(&format!("{key}={value}")),
         });
         let ids = |names: &[String]| names.iter().map(|it| PropertyId::from_name(it)).collect();
@@ -107,7 +116,8 @@ impl Input {
     pub(crate) fn with_jobs(&self, lines: &[String]) -> Option<Input> {
         let mut fixed = self.clone();
         if let Some((_, value)) = fixed.set.iter_mut().find(|(key, _)| key == jobs::JOBS) {
-            *value = serde_json::json!(lines).to_string();
+            let entries = job_text::with_jobs(&self.job_lines().unwrap_or_default(), lines);
+            *value = serde_json::json!(entries).to_string();
             return Some(fixed);
         }
         let root = toml::parse_recovering(&SourceText::file("", &*self.text)).root;
@@ -116,13 +126,18 @@ impl Input {
         let variant = root.items_of("variant").iter().find(is_chosen);
         let of_variant = variant.and_then(|variant| variant.get("set")?.get(jobs::JOBS));
         let checked = of_variant.or(root.get(jobs::JOBS))?;
-        let list = jobs::option(lines).entry().node.value.written();
+        let items = Vec::from_iter(lines.iter().map(|line| Value::Text(line.clone()).written()));
+        let list = if self.text[checked.place.span()].contains('\n') {
+            format!("[\n  {},\n]", items.join(",\n  "))
+        } else {
+            format!("[{}]", items.join(", "))
+        };
         fixed.text.replace_range(checked.place.span(), &list);
         Some(fixed)
     }
 
     /// The same model, with the settings of a fix.
-    pub(crate) fn with_settings_of(&self, plan: &CheckPlan) -> Input {
+    pub(crate) fn with_settings_of(&self, plan: &CheckPlan, file: &ModelFile) -> Input {
         let pair = |it: &Override| {
             Some((
                 it.key().to_owned(),
@@ -132,11 +147,21 @@ impl Input {
         let accept = plan.accepted.iter().filter(|_| self.property.is_empty());
         Input {
             text: self.text.clone(),
-            variant: plan.variant.clone(),
+            variant: plan.variant.clone().filter(|_| needs_variant(plan, file)),
             set: plan.overrides.iter().filter_map(pair).collect(),
             property: self.property.clone(),
             accept: accept.map(ToString::to_string).collect(),
             try_faults: false,
         }
     }
+}
+
+/// Whether the variant still decides a setting. Otherwise its name, such as `unfenced`, would only contradict the fix.
+fn needs_variant(plan: &CheckPlan, file: &ModelFile) -> bool {
+    let is_set = |key: &str| plan.overrides.iter().any(|own| own.key() == key);
+    let settings = file.as_variant(plan.variant.as_deref(), &[]).ok();
+    // Without a variant, the page checks all variants unless there is a setting, and a storage brings settings of its own.
+    plan.overrides.is_empty()
+        || is_set(STORAGE)
+        || settings.is_none_or(|settings| !settings.iter().all(|entry| is_set(&entry.key)))
 }

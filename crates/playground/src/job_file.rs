@@ -43,6 +43,6 @@ pub(crate) fn text(input: &Input) -> Result<String, SpecError> {
 }
 
 /// The text as a string of TOML.
-fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     Value::Text(text.to_owned()).written()
 }

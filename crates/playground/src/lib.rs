@@ -6,6 +6,9 @@ mod describe;
 mod host;
 mod input;
 mod job_file;
+mod job_text;
+mod meanings;
+mod model_file;
 
 use fencepost_language::syntax::tokens::keywords;
 use serde_json::json;
@@ -50,6 +53,16 @@ pub fn job_file(input: &str) -> Result<String, JsError> {
     Ok(result.to_string())
 }
 
+/// The model of an input with its settings as a variant, or the reason why a file cannot have them.
+#[wasm_bindgen(js_name = modelFile)]
+pub fn model_file(input: &str) -> Result<String, JsError> {
+    let result = match model_file::with_settings(&serde_json::from_str(input)?) {
+        Ok((text, variant)) => json!({ "text": text, "variant": variant }),
+        Err(error) => json!({ "error": error.title() }),
+    };
+    Ok(result.to_string())
+}
+
 /// The reports of `fencepost check` with `--timeout` and `--max-memory`, or its error.
 #[wasm_bindgen]
 pub fn check(input: &str, seconds: u32, mebibytes: usize) -> Result<String, JsError> {
@@ -59,8 +72,8 @@ pub fn check(input: &str, seconds: u32, mebibytes: usize) -> Result<String, JsEr
         watch: Some(Default::default()),
         ..Default::default()
     };
-    let result = check::check(&serde_json::from_str(input)?, &limits);
-    Ok(result
-        .unwrap_or_else(|error| json!({ "error": error.as_str() }))
+    let input = serde_json::from_str(input)?;
+    Ok(check::check(&input, &limits)
+        .unwrap_or_else(|error| json!({ "error": input.reworded(error.as_str()) }))
         .to_string())
 }
