@@ -94,7 +94,9 @@ test("each job of the manual has a link on the site, which gets the report of it
     const fragment = fragments.find((linked) => decodeURIComponent(linked) === `run=$ ${command}`);
     assert.ok(fragment, command);
     const { text } = module.check(await decode(fragment, catalogue));
-    assert.equal(withoutTimes(text), withoutTimes(run(`${command} --timeout 600 --format human --format html --out report.html`).stdout));
+    const { stdout } = run(`${command} --timeout 600 --format human --format html --out report.html`);
+    // In the playground, an error is located in the editor.
+    assert.equal(withoutTimes(text), withoutTimes(stdout).replaceAll("--job:", "jobs:"));
   }
 });
 
