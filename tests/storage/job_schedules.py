@@ -184,7 +184,7 @@ class Execution:
             return
         elif lost := re.fullmatch(r"loses (?:lock (\S+)|.*)", text):
             self.inject(own[0], "lost-lock", lost[1] or next(iter(own[0].attempt.held)))
-        elif text in ("crashes", "gets no answer"):
+        elif text == "crashes" or text.startswith("gets no answer"):
             self.inject(own[0], "crash" if text == "crashes" else "lost-answer")
         elif text.endswith(" times out"):
             self.inject(own[0], "late-request")

@@ -7,6 +7,7 @@ mod interfaces;
 mod large;
 mod lines;
 mod needs;
+mod pages;
 mod questions;
 mod random;
 mod schedules;
