@@ -6,7 +6,8 @@ use fencepost_check::plan::arguments::fencing_rules;
 use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
-    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, SingleFault, Storage,
+    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, SingleFault,
+    Storage, in_applied_order,
 };
 use fencepost_report::closing::warning;
 use fencepost_trace::escape::printable;
@@ -110,7 +111,7 @@ impl OverrideArgs {
         }
     }
 
-    /// `--storage`, `--fencing`, each `--set` in order, then `--clients`. No key may come twice.
+    /// `--storage`, `--fencing`, each `--set` in order, `--clients`, then `only-fault`. No key may come twice.
     fn all(&self) -> Result<Vec<Override>, CliError> {
         let storage = self
             .storage
@@ -135,7 +136,7 @@ impl OverrideArgs {
             Some(key) => Err(CliError::invalid(format!(
                 "`{key}` is set twice on the command line; leave one of the two out"
             ))),
-            None => Ok(overrides),
+            None => Ok(in_applied_order(overrides)),
         }
     }
 }

@@ -386,7 +386,7 @@ fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
 fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
     for (options, code, phrase) in [
         (
-            "lease --storage s3 --set only-fault=late-request --set network.store.under-way=1",
+            "lease --storage s3 --set only-fault=late-request --set only-fault.network.store.under-way=1",
             1,
             "FAILED (violated: lost-update",
         ),

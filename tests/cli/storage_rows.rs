@@ -78,6 +78,40 @@ pub(super) fn assert_defaults(lock: &str, storage: &str, output: &Output) {
 }
 
 #[test]
+fn the_position_of_only_fault_does_not_change_the_verdict() {
+    for options in [
+        "only-fault=none --set pause=60s",
+        "pause=60s --set only-fault=none",
+        "only-fault=none --set network.store.lost-answers=1",
+    ] {
+        let line = format!("check lease --storage sql --property lost-update --set {options}");
+        shows(&run(&line), 0, &[]);
+    }
+    shows(
+        &run("check lease --set only-fault=restart --set forgetful=true"),
+        1,
+        &["lost-update"],
+    );
+    let variant = |set: &str| {
+        let text = format!(
+            "{}\n[[variant]]\nname = 'own'\nset = {{ {set} }}\n",
+            fencepost_test_support::catalogue::text("lease")
+        );
+        check_text(&text, &["--variant", "own", "--property", "lost-update"])
+    };
+    shows(&variant("only-fault = 'none', pause = '60s'"), 0, &[]);
+    shows(&variant("pause = '60s', only-fault = 'none'"), 0, &[]);
+}
+
+#[test]
+fn a_command_can_change_the_fault_of_a_row() {
+    let line = "check lease --storage sql --property lost-update --set only-fault.pause=60s --set only-fault=none";
+    shows(&run(line), 1, &[]);
+    let probe = "--set 'only-fault=late-request' --set 'only-fault.network.store.under-way=1'";
+    shows(&run("check lease --storage sql --format json"), 1, &[probe]);
+}
+
+#[test]
 fn a_lease_has_a_restart_only_if_it_forgets() {
     let output = run("check lease --storage sql");
     assert_defaults("lease", "sql", &output);

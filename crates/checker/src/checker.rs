@@ -9,7 +9,7 @@ use std::time::Duration;
 use fencepost_catalogue as catalogue;
 use fencepost_check::{Backend, Mode, Options, Session};
 use fencepost_document::SpecError;
-use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, jobs};
+use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, in_applied_order, jobs};
 use fencepost_search::{Fast, Limits};
 
 use crate::{Clients, Error, PropertyId, Report};
@@ -185,7 +185,7 @@ impl Checker {
         let options = Options {
             mode,
             variant: self.variant.clone(),
-            set: overrides.collect::<Result<_, _>>().map_err(Error::input)?,
+            set: in_applied_order(overrides.collect::<Result<_, _>>().map_err(Error::input)?),
             property: self.properties.clone(),
             ..Options::default()
         };

@@ -80,6 +80,7 @@ pub use origin::path_of;
 pub use properties::Properties;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
+pub use storage::option_order::{as_typed, in_applied_order};
 pub use storage::single_fault::SingleFault;
 pub use storage::tokens::TokenProof;
 pub use storage::work::Stopping;

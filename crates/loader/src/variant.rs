@@ -7,13 +7,14 @@ use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::wording::quoted;
 use fencepost_document::{Errors, SpecError};
-use fencepost_language::settings::client;
+use fencepost_language::settings::{Override, client};
 use fencepost_semantics::property::PropertyId;
 
 use super::expectation::{self, Bounds, Expectation};
 use super::model::Model;
 use super::properties::Properties;
 use super::settings::VARIANT_LAYER;
+use super::storage::option_order::in_applied_order;
 use super::variant_kind::VariantKind;
 use super::{form, jobs, keys, short};
 
@@ -152,7 +153,9 @@ fn read<'a>(
     if let Some(set) = fields.optional("set") {
         let settings = errors.take(fencepost_language::settings::overrides::settings(&set));
         is_known = settings.is_some();
-        variant.settings = settings.unwrap_or_default();
+        let options = Vec::from_iter(settings.iter().flatten().map(Override::of_entry));
+        let options = in_applied_order(options).into_iter();
+        variant.settings = options.map(|option| option.entry().clone()).collect();
     }
     let expect = fields.optional("expect");
     // Only its model knows the kind of a user's property, and so the verdicts that can be expected.

@@ -74,7 +74,7 @@ impl Input {
         let ids = |names: &[String]| names.iter().map(|it| PropertyId::from_name(it)).collect();
         Ok(Options {
             variant: self.variant.clone(),
-            set: set.collect::<Result<_, _>>()?,
+            set: fencepost_loader::in_applied_order(set.collect::<Result<_, _>>()?),
             property: ids(&self.property),
             accept: ids(&self.accept),
             try_faults: self.try_faults,

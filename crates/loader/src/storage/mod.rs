@@ -6,6 +6,7 @@
 pub(crate) mod alone;
 pub(crate) mod branches;
 pub(crate) mod kinds;
+pub(crate) mod option_order;
 pub(crate) mod procedure;
 pub(crate) mod single_fault;
 pub(crate) mod table;

@@ -115,6 +115,11 @@ impl SingleFault {
         option.key() == Self::KEY && Self::all_in(option.entry()).is_ok_and(|all| all.len() > 1)
     }
 
+    /// Whether the model gets this fault from an option `only-fault`.
+    pub(super) fn is_chosen_by(self, option: &Override) -> bool {
+        Self::all_in(option.entry()).is_ok_and(|all| all[0] == self)
+    }
+
     /// Reads `"pause"`, `"pause,crash"` or a list. The result is not empty, and in the order of the table, but with `none` last.
     fn all_in(entry: &Entry) -> Result<Vec<SingleFault>, SpecError> {
         let nodes = field(entry).items();
@@ -157,9 +162,7 @@ fn restart(root: &Node) -> Result<&str, String> {
         table::text(root, "restart-if").filter(is_off),
     ) {
         (None, _) => Err("a lock whose `[storage]` names a `restart`".to_owned()),
-        (_, Some(flag)) => Err(format!(
-            "`{flag}=true` before it, without which nothing is forgotten"
-        )),
+        (_, Some(flag)) => Err(format!("`{flag}=true`, without which nothing is forgotten")),
         (Some(key), None) => Ok(key),
     }
 }

@@ -5,7 +5,7 @@ use fencepost_check::plan::arguments::all_arguments;
 use fencepost_check::{CheckPlan, Query};
 use fencepost_document::wording::for_a_shell;
 use fencepost_job_line::Harms;
-use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
+use fencepost_loader::{DEFAULT_MODEL, Override, as_typed, jobs};
 use fencepost_semantics::property::PropertyId;
 
 /// The program name and Explorer address to use in suggested commands.
@@ -162,7 +162,7 @@ fn options(variant: Option<&str>, overrides: &[Override]) -> String {
         .into_iter()
         .flat_map(|name| ["--variant".to_string(), name.to_string()]);
     variant
-        .chain(overrides.iter().flat_map(all_arguments))
+        .chain(as_typed(overrides).iter().flat_map(all_arguments))
         .map(|argument| format!("{} ", for_a_shell(&argument)))
         .collect()
 }

@@ -83,7 +83,7 @@ impl<'a> Cells<'a> {
         Some(plan)
     }
 
-    /// Whether the row has the model of the check itself. A later option can weaken the fault of `only-fault`.
+    /// Whether the row has the model of the check itself. `only-fault.KEY` can weaken the fault of `only-fault`.
     pub(crate) fn is_of_base(&self) -> bool {
         (self.load(&[], &[])).is_some_and(|row| row.model.program == self.base.model.program)
     }

@@ -161,7 +161,7 @@ fn settle(row: &mut StorageRow, cell: Cell) {
 
 /// The harms that the check itself has ruled out for this row.
 fn proved_by(check: &CheckResult, fault: SingleFault) -> Vec<PropertyId> {
-    // A later option can weaken the fault of `only-fault`.
+    // `only-fault.KEY` can weaken the fault of `only-fault`.
     let is_unrestricted =
         (check.plan.overrides.last()).is_none_or(|last| last.key() == SingleFault::KEY);
     // A proof without the lock covers every fault that leaves the messages of the storage alone.
