@@ -90,7 +90,7 @@ macro_rules! checker_names {
             match property {
                 GrantOverlap | DoubleGrant | TokenOrder | ForeignRelease => Level::Grants,
                 BeliefOverlap => Level::Beliefs,
-                StaleOverwrite | LostUpdate | StaleRead | DuplicateEffect => Level::Effects,
+                StaleOverwrite | LostUpdate | StaleRead | DuplicateEffect | StaleDecision => Level::Effects,
                 FalseRejection | UnlockedWrite => property.level(),
                 BeliefWithoutEnd | StuckLock | WorkDone => Level::Progress,
             }

@@ -74,6 +74,7 @@ mod shared_locks;
 mod short_form_faults;
 mod short_report;
 mod shrinking;
+mod stale_decisions;
 mod stale_reads;
 mod stateright;
 mod storage;

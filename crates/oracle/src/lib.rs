@@ -5,6 +5,7 @@
 
 mod agents;
 mod data;
+mod decisions;
 mod grants;
 mod history;
 mod leases;
@@ -59,6 +60,10 @@ fn violations<Key: Copy + Ord + Into<CheckId>>(
         Property::LostUpdate => versions::lost_update(history),
         Property::StaleRead => versions::stale_read(history),
         Property::DuplicateEffect => data::duplicate_effect(history),
+        Property::StaleDecision => decisions::stale_decisions(history)
+            .into_iter()
+            .next()
+            .map(|(_, witness)| witness),
         Property::FalseRejection => data::false_rejection(history, grants),
         Property::UnlockedWrite => data::unlocked_write(history, grants),
         Property::BeliefWithoutEnd => cycle.as_ref().and_then(Cycle::belief_without_end),

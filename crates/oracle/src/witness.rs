@@ -53,7 +53,7 @@ pub struct OutdatedUse {
     pub missed: Vec<Action>,
     /// Whether the calls of all those writes have ended without enough positive answers.
     pub misses_only_failed_calls: bool,
-    /// The write or `serve`.
+    /// The write, effect or `serve`.
     pub used: Action,
     /// For the `serve` of a thread, the step in which its request began.
     pub request_began: Option<usize>,
@@ -111,6 +111,8 @@ pub enum Witness {
     StaleRead(OutdatedUse),
     /// Two occurrences of this effect for one job.
     DuplicateEffect(u8, [Action; 2]),
+    /// A write, or this effect, relies on a read that another holder has outdated.
+    StaleDecision(OutdatedUse, Option<u8>),
     /// A refused write of the newest holder.
     FalseRejection(DataId, Action),
     /// A write accepted without a live quorum.
@@ -155,7 +157,7 @@ impl Witness {
             Self::StaleOverwrite(_, both)
             | Self::Diverged(_, both)
             | Self::DuplicateEffect(_, both) => both.to_vec(),
-            Self::LostUpdate(it) | Self::StaleRead(it) => {
+            Self::LostUpdate(it) | Self::StaleRead(it) | Self::StaleDecision(it, _) => {
                 [it.basis.as_slice(), &it.missed, &[it.used]].concat()
             }
             _ => Vec::new(),

@@ -89,6 +89,7 @@ impl Trigger {
             }
             Property::StaleOverwrite
             | Property::LostUpdate
+            | Property::StaleDecision
             | Property::FalseRejection
             | Property::UnlockedWrite => (Trigger::Write, "no write is ever accepted"),
             Property::StaleRead => (Trigger::Serve, "no `serve` is ever reached"),

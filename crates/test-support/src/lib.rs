@@ -10,6 +10,7 @@ pub mod random_actions;
 pub mod random_calls;
 pub mod random_clients;
 pub mod random_data;
+pub mod random_decisions;
 pub mod random_durations;
 pub mod random_jobs;
 pub mod random_losses;

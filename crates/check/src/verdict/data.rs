@@ -65,8 +65,7 @@ impl CheckResult {
         let model = &self.plan.model;
         let mut found = self.harms().filter(|row| is_violated(row)).peekable();
         let has_harm = found.peek().is_some();
-        let applicable = (Model::HARM.into_iter())
-            .filter(|harm| model.why_inapplicable((*harm).into()).is_none());
+        let applicable = (Model::HARM.into_iter()).filter(|harm| model.not_asked(*harm).is_none());
         let is_complete = self.harms().all(PropertyResult::is_sufficient_proof)
             && self.harms().count() >= applicable.count()
             && !has_blind_write(&model.program);

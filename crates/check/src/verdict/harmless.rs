@@ -1,13 +1,14 @@
 //! The violations that a correct design has too. They are tolerated once the data is proved safe.
 //!
 //! A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
+//! The earlier holder's write is harmless only if it also relies on no value that has been replaced.
 //! Behind a fence, an idle holder need never learn that it has been replaced.
 
 use std::collections::BTreeSet;
 
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, runs_action};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::verdict::result::{CheckResult, PropertyResult};
 
@@ -29,7 +30,9 @@ impl CheckResult {
         }
         let keeps_updates = self.excluded_harms().contains(&Property::LostUpdate.into());
         match row.id.built_in() {
-            Some(Property::StaleOverwrite) => keeps_updates && !self.may_be_broken_fence(),
+            Some(Property::StaleOverwrite) => {
+                keeps_updates && self.is_proved_if_asked(Property::StaleDecision)
+            }
             Some(Property::FalseRejection) => {
                 keeps_updates && self.lone_refusal.is_none() && !is_lone_refusal(row)
             }
@@ -40,28 +43,16 @@ impl CheckResult {
     /// Whether every harm is ruled out, apart from stale writes that lose no update. Those are judged by their own row.
     fn protects_data(&self, keeps_updates: bool) -> bool {
         let is_ruled_out = |harm: Property| {
-            keeps_updates && harm == Property::StaleOverwrite
-                || self.has_verdict_if_asked(harm, PropertyResult::is_sufficient_proof)
+            keeps_updates && harm == Property::StaleOverwrite || self.is_proved_if_asked(harm)
         };
         !self.excluded_harms().is_empty() && Model::HARM.into_iter().all(is_ruled_out)
     }
 
-    /// A store that can refuse, but never refuses the current holder, compares tokens. It should have stopped a stale write.
-    fn may_be_broken_fence(&self) -> bool {
-        !self.has_verdict_if_asked(Property::FalseRejection, |row| {
-            row.verdict.counterexample().is_some()
-        })
-    }
-
-    /// Whether the property does not apply to the model, or has such a verdict.
-    fn has_verdict_if_asked(
-        &self,
-        property: Property,
-        is_such: fn(&PropertyResult) -> bool,
-    ) -> bool {
-        let id = property.into();
-        self.plan.model.why_inapplicable(id).is_some()
-            || self.rows().any(|row| row.id == id && is_such(row))
+    /// Whether the property does not apply to the model, or is proved.
+    fn is_proved_if_asked(&self, property: Property) -> bool {
+        let row = self.properties.get(&PropertyId::from(property));
+        row.is_some_and(PropertyResult::is_sufficient_proof)
+            || self.plan.model.not_asked(property).is_some()
     }
 }
 

@@ -6,7 +6,7 @@ use fencepost_document::collections::OrderBy;
 use fencepost_language::program::DataId;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics};
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
 use crate::advice::results::Advice;
@@ -187,7 +187,13 @@ impl CheckResult {
     }
 
     /// Failures first and notes last, each group in the order of [`harm_first`].
+    ///
+    /// A stale write follows a stale decision, because its cheapest counterexample may then be a harmless write.
     pub fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
+        let decision = self
+            .properties
+            .get(&PropertyId::from(Property::StaleDecision));
+        let has_stale_decision = decision.is_some_and(|row| row.status.is_failure());
         let mut rows: Vec<_> = self.rows().collect();
         rows.order_by(|it| {
             let status = it.status;
@@ -195,6 +201,7 @@ impl CheckResult {
                 !status.is_failure(),
                 status == Status::Note,
                 harm_first(it.id),
+                has_stale_decision && it.id == Property::StaleOverwrite.into(),
             )
         });
         rows.into_iter()

@@ -15,7 +15,10 @@ impl Search {
         let program = &self.query.model.program;
         let is_judged = |access: &&Access| match (id.built_in(), access.line(program)) {
             (Some(Property::StaleOverwrite), Instruction::Write(..))
-            | (Some(Property::DuplicateEffect), Instruction::Effect(..)) => true,
+            | (Some(Property::DuplicateEffect), Instruction::Effect(..))
+            | (Some(Property::StaleDecision), Instruction::Write(..) | Instruction::Effect(..)) => {
+                true
+            }
             (Some(Property::LostUpdate), Instruction::Write(_, basis)) => *basis != Basis::Blind,
             _ => false,
         };

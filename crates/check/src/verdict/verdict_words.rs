@@ -68,6 +68,7 @@ fn about_data(id: PropertyId) -> Option<&'static str> {
         Property::LostUpdate => Some("no update is lost"),
         Property::StaleRead => Some("no read is stale"),
         Property::DuplicateEffect => Some("no effect happens twice"),
+        Property::StaleDecision => Some("no decision is stale"),
         _ => None,
     }
 }

@@ -5,6 +5,7 @@ pub(crate) mod capacity;
 mod comparisons;
 pub mod constants;
 pub mod contenders;
+pub mod decisions;
 mod grants;
 mod holding;
 mod infallible;

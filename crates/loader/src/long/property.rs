@@ -11,7 +11,7 @@ use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::resolve::declaration::{PropertyDecl, SourceCode};
 use fencepost_language::syntax::diagnostic::Diagnostic;
 use fencepost_language::{parse_binder, parse_condition};
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use super::reader::{self, Reader};
 use crate::code::Source;
@@ -77,10 +77,15 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, has_clients: bool) -> Option<Pro
 }
 
 /// No built-in property applies to a model without clients, so their names are free there.
+/// Models could declare `stale-decision` before it was built in, so a table of that name replaces the built-in property.
 fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
     let name = reader::name("a property", entry)?;
     let id = PropertyId::from_name(&name);
-    if matches!(id, PropertyId::Named(_)) || id.built_in().is_some() && !has_clients {
+    let is_free = matches!(
+        id,
+        PropertyId::Named(_) | PropertyId::BuiltIn(Property::StaleDecision)
+    );
+    if is_free || id.built_in().is_some() && !has_clients {
         return Ok(name);
     }
     let title = format!("there is already a property {}", quoted(&name));

@@ -15,11 +15,12 @@ use crate::{Model, Properties};
 
 impl Model {
     /// The properties that show whether data or effects come to harm.
-    pub const HARM: [Property; 4] = [
+    pub const HARM: [Property; 5] = [
         Property::StaleOverwrite,
         Property::LostUpdate,
         Property::StaleRead,
         Property::DuplicateEffect,
+        Property::StaleDecision,
     ];
 
     /// Whether a violation, or an unreachable goal, fails a check in which no property is selected by name.

@@ -245,6 +245,9 @@ impl Model {
         // A job that is tried again must not be applied twice.
         let repeats = self.work.is_some() && storage != Storage::Api;
         let stated = stated.chain(repeats.then_some(Property::DuplicateEffect.into()));
+        // The user's own code can act on what it has read from the storage.
+        let decides = self.not_asked(Property::StaleDecision).is_none();
+        let stated = stated.chain(decides.then_some(Property::StaleDecision.into()));
         let stated = stated.filter(|id| self.why_inapplicable(*id).is_none());
         let mut required = Vec::from_iter(required.into_iter().chain(stated));
         if !self.storage_faults.judges_progress() {

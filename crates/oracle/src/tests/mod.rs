@@ -2,6 +2,7 @@
 
 mod audit;
 mod bases;
+mod decisions;
 mod explore;
 mod grid;
 mod laws;
@@ -298,10 +299,11 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
 #[ignore = "slow"]
 fn every_generator_writes_valid_models() {
     use fencepost_test_support::*;
-    let generators: [fn(u64) -> String; 9] = [
+    let generators: [fn(u64) -> String; 10] = [
         |seed| Protocol::new(seed).text(),
         random_clients::text,
         random_data::text,
+        random_decisions::text,
         random_durations::timed,
         random_model::text,
         random_model::timed,

@@ -190,11 +190,20 @@ impl<'a> Monitors<'a> {
                 block
             }
             Event::Effect {
+                thread,
                 effect,
                 ref job,
                 sort,
-                ..
-            } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
+            } => {
+                let seen = Observation::Effect {
+                    thread,
+                    effect,
+                    job: ObservedValue::Whole,
+                };
+                let mut block = self.reads.check_decision(cx, &seen);
+                block.extend(self.effects[usize::from(effect)].for_job(cx, sort, &print(job)));
+                block
+            }
             Event::Signal(ref signal) => {
                 let mut block = self.reads.signal(cx, signal, |client, lock| {
                     self.lock(lock).beliefs.holds(client)

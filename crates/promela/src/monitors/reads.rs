@@ -1,4 +1,4 @@
-//! Checks `lost-update` and `stale-read`, and tracks rival threads and the threads at work.
+//! Checks `lost-update`, `stale-read` and `stale-decision`, and tracks rival threads and the threads at work.
 //!
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
@@ -6,7 +6,7 @@ use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
-use fencepost_semantics::property::{Property, Rivals, Workers};
+use fencepost_semantics::property::{Decisions, Property, Rivals, Workers};
 
 use super::shared::Context;
 use crate::syntax::{Block, all, any, set, ternary};
@@ -14,6 +14,7 @@ use crate::variables::Variables;
 
 pub(super) struct Reads {
     bases: Bases,
+    decisions: Decisions,
     rivals: Rivals,
     pub(super) workers: Workers,
     /// The variable for each slot.
@@ -84,6 +85,7 @@ impl Reads {
             bases,
             rivals,
             workers: Workers::new(cx.program, &cx.uses, cx.asked, &mut allocate),
+            decisions: Decisions::new(cx.program, cx.asked, &mut allocate),
             names,
         }
     }
@@ -138,6 +140,11 @@ impl Reads {
         }
     }
 
+    pub(super) fn check_decision(&self, cx: &Context<'_>, seen: &Observation) -> Block {
+        let is_stale = self.decisions.is_stale(&self.printer(), seen);
+        cx.violate(Property::StaleDecision, &is_stale.0)
+    }
+
     pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
         let property = match seen {
             Observation::Served(..) => Property::StaleRead,
@@ -145,6 +152,8 @@ impl Reads {
         };
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
+        printer.block.extend(self.check_decision(cx, seen));
+        self.decisions.record(&mut printer, seen);
         self.workers.record(&mut printer, seen);
         self.bases.record(&mut printer, seen);
         self.rivals.record(&mut printer, seen);
@@ -163,6 +172,7 @@ impl Reads {
             &self.bases.diverges(&printer, signal).0,
         );
         self.bases.signal(&mut printer, signal);
+        self.decisions.signal(&mut printer, signal);
         self.rivals.signal(&mut printer, signal);
         let believes = |_: &Printer<'_>, client, lock| Expression(believes(client, lock));
         let is_separate =

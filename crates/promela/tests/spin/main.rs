@@ -201,6 +201,23 @@ fn work_is_tracked_alike() {
 
 #[test]
 #[ignore = "needs spin and cc"]
+fn spin_agrees_on_stale_decisions() {
+    for (name, is_stale) in [
+        ("decision-in-a-late-request", true),
+        ("decision-committed-before-its-effect", false),
+        ("decision-before-its-effect", true),
+    ] {
+        let violated = violations(name, &soundness_case(name), &Plain);
+        assert_eq!(
+            violated.contains(Property::StaleDecision),
+            is_stale,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
 fn a_table_of_counters_is_ranked_per_key() {
     let keyed = |name| {
         let model = soundness_case(name);

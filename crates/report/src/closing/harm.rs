@@ -5,9 +5,10 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 
 /// What each violation does to the data, the worst first.
-const HARMS: [(Property, &str); 4] = [
+const HARMS: [(Property, &str); 5] = [
     (Property::LostUpdate, "lost updates"),
     (Property::DuplicateEffect, "duplicate effects"),
+    (Property::StaleDecision, "stale decisions"),
     (Property::StaleOverwrite, "stale writes"),
     (Property::StaleRead, "stale reads"),
 ];

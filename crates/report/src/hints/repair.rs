@@ -72,7 +72,12 @@ const REPAIRS: &[Repair] = &[
         "Stop the holder once a lease has passed without a confirmed renewal.",
     ),
     repair(
-        &["stale-overwrite", "lost-update", "unlocked-write"],
+        &[
+            "stale-overwrite",
+            "lost-update",
+            "stale-decision",
+            "unlocked-write",
+        ],
         Some(Symptom::EarlyRelease),
         "Release the lock only after the write has been answered.",
     ),
@@ -105,6 +110,16 @@ const REPAIRS: &[Repair] = &[
         &["duplicate-effect"],
         Some(Symptom::UncheckedEffect),
         "Give the effect an idempotency key, or commit it together with its record. No lock can do this alone.",
+    ),
+    repair(
+        &["stale-decision"],
+        Some(Symptom::WriteAfterOldRead),
+        "Let the write check that everything it depends on is unchanged: compare the version of each value that was read, or send a fencing token with the reads and the write.",
+    ),
+    repair(
+        &["stale-decision"],
+        Some(Symptom::EffectAfterOldRead),
+        "Commit the decision with a conditional write first, and perform the effect only if that write succeeds.",
     ),
     repair(
         &["false-rejection"],

@@ -324,6 +324,10 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "no effect happens twice for a job",
             "an effect happens twice for a job",
         ),
+        Property::StaleDecision => (
+            "no holder acts on a replaced value",
+            "a holder acts on a replaced value",
+        ),
         Property::FalseRejection => (
             "no valid holder's write is refused",
             "a valid holder's write is refused",

@@ -535,6 +535,7 @@ fn as_invariant(property: Property) -> Option<stateright::Property<Product>> {
         Property::LostUpdate => never!(LostUpdate),
         Property::StaleRead => never!(StaleRead),
         Property::DuplicateEffect => never!(DuplicateEffect),
+        Property::StaleDecision => never!(StaleDecision),
         Property::FalseRejection => never!(FalseRejection),
         Property::UnlockedWrite => never!(UnlockedWrite),
         Property::BeliefWithoutEnd | Property::StuckLock | Property::WorkDone => return None,

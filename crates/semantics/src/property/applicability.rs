@@ -45,6 +45,7 @@ impl Property {
             Property::LostUpdate => asked.no_write().or_else(|| asked.only_blind_writes()),
             Property::StaleRead => asked.no_serve(),
             Property::DuplicateEffect => asked.no_effect(),
+            Property::StaleDecision => asked.no_write().or_else(|| asked.no_decision()),
             Property::FalseRejection => asked
                 .no_write()
                 .or_else(|| asked.no_guarded_write())
@@ -203,6 +204,13 @@ impl Applicability<'_> {
         because(
             self.jobs().next().is_none(),
             "no client's program has an `effect`",
+        )
+    }
+
+    fn no_decision(&self) -> Option<String> {
+        because(
+            self.program.deciders().is_empty(),
+            "no holder acts on an earlier read of shared data, except by writing it back",
         )
     }
 

@@ -11,6 +11,7 @@ use super::basis::{Bases, Store, Term};
 use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
+use super::decisions::Decisions;
 use super::layout::{Footprint, Layout};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
@@ -33,6 +34,7 @@ pub(crate) struct GhostState {
     pub(crate) beliefs: Beliefs,
     pub(crate) attempts: Attempts,
     pub(crate) bases: Bases,
+    pub(crate) decisions: Decisions,
     pub(crate) rivals: Rivals,
     pub(crate) workers: Workers,
 }
@@ -77,6 +79,7 @@ impl GhostState {
             rivals: Rivals::new(program, uses, asked, allocate),
             bases: Bases::new(program, uses, asked, allocate),
             workers: Workers::new(program, uses, asked, allocate),
+            decisions: Decisions::new(program, asked, allocate),
         }
     }
 
@@ -181,6 +184,7 @@ impl GhostState {
         self.beliefs.record(store, input.seen);
         self.attempts.record(store, input.seen);
         self.workers.record(store, input.seen);
+        self.decisions.record(store, input.seen);
     }
 
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
@@ -209,6 +213,7 @@ impl GhostState {
     fn signal_branch_free<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         self.attempts.signal(store, signal);
         self.bases.signal(store, signal);
+        self.decisions.signal(store, signal);
         self.rivals.signal(store, signal);
         // The workers read the updated rivals.
         let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);

@@ -26,6 +26,7 @@ use super::layout::{Footprint, Layout, SlotIndex};
 use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
 use super::monitor::{Monitor, MonitorResult};
+use super::stale_decision::StaleDecision;
 use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
 use super::subjects::Subjects;
@@ -537,6 +538,7 @@ fn monitor(
         Property::LostUpdate => Arc::new(LostUpdate),
         Property::StaleRead => Arc::new(StaleRead),
         Property::DuplicateEffect => Arc::new(DuplicateEffect::new(layout, program, uses)),
+        Property::StaleDecision => Arc::new(StaleDecision),
         Property::FalseRejection => Arc::new(FalseRejection),
         Property::UnlockedWrite => match program.mode.unlocked_writes {
             UnlockedWrites::Tolerated | UnlockedWrites::Forbidden => Arc::new(UnlockedWrite),

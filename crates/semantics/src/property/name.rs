@@ -21,6 +21,8 @@ pub enum Property {
     StaleRead,
     /// An external effect happens twice for the same job.
     DuplicateEffect,
+    /// A write or an effect relies on an earlier read, whose value another holder has replaced.
+    StaleDecision,
     /// The write of the newest holder, with a live lease, was refused.
     FalseRejection,
     /// A write is accepted from a client that holds no live quorum. A note, not a failure.
@@ -48,7 +50,7 @@ pub enum Level {
 
 impl Property {
     /// Every property, in the order of reports.
-    pub const ALL: [Property; 14] = [
+    pub const ALL: [Property; 15] = [
         Property::GrantOverlap,
         Property::DoubleGrant,
         Property::TokenOrder,
@@ -58,6 +60,7 @@ impl Property {
         Property::LostUpdate,
         Property::StaleRead,
         Property::DuplicateEffect,
+        Property::StaleDecision,
         Property::FalseRejection,
         Property::UnlockedWrite,
         Property::BeliefWithoutEnd,
@@ -78,6 +81,7 @@ impl Property {
             Property::LostUpdate => "lost-update",
             Property::StaleRead => "stale-read",
             Property::DuplicateEffect => "duplicate-effect",
+            Property::StaleDecision => "stale-decision",
             Property::FalseRejection => "false-rejection",
             Property::UnlockedWrite => "unlocked-write",
             Property::BeliefWithoutEnd => "belief-without-end",
@@ -107,6 +111,7 @@ impl Property {
             | Property::LostUpdate
             | Property::StaleRead
             | Property::DuplicateEffect
+            | Property::StaleDecision
             | Property::FalseRejection
             | Property::UnlockedWrite => Level::Effects,
             Property::StuckLock | Property::WorkDone => Level::Progress,
@@ -134,6 +139,9 @@ impl Property {
                 "a client shows a value to the world that an accepted write had replaced"
             }
             Property::DuplicateEffect => "an effect happens twice for the same job",
+            Property::StaleDecision => {
+                "a write or an effect relies on a read whose value another holder has replaced"
+            }
             Property::FalseRejection => {
                 "the newest holder's write is refused while its lease is live"
             }
@@ -173,6 +181,9 @@ impl Property {
                 "no client ever shows a value to the world that an accepted write had replaced"
             }
             Property::DuplicateEffect => "no effect ever happens twice for the same job",
+            Property::StaleDecision => {
+                "no write or effect ever relies on a read whose value another holder has replaced"
+            }
             Property::FalseRejection => {
                 "the newest holder's write is never refused under a live lease"
             }
@@ -214,6 +225,7 @@ impl Property {
                 | Property::LostUpdate
                 | Property::StaleRead
                 | Property::DuplicateEffect
+                | Property::StaleDecision
         )
     }
 }

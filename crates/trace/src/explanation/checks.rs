@@ -34,10 +34,13 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
         Witness::ForeignRelease(..) | Witness::RivalRelease(..) | Witness::FalseRejection(..) => {
             facts.extend(decision(context, last, Rank::Cause));
         }
-        Witness::StaleOverwrite(..) | Witness::UnlockedWrite(..) | Witness::LostUpdate(_) => {
+        Witness::StaleOverwrite(..)
+        | Witness::UnlockedWrite(..)
+        | Witness::LostUpdate(_)
+        | Witness::StaleDecision(_, None) => {
             // A write without the lock can make the holder lose an update, but it makes no other write stale.
             let writer = match witness {
-                Witness::LostUpdate(_) => loser,
+                Witness::LostUpdate(_) | Witness::StaleDecision(..) => loser,
                 _ => parties.first(),
             };
             match writer.and_then(|it| Some((it.until, it.lost?))) {

@@ -114,6 +114,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 "The effect {effect} was performed twice for one job: by {first} and by {second}."
             )
         }
+        Witness::StaleDecision(it, effect) => context.stale_decision(it, *effect),
         Witness::FalseRejection(_, write) => {
             let (name, under) = (context.name(write.client), context.under(write, ""));
             format!(
@@ -336,6 +337,22 @@ impl Context<'_> {
                 self.version(it)
             ),
         }
+    }
+
+    fn stale_decision(&self, it: &OutdatedUse, effect: Option<u8>) -> String {
+        let (reader, value) = (self.author(&it.used), phrase::value(self.program, it.data));
+        let read = it.basis.map(|read| self.at(read.step)).unwrap_or_default();
+        let action = effect.map_or("writes".to_owned(), |effect| {
+            format!(
+                "performs the effect {}",
+                plain(&self.program.effects[usize::from(effect)])
+            )
+        });
+        format!(
+            "{reader} reads {value}{read}, and {} replaces that value. At {}, {reader} still {action} on the basis of its read.",
+            self.action(&it.missed[0], "write"),
+            self.time(it.used.step),
+        )
     }
 
     /// "a value read at tick 1 that lacks B's write at tick 3".

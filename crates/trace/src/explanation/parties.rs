@@ -118,7 +118,7 @@ fn tenure(
 /// The value of a witness in which a write does the harm.
 fn written_value(witness: &Witness) -> Option<DataId> {
     match witness {
-        Witness::LostUpdate(outdated) => Some(outdated.data),
+        Witness::LostUpdate(outdated) | Witness::StaleDecision(outdated, _) => Some(outdated.data),
         Witness::StaleOverwrite(data, _) | Witness::UnlockedWrite(data, _) => Some(*data),
         _ => None,
     }
@@ -168,7 +168,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
         Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) => {
             witness.claims().iter().map(of_claim).collect()
         }
-        Witness::LostUpdate(it) | Witness::StaleRead(it) => {
+        Witness::LostUpdate(it) | Witness::StaleRead(it) | Witness::StaleDecision(it, _) => {
             let read = it
                 .basis
                 .map(|it| it.step)

@@ -28,6 +28,10 @@ pub enum Symptom {
     UncheckedRead,
     /// Nothing is tested when an effect is repeated.
     UncheckedEffect,
+    /// The store accepts a write without checking that an earlier read is still current.
+    WriteAfterOldRead,
+    /// An effect happens before the decision that leads to it is committed.
+    EffectAfterOldRead,
     /// A server grants a lock that it records as held.
     ReplacedLease,
     /// A restart makes a server forget a grant.
@@ -80,7 +84,10 @@ pub(super) fn of(
     let has_loss = parties.iter().any(|party| party.lost.is_some());
     symptoms.extend(match witness {
         Witness::TokenOrder(_) => Some(Symptom::UnorderedTokens),
-        Witness::StaleOverwrite(..) | Witness::UnlockedWrite(..) | Witness::LostUpdate(_)
+        Witness::StaleOverwrite(..)
+        | Witness::UnlockedWrite(..)
+        | Witness::LostUpdate(_)
+        | Witness::StaleDecision(_, None)
             if parties.iter().any(|party| releases_early(context, party)) =>
         {
             Some(Symptom::EarlyRelease)
@@ -99,6 +106,8 @@ pub(super) fn of(
                     .map(|_| Symptom::UncheckedRead)
             }
         }
+        Witness::StaleDecision(_, None) => Some(Symptom::WriteAfterOldRead),
+        Witness::StaleDecision(_, Some(_)) => Some(Symptom::EffectAfterOldRead),
         Witness::DuplicateEffect(_, [_, second]) => Test::of_request(context, second.step)
             .is_none()
             .then_some(Symptom::UncheckedEffect),

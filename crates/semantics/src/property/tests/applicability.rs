@@ -35,7 +35,7 @@ fn every_property_applies_to_the_full_test_program() {
 fn a_property_needs_the_instructions_that_it_observes() {
     assert_eq!(
         names(&without(|line| matches!(line, Instruction::Effect(..)))),
-        ["duplicate-effect"]
+        ["duplicate-effect", "stale-decision"]
     );
     assert_eq!(
         names(&without(|line| matches!(line, Instruction::Serve(_)))),
@@ -48,7 +48,12 @@ fn a_property_needs_the_instructions_that_it_observes() {
     assert!(names(&without(is_annotation)).ends_with(&["stuck-lock", "work-done"]));
     assert_eq!(
         names(&without(|line| matches!(line, Instruction::Hold { .. }))),
-        ["token-order", "belief-overlap", "belief-without-end"]
+        [
+            "token-order",
+            "belief-overlap",
+            "stale-decision",
+            "belief-without-end"
+        ]
     );
 }
 
@@ -77,6 +82,7 @@ fn uncalled_operations_make_no_property_apply() {
         [
             "stale-overwrite",
             "lost-update",
+            "stale-decision",
             "false-rejection",
             "unlocked-write",
             "work-done"
