@@ -13,7 +13,7 @@ fn accepting(name: &str) -> String {
 fn no_proof_excuses_a_broken_fence() {
     for (name, property, repair) in [
         ("second-write", "false-rejection", "strict=false"),
-        ("zombie-append", "stale-decision", "records=true"),
+        ("zombie-append", "stale-overwrite", "records=true"),
     ] {
         let text = named(name);
         let report = shows(&check_text(&text, &[]), 1, &[property, repair]);

@@ -31,7 +31,9 @@ impl CheckResult {
         let keeps_updates = self.excluded_harms().contains(&Property::LostUpdate.into());
         match row.id.built_in() {
             Some(Property::StaleOverwrite) => {
-                keeps_updates && self.is_proved_if_asked(Property::StaleDecision)
+                keeps_updates
+                    && self.is_proved_if_asked(Property::StaleDecision)
+                    && !self.has_broken_fence()
             }
             Some(Property::FalseRejection) => {
                 keeps_updates && self.lone_refusal.is_none() && !is_lone_refusal(row)
@@ -46,6 +48,17 @@ impl CheckResult {
             keeps_updates && harm == Property::StaleOverwrite || self.is_proved_if_asked(harm)
         };
         !self.excluded_harms().is_empty() && Model::HARM.into_iter().all(is_ruled_out)
+    }
+
+    /// A holder has a token, and the store can refuse a write but never refuses the current holder. That store compares
+    /// tokens, and should have stopped the stale write. Without an earlier read, `stale-decision` cannot show this defect.
+    fn has_broken_fence(&self) -> bool {
+        let applies = |property: Property| self.plan.model.not_asked(property).is_none();
+        let rejection = self.properties.get(&Property::FalseRejection.into());
+        applies(Property::TokenOrder)
+            && applies(Property::FalseRejection)
+            && !applies(Property::StaleDecision)
+            && rejection.is_none_or(|row| row.verdict.counterexample().is_none())
     }
 
     /// Whether the property does not apply to the model, or is proved.
