@@ -126,7 +126,7 @@ pub(crate) struct Record {
     seq: u64,
     has_seq: bool,
     pub(crate) line: u32,
-    /// The index of its values in each [`LockField`], or zero if it has none.
+    /// The index of its values in each [`LockField`] and [`SpareField`], or zero if it has none.
     pub(crate) row: u32,
 }
 
@@ -166,6 +166,29 @@ impl LockField {
     }
 }
 
+/// The field of the format that the name of an ignored field suggests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Suggests {
+    Client,
+    Ttl,
+    BasedOn,
+}
+
+/// An ignored field that may stand for a field of the format other than `lock`.
+#[derive(Clone, Debug)]
+pub(crate) struct SpareField {
+    pub(crate) path: String,
+    pub(crate) suggests: Suggests,
+    /// Its values, by [`Record::row`].
+    pub(crate) values: Vec<Option<Name>>,
+}
+
+impl SpareField {
+    pub(crate) fn of(&self, record: &Record) -> Option<Name> {
+        *self.values.get(record.row as usize)?
+    }
+}
+
 /// A line with a lease, a lock or a token, whose event `--map` neither translates nor skips.
 #[derive(Clone, Debug)]
 pub(crate) struct Unmapped {
@@ -182,7 +205,10 @@ pub struct History {
     /// In a finding, the indexes of these lines follow those of the records.
     pub(crate) unmapped: Vec<Unmapped>,
     pub(crate) lock_fields: Vec<LockField>,
-    /// If lines were left out that may have granted the lock, how the user can have them read.
+    pub(crate) spare_fields: Vec<SpareField>,
+    /// The number of events that have a [`Record::row`].
+    rows: u32,
+    /// If lines were left out that may have granted the lock or written the data, how the user can have them read.
     pub(crate) advice_on_other_lines: Option<String>,
     names: IndexSet<Box<str>, FixedState>,
     /// Each file, with the index of its first event.
@@ -329,11 +355,27 @@ impl History {
         if let Some(line) = index.checked_sub(self.len()) {
             return self.unmapped[line].place.clone();
         }
-        let files = &self.files[..self.files.partition_point(|it| it.0 <= index)];
         Place {
-            file: files.last().map(|it| it.1.clone()),
+            file: self.file(index).map(str::to_owned),
             line: self.records[index].line,
         }
+    }
+
+    /// The file that has the event with this index.
+    pub(crate) fn file(&self, index: usize) -> Option<&str> {
+        let files = &self.files[..self.files.partition_point(|it| it.0 <= index)];
+        files.last().map(|(_, name)| name.as_str())
+    }
+
+    /// The [`Record::row`] of the last event, which gets a row if it has none.
+    pub(crate) fn row_of_last(&mut self) -> usize {
+        let last = self.len() - 1;
+        let row = &mut self.records[last].row;
+        if *row == 0 {
+            self.rows = self.rows.saturating_add(1);
+            *row = self.rows;
+        }
+        *row as usize
     }
 
     /// The events that follow are from this file.

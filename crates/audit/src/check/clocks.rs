@@ -58,7 +58,7 @@ pub(super) struct Timeline<'a> {
     pub(super) skew: Nanos,
     /// The step to which the times are rounded, or zero if they are exact.
     pub(super) precision: Nanos,
-    /// Each event's rank by `seq`, from 1, if that orders all events.
+    /// Each event's rank by `seq`, from 1, if that orders all events. In one server's log, its line.
     positions: Option<Vec<u32>>,
     /// Each event's client, and the host whose clock gave its times. The rules read these out of order, and whole records would not stay in the cache.
     origins: Vec<(Name, Option<Name>)>,
@@ -114,12 +114,14 @@ impl<'a> Timeline<'a> {
         }));
         let first_host = origins.first().and_then(|(_, host)| *host);
         let is_first = |host: &Option<Name>| host.is_some() && *host == first_host;
+        let has_one_host = origins.iter().all(|(_, host)| is_first(host));
+        let has_one_server = history.is_server_log && has_one_host;
         Ok(Timeline {
             history,
             skew: options.skew.or(history.default_skew).unwrap_or(0),
             precision: history.precision.unwrap_or_else(inferred),
-            positions,
-            has_one_host: origins.iter().all(|(_, host)| is_first(host)),
+            positions: positions.or_else(|| has_one_server.then(|| lines(history))?),
+            has_one_host,
             origins,
             only_lock: history.only_lock(),
         })
@@ -132,8 +134,11 @@ impl<'a> Timeline<'a> {
             }
             _ => "all times are from one clock".to_owned(),
         };
-        let order =
-            (self.positions.as_ref()).map(|_| "`seq` orders the events of one instant".to_owned());
+        let has_seq = self.history.records.iter().all(|it| it.seq().is_some());
+        let order = self.positions.as_ref().map(|_| match has_seq {
+            true => "`seq` orders the events of one instant".to_owned(),
+            false => "the server wrote its lines in the order of their events".to_owned(),
+        });
         let ttl = (options.ttl).map(|it| format!("a grant without `ttl` lasts {}", time::show(it)));
         let own = [Some(clocks), order, ttl].into_iter().flatten();
         own.chain(self.history.assumptions.iter().cloned())
@@ -247,6 +252,23 @@ fn precision(records: &[Record]) -> Nanos {
             .unwrap_or(1);
     }
     if divisor == 1 { 0 } else { divisor }
+}
+
+/// The line of each event, if the lines can order the events of one instant: no event has a length, the times in a file
+/// never go back, and no instant is split between two files.
+fn lines(history: &History) -> Option<Vec<u32>> {
+    let records = &history.records;
+    let mut order = Vec::from_iter(0..records.len());
+    order.sort_by_key(|&index| (records[index].start, records[index].line));
+    let is_ordered =
+        order.array_windows().all(
+            |&[one, next]| match history.file(one) == history.file(next) {
+                true => records[one].line <= records[next].line,
+                false => records[one].start < records[next].start,
+            },
+        );
+    (is_ordered && records.iter().all(|record| record.start == record.end))
+        .then(|| Vec::from_iter(records.iter().map(|record| record.line)))
 }
 
 fn positions(records: &[Record]) -> Option<Vec<u32>> {

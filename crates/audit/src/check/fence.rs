@@ -1,13 +1,13 @@
 //! Two clients may both believe that they hold the lock if the store rejects the late write, as fencing tokens or
 //! optimistic locking make it do.
 
-use super::clocks::Timeline;
+use super::clocks::{Point, Timeline};
 use super::collector::Collector;
 use super::lock::Lock;
 use super::longest::Longest;
-use crate::event::Outcome;
 use crate::history::Id;
 use crate::property::Property;
+use crate::time::Nanos;
 
 /// The properties about a client's belief that a fence makes harmless.
 const BELIEFS: [Property; 2] = [Property::BeliefOverlap, Property::HoldAfterExpiry];
@@ -47,26 +47,19 @@ impl Fenced {
     }
 }
 
-/// Whether the store has rejected a write from a hold that a rival overlapped, and has accepted no late write unchecked.
+/// Whether the store has rejected a late write, and cannot have accepted one. A write is late if another client got the
+/// lock between the writer's grant and the end of the write. All other writes are in the order of their grants.
 fn is_fenced(timeline: &Timeline<'_>, lock: &Lock) -> bool {
-    let mut beliefs = lock.beliefs.clone();
-    beliefs.sort_by_key(|belief| belief.from);
-    let starts = Longest::prefixes(timeline, &beliefs, |span| (span.first, span.from));
-    let ends = Longest::prefixes(timeline, &beliefs, |span| (span.first, span.until));
-    // Whether a rival that began before the write has its start or end after the writer's grant.
-    let has_rival = |points: &[Longest], write: Id, grant: usize| {
-        let begun = beliefs.partition_point(|belief| belief.from <= timeline.end(write));
-        let latest = points[begun].except(timeline.client_name(write));
-        latest.is_some_and(|(point, _)| point > lock.grants[grant].latest)
+    let mut grants = lock.grants.clone();
+    grants.sort_by_key(|grant| grant.latest);
+    let newest = Longest::prefixes(timeline, &grants, |grant| (grant.event, grant.latest));
+    let is_late = |write: Id, grant: Option<usize>, skew: Nanos| {
+        let begun = grants.partition_point(|grant| grant.latest <= timeline.end(write).plus(skew));
+        let own = grant.map_or(Point::MIN, |grant| lock.grants[grant].latest);
+        let rival = newest[begun].except(timeline.client_name(write));
+        rival.is_some_and(|(granted, _)| granted > own)
     };
-    let mut rejected = lock.rejected_writes.iter();
-    // `lost-update` judges only the writes that have `based-on`.
-    let mut unchecked = lock.writes.iter().filter(|(write, _)| {
-        let record = timeline.record(write.event);
-        record.result == Outcome::Ok && record.based_on.is_none()
-    });
-    rejected.any(|&(write, grant)| has_rival(&ends, write, grant))
-        && !unchecked.any(|&(write, grant)| {
-            grant.is_some_and(|grant| has_rival(&starts, write.event, grant))
-        })
+    let (mut rejected, mut others) = (lock.rejected_writes.iter(), lock.writes.iter());
+    rejected.any(|&(write, grant)| is_late(write, Some(grant), -timeline.skew))
+        && !others.any(|&(write, grant)| is_late(write.event, grant, timeline.skew))
 }

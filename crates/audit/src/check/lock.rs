@@ -462,6 +462,11 @@ impl Client<'_, '_> {
         let Some(belief) = self.belief.as_mut().filter(|_| is_own) else {
             return;
         };
+        // A server may log an expiry long after it happened, and that line shows nothing about the client.
+        if record.op == Op::Lost && timeline.history.is_server_log {
+            belief.last = Some(id);
+            return;
+        }
         let start = timeline.start(id);
         near_misses::gap(belief.until, start, id, self.found);
         let is_last = matches!(record.op, Op::Drop | Op::Lost | Op::Release);

@@ -1,13 +1,14 @@
 //! Pairs the start of each hold with its end, for each name of a client.
 //!
 //! A name that starts twice and then ends twice may stand for two holders, such as two threads. A process that crashes
-//! ends only its second hold, and a reentrant lock is acquired again while its lease runs.
+//! ends only its second hold, and a reentrant lock is acquired again while its lease runs, by the same thread
+//! and in the same file.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lock::Lock;
 use crate::event::{Op, Outcome};
-use crate::history::{Id, Record};
+use crate::history::{Id, Record, Suggests};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::{FOREVER, Nanos};
@@ -33,7 +34,7 @@ struct Open {
 /// The starts and ends of one kind, for all clients of a lock.
 #[derive(Default)]
 struct Pairs {
-    /// Each has two starts, and the second end.
+    /// Each has two starts, and the end of the first hold.
     doubles: Vec<[Id; 3]>,
     unpaired: Vec<Unpaired>,
 }
@@ -72,12 +73,15 @@ pub(super) fn find(
 }
 
 fn report(start: Id, events: Vec<Id>, found: &mut Collector<'_>) {
-    let client = found.timeline.client(start);
+    let timeline = found.timeline;
+    let client = timeline.client(start);
+    let field = (events.first()).and_then(|first| distinguishing_field(timeline, *first, start));
+    let field = field.unwrap_or("NAME");
     found.add(Property::BeliefOverlap, Verdict::Possible, start, || Evidence {
         message: format!(
-            "{client} gets the lock twice and then gives it up twice, so two threads or processes \
-             with this name may both have acted as holder. Give each of them its own name, or name \
-             a field that distinguishes them with `--map client=NAME`"
+            "{client} gets the lock a second time before it gives up the first hold, so two threads \
+             or processes with this name may both have acted as holder. Give each of them its own \
+             name, or name a field that distinguishes them with `--map client={field}`"
         ),
         events,
         skew: None,
@@ -168,6 +172,8 @@ impl Pairs {
             if !is_own_end && previous.is_some_and(|id| is_follow_up(timeline.record(id), record)) {
                 continue;
             }
+            let mut latest = open.iter().rev().take(2);
+            (self.doubles).extend(latest.find_map(|hold| interleaved(timeline, hold, id)));
             match open.pop() {
                 Some(hold) if !is_own_end => {
                     self.doubles
@@ -181,6 +187,28 @@ impl Pairs {
             }
         }
     }
+}
+
+/// The two starts and the end, if one file or thread has logged `end` and the start of `hold`, and another has logged a
+/// start in between. A rotated log never returns to its earlier file, but a client can use several lock servers.
+fn interleaved(timeline: &Timeline<'_>, hold: &Open, end: Id) -> Option<[Id; 3]> {
+    let history = timeline.history;
+    let is_foreign = |id: Id| {
+        history.file(id as usize) != history.file(hold.start as usize)
+            || distinguishing_field(timeline, hold.start, id).is_some()
+    };
+    let next = hold.next.filter(|_| !history.is_server_log)?;
+    (time(timeline, next) < time(timeline, end) && is_foreign(next) && !is_foreign(end))
+        .then_some([hold.start, next, end])
+}
+
+/// An ignored field, such as `thread`, that gives the two events different holders.
+fn distinguishing_field<'a>(timeline: &Timeline<'a>, one: Id, other: Id) -> Option<&'a str> {
+    let field = timeline.history.spare_fields.iter().find(|field| {
+        let [one, other] = [one, other].map(|id| field.of(timeline.record(id)));
+        field.suggests == Suggests::Client && one.zip(other).is_some_and(|(a, b)| a != b)
+    });
+    field.map(|field| field.path.as_str())
 }
 
 /// An acquisition can wait while another thread holds the lock, so it counts from its end.

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use super::clocks::Timeline;
 use super::lock::{Lock, Span};
+use crate::event::Op;
 use crate::history::Id;
 use crate::report::Term;
 use crate::time::{FOREVER, Nanos};
@@ -15,18 +16,22 @@ pub(super) fn of(timeline: &Timeline<'_>, lock: &Lock, log_end: Nanos) -> Vec<Te
         HashMap::<Id, _>::from_iter(leases.map(|lease| (lock.grants[lease.grant].event, lease)));
     let mut terms = Vec::from_iter(lock.beliefs.iter().map(|belief| {
         let mut term = term(timeline, belief);
-        // A server does not log the end of a lease that expires.
+        // A server logs the end of a lease that expires late, or not at all.
+        let last = belief.last.map(|id| timeline.record(id));
+        let logged_expiry = last.filter(|it| it.op == Op::Lost).map(|it| it.start);
         if timeline.history.is_server_log
-            && !term.has_end
+            && (!term.has_end || logged_expiry.is_some())
             && let Some(lease) = last_leases.get(&belief.first)
         {
+            let end = logged_expiry.unwrap_or(log_end);
             match lease.ttl {
-                Some(FOREVER) => (term.until, term.possibly_until) = (log_end, log_end),
+                Some(FOREVER) => (term.until, term.possibly_until) = (end, end),
                 Some(ttl) => {
                     let expiry = timeline.end(lease.event).expiry(ttl).time;
+                    let expiry = logged_expiry.map_or(expiry, |logged| logged.min(expiry));
                     term.possibly_until = term.until.max(expiry);
                 }
-                None => term.possibly_until = log_end,
+                None => term.possibly_until = end,
             }
         }
         term

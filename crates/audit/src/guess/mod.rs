@@ -7,6 +7,7 @@ mod comparison;
 mod lease_unit;
 mod lock_field;
 mod new_terms;
+mod spare_fields;
 mod units;
 mod unmapped;
 
@@ -26,11 +27,15 @@ pub fn check_likely_readings(
     ttl: Option<&str>,
 ) -> Result<Report, Error> {
     // The guesses are nested, because a finding may disappear only if two of them are wrong.
-    lock_field::check(history, &|history| {
-        unmapped::check(history, &|history| {
-            new_terms::check(history, &|history| {
-                units::check_in_likely_units(history, options, ttl)
+    let mut report = spare_fields::check(history, &|history| {
+        lock_field::check(history, &|history| {
+            unmapped::check(history, &|history| {
+                new_terms::check(history, &|history| {
+                    units::check_in_likely_units(history, options, ttl)
+                })
             })
         })
-    })
+    })?;
+    unmapped::doubt_fences(history, &mut report);
+    Ok(report)
 }

@@ -6,7 +6,8 @@ use super::comparison::{Judge, Reading, doubt_differences, doubt_findings, has_f
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::History;
-use crate::report::{Finding, Report};
+use crate::property::Property;
+use crate::report::{Finding, Report, Verdict};
 
 /// What an unmapped line may have done.
 #[derive(Clone, Copy, Default)]
@@ -61,6 +62,25 @@ pub(super) fn check(history: &History, judge: Judge<'_>) -> Result<Report, Error
         });
     }
     Ok(report)
+}
+
+/// A rejected write shows that an overlap did no harm only if the log has no other late write. Any line that was left
+/// out may be such a write, whatever its fields are.
+pub(super) fn doubt_fences(history: &History, report: &mut Report) {
+    let Some(advice) = &history.advice_on_other_lines else {
+        return;
+    };
+    let results = report.properties.iter_mut();
+    for result in results.filter(|it| it.is_note && it.property != Property::UnlockedWrite) {
+        (result.is_note, result.verdict) = (false, Verdict::Possible);
+        result.possible += std::mem::take(&mut result.violations);
+        for finding in &mut result.findings {
+            finding.message += &format!(
+                ". The store rejected a late write, but a line that was left out may be a late \
+                 write that it accepted. {advice}"
+            );
+        }
+    }
 }
 
 fn condition(history: &History, line: usize, verb: &str, op: &str) -> String {

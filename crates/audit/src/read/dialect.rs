@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use super::names::{LOCK, NAMES, OP, index_of};
+use super::names::{NAMES, OP, index_of};
 use super::profile::{Profile, Restart};
 use crate::event::{Op, Outcome};
 use crate::time::Nanos;
@@ -98,9 +98,9 @@ impl Dialect {
             .map_or(NAMES[field], |it| it.1)
     }
 
-    /// Whether the user has said which field names the lock, or that none does.
-    pub(super) fn maps_lock(&self) -> bool {
-        self.renamed().any(|(field, _)| field == LOCK)
+    /// Whether the user has said what the log calls a field, or that the log does not have it.
+    pub(super) fn maps(&self, field: usize) -> bool {
+        self.renamed().any(|(renamed, _)| renamed == field)
     }
 
     /// The fields that a key is mapped to.

@@ -12,6 +12,7 @@ use super::lock_fields::{Hint, LockFields};
 use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TOKEN, TTL, VERSION};
 use super::profile::import::Import;
 use super::profile::{self, Line, Profile};
+use super::spare_fields::SpareFields;
 use super::unwrap::{self, Batch};
 use super::{BadLine, input};
 use crate::error::Error;
@@ -57,6 +58,7 @@ pub(super) struct Events {
     keys: [bool; NAMES.len()],
     ignored: Listed,
     lock_fields: LockFields,
+    spare_fields: SpareFields,
     /// The values of `op` that `--map` neither translates nor skips.
     unmapped: Listed,
     /// The number of calls with a known result but no end.
@@ -251,8 +253,11 @@ impl Events {
         if let Some(record) = history.records.last_mut() {
             record.has_ttl_unit = record.ttl().is_some() && !is_plain;
         }
-        for (path, value) in fields.ignored.iter().filter(|_| !dialect.maps_lock()) {
+        for (path, value) in fields.ignored.iter().filter(|_| !dialect.maps(LOCK)) {
             (self.lock_fields).add(history, (path, value), Hint::of, Hint::Nothing)?;
+        }
+        for (path, value) in &fields.ignored {
+            self.spare_fields.add(history, (path, value), dialect)?;
         }
         Ok(())
     }
@@ -279,7 +284,7 @@ impl Events {
         // The import defers its errors, but this one must end the reading.
         history.memory.require(0).map_err(|why| (line, why))?;
         // A profile does not say which fields it uses, and collectors add many, so only the name of a field counts.
-        if history.len() > count && dialect.profile.is_some() && !dialect.maps_lock() {
+        if history.len() > count && dialect.profile.is_some() && !dialect.maps(LOCK) {
             for (path, value) in &entries.0 {
                 let added = (self.lock_fields).add(history, (path, value), Hint::of, Hint::Lock);
                 added.map_err(|why| (line, why))?;
@@ -377,8 +382,8 @@ impl Events {
                 format!("lines about other things: {count}, first at {name}:{first}{words}");
             self.history.warnings.push(warning);
             if dialect.profile.is_some() {
-                let advice = "If a line that no rule fits takes the lock, add a rule for it to the \
-                              file of `--profile`";
+                let advice = "If a line that no rule fits takes the lock or writes the data, add a \
+                              rule for it to the file of `--profile`";
                 self.history.advice_on_other_lines = Some(advice.to_owned());
             }
             return Ok(());

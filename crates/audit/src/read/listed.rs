@@ -33,8 +33,9 @@ impl Listed {
     /// How to have these unmapped events read, unless there are none.
     pub(super) fn advice_on_events(&self) -> Option<String> {
         self.titled(
-            "Translate an event that takes the lock with `--map acquire=WORD`, and leave out the \
-             others with `--map skip=WORD`. These events are not mapped",
+            "Translate an event that takes the lock with `--map acquire=WORD`, and a write with \
+             `--map write=WORD`. Leave out the others with `--map skip=WORD`. These \
+             events are not mapped",
         )
     }
 }

@@ -64,8 +64,6 @@ pub(super) struct LockFields {
     /// The hint of each name, with the index of its field once that has a value.
     names: IndexMap<Box<str>, (Hint, Option<usize>), FixedState>,
     fields: Vec<(Hint, LockField)>,
-    /// The number of events that have a [`Record::row`].
-    rows: u32,
 }
 
 impl LockFields {
@@ -112,12 +110,7 @@ impl LockFields {
         let Some((_, LockField { values, .. })) = field.map(|index| &mut self.fields[index]) else {
             return Ok(());
         };
-        let row = &mut history.records[last].row;
-        if *row == 0 {
-            self.rows = self.rows.saturating_add(1);
-            *row = self.rows;
-        }
-        let (row, length) = (*row as usize, values.len());
+        let (row, length) = (history.row_of_last(), values.len());
         values.resize(row + 1, None);
         values[row] = LockField::hash(&word).try_into().ok();
         history.memory.charge((row + 1 - length) * size_of::<u64>())

@@ -17,6 +17,7 @@ mod lock_fields;
 mod logfmt;
 mod names;
 mod profile;
+mod spare_fields;
 mod syntax;
 mod table;
 mod templates;

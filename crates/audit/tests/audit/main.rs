@@ -28,6 +28,7 @@ mod rules;
 mod search;
 mod servers;
 mod shared_names;
+mod spare_fields;
 mod stamps;
 mod starts;
 mod templates;

@@ -105,3 +105,47 @@ fn a_term_without_a_release_lasts_as_long_as_its_lease() {
         assert_eq!(lengths, [certain, possible], "{ttl:?}");
     }
 }
+
+#[test]
+fn the_lines_of_one_server_order_the_events_of_an_instant() {
+    for (lines, expected) in [
+        (
+            "0 granted x to a; 5 granted x to b; 5 a released x; 9 b released x",
+            Violated,
+        ),
+        (
+            "5 granted x to a; 5 granted x to b; 5 a released x; 5 b released x",
+            Violated,
+        ),
+        (
+            "5 granted x to a; 5 a released x; 5 granted x to b; 5 b released x",
+            NotSeen,
+        ),
+        // The newest line comes first.
+        (
+            "9 b released x; 5 granted x to b; 5 a released x; 0 granted x to a",
+            NotSeen,
+        ),
+    ] {
+        let report = audit(&[("log", &text(lines))], Some(FOREVER), None);
+        assert_eq!(outcome(&report).0, expected, "{lines}");
+    }
+    let old = text("0 granted x to a; 5 a released x");
+    let rotated = [("log", &*text("5 granted x to b")), ("log.1", &old)];
+    assert_eq!(outcome(&audit(&rotated, Some(FOREVER), None)).0, NotSeen);
+}
+
+#[test]
+fn a_server_may_log_an_expiry_after_the_next_grant() {
+    let log = text("0 granted x to a; 10 granted x to b; 12 b released x; 15 x of a expired");
+    for (ttl, expected, end) in [
+        (Some(5 * SECOND), NotSeen, 5),
+        (None, Possible, 15),
+        (Some(30 * SECOND), Violated, 15),
+    ] {
+        let report = audit(&[("log", &log)], ttl, None);
+        assert_eq!(outcome(&report).0, expected, "{ttl:?}");
+        let term = report.terms[0];
+        assert_eq!(term.possibly_until - term.from, end * SECOND, "{ttl:?}");
+    }
+}

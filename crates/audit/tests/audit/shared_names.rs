@@ -1,8 +1,8 @@
 //! Two holders that log one name, beside clients with other names.
 
-use fencepost_audit::Verdict::{NotSeen, Possible};
+use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
 
-use crate::calls::{assert_calls, assert_outcome, history, text};
+use crate::calls::{assert_calls, assert_outcome, formats, history, text};
 
 const ADVICE: &str = "`--map client=NAME`";
 
@@ -104,4 +104,58 @@ fn a_profile_shows_two_holders_with_one_name() {
             assert_outcome(&history, expected, ADVICE, &profile);
         }
     }
+}
+
+#[test]
+fn overlapping_holds_in_two_files_are_not_reentrant() {
+    for (one, other, expected) in [
+        (
+            "a acquire 0; a release 3",
+            "a acquire 2; a release 4",
+            Possible,
+        ),
+        (
+            "a acquire 0; a release 5",
+            "a acquire 2; a release 4",
+            Possible,
+        ),
+        ("a acquire 0; a release 3", "a acquire 2", Possible),
+        (
+            "a acquire 0; a release 2",
+            "a acquire 2; a release 4",
+            NotSeen,
+        ),
+        // The log was rotated between two nested acquisitions.
+        (
+            "a acquire 0",
+            "a acquire 2; a release 3; a release 4",
+            NotSeen,
+        ),
+    ] {
+        let logs = [one, other, "b acquire 40; b release 41"].map(formats);
+        let files = [("1", &*logs[0][0]), ("2", &logs[1][0]), ("3", &logs[2][0])];
+        assert_outcome(&history(&files, "", ""), expected, ADVICE, other);
+    }
+}
+
+#[test]
+fn overlapping_holds_of_two_threads_are_not_reentrant() {
+    let calls = |field: &str, [first, second, third, fourth]: [u8; 4]| {
+        format!(
+            "a acquire 0 ttl=10s {field}={first}; a acquire 2 ttl=10s {field}={second};
+             a release 3 {field}={third}; a release 4 {field}={fourth}; b acquire 40 {field}=9"
+        )
+    };
+    for field in ["thread", "threadName", "pid"] {
+        let option = format!("client={field}");
+        for values in [[1, 2, 1, 2], [1, 2, 2, 1]] {
+            let calls = calls(field, values);
+            assert_calls(&calls, "", Possible, &format!("`--map {option}`"));
+            assert_calls(&calls, &option, Violated, "");
+        }
+        assert_calls(&calls(field, [1; 4]), "", NotSeen, "");
+    }
+    let pool =
+        "a acquire 0 ttl=10s thread=1; a renew 1 thread=2; a release 2 thread=3; b acquire 3";
+    assert_calls(pool, "", NotSeen, "");
 }

@@ -9,6 +9,7 @@ use crate::event::{Event, Op, Outcome};
 use crate::history::History;
 use crate::read::entries::Scalar;
 use crate::read::lock_fields::{Hint, LockFields};
+use crate::read::names::LOCK;
 
 /// All times are read on the node that runs the test.
 const HOST: &str = "control";
@@ -51,7 +52,7 @@ pub(super) fn add_events(import: &Import<'_>, history: &mut History) -> Result<(
                 .try_for_each(|lock| push(Op::Lost, lock))?;
         } else if let Some(op) = follow(call, locks) {
             push(op, call.lock.as_deref())?;
-            if !call.is_explained && !import.dialect.maps_lock() {
+            if !call.is_explained && !import.dialect.maps(LOCK) {
                 let value = ("value", &scalar(&call.argument));
                 let added = lock_fields.add(history, value, hint, Hint::Lock);
                 added.map_err(|why| (call.line, why))?;

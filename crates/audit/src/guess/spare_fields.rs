@@ -1,0 +1,53 @@
+//! Tries an ignored field as the `ttl` or as `based-on`.
+
+use super::comparison::{Judge, Reading, doubt_differences};
+use crate::error::Error;
+use crate::history::{History, SpareField, Suggests};
+use crate::report::Report;
+use crate::time::is_plain_number;
+
+pub(super) fn check(history: &History, judge: Judge<'_>) -> Result<Report, Error> {
+    let mut report = judge(history)?;
+    for field in &history.spare_fields {
+        let ours = match field.suggests {
+            _ if field.values.is_empty() => continue,
+            // The checker uses such a field when it pairs acquisitions with releases.
+            Suggests::Client => continue,
+            Suggests::Ttl => "ttl",
+            Suggests::BasedOn => "based-on",
+        };
+        // Numbers that cannot be leases are an error only if the user maps them.
+        let Ok(other) = judge(&with_field(history, field)) else {
+            continue;
+        };
+        doubt_differences(&mut report, other, |reading, _| {
+            let name = &field.path;
+            let verb = match reading {
+                Reading::Assumed => "does not mean",
+                Reading::Other => "means",
+            };
+            format!(
+                "the ignored field `{name}` {verb} `{ours}`. Pass `--map {ours}={name}` if it does, \
+                 and `--map {ours}=-` if it does not"
+            )
+        });
+    }
+    Ok(report)
+}
+
+fn with_field(history: &History, field: &SpareField) -> History {
+    let mut other = history.clone();
+    for record in &mut other.records {
+        let Some(value) = field.of(record) else {
+            continue;
+        };
+        if field.suggests == Suggests::BasedOn {
+            record.based_on = Some(value);
+        } else if let Ok(ttl @ 1..) = history.ttl_unit().duration(history.text(value)) {
+            record.set_ttl(Some(ttl));
+            record.has_ttl_unit = !is_plain_number(history.text(value));
+            other.has_plain_ttl |= !record.has_ttl_unit;
+        }
+    }
+    other
+}
