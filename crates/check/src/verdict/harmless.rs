@@ -54,7 +54,9 @@ impl CheckResult {
     /// tokens, and should have stopped the stale write. Without an earlier read, `stale-decision` cannot show this defect.
     fn has_broken_fence(&self) -> bool {
         let applies = |property: Property| self.plan.model.not_asked(property).is_none();
-        let rejection = self.properties.get(&Property::FalseRejection.into());
+        let rejection = self
+            .properties
+            .get(&PropertyId::from(Property::FalseRejection));
         applies(Property::TokenOrder)
             && applies(Property::FalseRejection)
             && !applies(Property::StaleDecision)
