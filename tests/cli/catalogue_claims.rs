@@ -253,7 +253,8 @@ fn every_note_on_delay_and_drift_names_a_violation() {
 #[ignore = "slow"]
 fn every_call_that_can_be_lost_has_a_timeout() {
     // etcd's client repeats a keep-alive on the same stream, so it stays unanswered.
-    let exempt = ("etcd-mutex", "keep-alive");
+    // ShedLock retries an extension that ends with an error, and `extend-hangs` chooses its call with a timeout.
+    let exempt = [("etcd-mutex", "keep-alive"), ("shedlock", "extend")];
     for file in rows().iter().map(|it| file(text(it, "model"))) {
         for variant in &file.variants {
             let program = file.model(Some(&variant.name), &[]).unwrap().program;
@@ -269,7 +270,7 @@ fn every_call_that_can_be_lost_has_a_timeout() {
                 });
                 let name = (&*file.name, &*program.callee(call).name);
                 assert!(
-                    !can_be_lost || call.within.is_some() || name == exempt,
+                    !can_be_lost || call.within.is_some() || exempt.contains(&name),
                     "{name:?}"
                 );
             }

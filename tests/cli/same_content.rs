@@ -20,7 +20,7 @@ struct Content {
 }
 
 fn plain(text: &str) -> String {
-    words(&text.replace('`', "")).join(" ")
+    words(&text.replace('`', "").replace(" - ", " ")).join(" ")
 }
 
 fn cells<'a>(line: impl Iterator<Item = &'a str>) -> Vec<String> {
@@ -141,7 +141,7 @@ fn every_format_tells_the_same_about_a_job() {
     let content = assert_same_content(&["--job", "on request: lock; read row; write row; unlock"]);
     assert_eq!(
         labels(&content),
-        ["FAILED", "Cause", "Fix", "Needs", "Scope"]
+        ["FAILED", "Cause", "Fix", "Needs", "Or", "Scope"]
     );
     assert_eq!(content.table[0], ["As it is", "With the fix"]);
     assert_eq!(content.table[1], ["The lock holds", "safe", "safe"]);

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::program::Instruction;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, runs_action};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -51,15 +52,23 @@ impl CheckResult {
     }
 
     /// A holder has a token, and the store can refuse a write but never refuses the current holder. That store compares
-    /// tokens, and should have stopped the stale write. Without an earlier read, `stale-decision` cannot show this defect.
+    /// tokens, and should have stopped the stale write. If no operation only reads, the other properties cannot show this defect.
     fn has_broken_fence(&self) -> bool {
         let applies = |property: Property| self.plan.model.not_asked(property).is_none();
         let rejection = self
             .properties
             .get(&PropertyId::from(Property::FalseRejection));
+        let only_reads = |lines: &[Instruction]| {
+            lines
+                .iter()
+                .any(|line| matches!(line, Instruction::Read(_)))
+                && !lines
+                    .iter()
+                    .any(|line| matches!(line, Instruction::Write(..)))
+        };
         applies(Property::TokenOrder)
             && applies(Property::FalseRejection)
-            && !applies(Property::StaleDecision)
+            && !(self.plan.model.program.codes.iter()).any(|code| only_reads(&code.lines))
             && rejection.is_none_or(|row| row.verdict.counterexample().is_none())
     }
 
