@@ -99,7 +99,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("reference/defects", &[0]),
         ("reference/faults", &[2]),
         ("reference/job-rule", &[1, 0]),
-        ("reference/jobs", &[0, 0, 1, 3, 1]),
+        ("reference/jobs", &[0, 0, 1, 3, 1, 1, 1]),
         ("reference/properties", &[1]),
         ("reference/schedules", &[1]),
         ("reference/statements", &[0]),
