@@ -36,8 +36,8 @@ pub(super) fn find(timeline: &Timeline<'_>, lock: &Lock) -> Vec<Intrusion> {
     lock.outside_calls.iter().filter_map(intrusion).collect()
 }
 
-/// A client that releases the lock without a grant may have taken it in a line that was left out. Reports the releases for
-/// which that could have been during another client's hold.
+/// Reports each release without a grant, if the missing grant could overlap another client's hold. The client may have
+/// acquired the lock in a line that was left out.
 pub(super) fn unread_grants(lock: &Lock, releases: &[Unpaired], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     // If there are unmapped lines with a lease, a lock or a token, the reading that includes them decides.

@@ -48,6 +48,13 @@ pub struct JobRow {
     pub tolerates_lost_lock: bool,
 }
 
+impl Violation {
+    fn needs_only(&self, faults: &[Fault]) -> bool {
+        let own = self.execution.faults();
+        own.iter().all(|fault| faults.contains(fault))
+    }
+}
+
 impl Assessment {
     pub fn violation(&self, harm: Harm) -> Option<&Violation> {
         self.violations
@@ -112,15 +119,8 @@ fn confirmed(design: &Design, findings: &Findings) -> Vec<Violation> {
 
 /// For each property, the best of the counterexamples that need only these faults.
 fn best(all: &[Violation], faults: &[Fault]) -> Vec<Violation> {
-    let mut best = all.to_vec();
-    best.retain(|violation| {
-        violation
-            .execution
-            .faults()
-            .iter()
-            .all(|fault| faults.contains(fault))
-    });
-    first_of_each(best, None)
+    let possible = all.iter().filter(|violation| violation.needs_only(faults));
+    first_of_each(possible.cloned().collect(), None)
 }
 
 /// Sorts the counterexamples, and keeps the first for each property. The fault `uncounted` is not included in their numbers of faults.
@@ -242,7 +242,7 @@ impl Searcher {
         let faults = Vec::from_iter(faults);
         let covers =
             |row: &JobRow| row.is_safe() && faults.iter().all(|own| row.faults.contains(own));
-        let is_refuted = |row: &JobRow| !best(&row.violations, &faults).is_empty();
+        let is_refuted = |row: &JobRow| row.violations.iter().any(|own| own.needs_only(&faults));
         let is_plain_lock = |own: &Operation| own.locked_key().is_some() && !own.is_advisory_lock();
         if known.rows.iter().any(covers) {
             return true;

@@ -17,7 +17,7 @@ fn locks(job: &Job) -> impl Iterator<Item = &Operation> {
 /// other code and the other data that a real lock protects.
 pub(super) fn still_cover(original: &[Job], edited: &[Job]) -> bool {
     let is_kept = |(before, after): (&Job, &Job)| {
-        let (before, after) = (Coverage::of(before), Coverage::of(after));
+        let (before, after) = (Counts::of(before), Counts::of(after));
         let mut covered = before.inside.keys();
         covered.all(|own| after.outside(own) <= before.outside(own))
     };
@@ -28,25 +28,25 @@ pub(super) fn still_cover(original: &[Job], edited: &[Job]) -> bool {
 
 /// The number of a job's operations with each subject, in total and under each key.
 #[derive(Default)]
-struct Coverage<'a> {
+struct Counts<'a> {
     total: BTreeMap<Subject, usize>,
     inside: BTreeMap<(Subject, &'a str), usize>,
 }
 
-impl<'a> Coverage<'a> {
-    fn of(job: &'a Job) -> Coverage<'a> {
-        let mut coverage = Coverage::default();
+impl<'a> Counts<'a> {
+    fn of(job: &'a Job) -> Counts<'a> {
+        let mut counts = Counts::default();
         for (index, step) in job.steps.iter().enumerate() {
             let keys = job.held_keys(index);
             let operations = step.operations.iter().filter(|own| !own.uses_lock());
             for subject in operations.flat_map(Subject::all_of) {
                 for key in &keys {
-                    *coverage.inside.entry((subject.clone(), key)).or_default() += 1;
+                    *counts.inside.entry((subject.clone(), key)).or_default() += 1;
                 }
-                *coverage.total.entry(subject).or_default() += 1;
+                *counts.total.entry(subject).or_default() += 1;
             }
         }
-        coverage
+        counts
     }
 
     fn outside(&self, subject_and_key: &(Subject, &'a str)) -> usize {

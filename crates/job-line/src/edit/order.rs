@@ -158,6 +158,7 @@ pub(super) fn before_finish(job: &mut Job, index: usize, all: &[Job]) {
     }
 }
 
+/// Moves a call that may be lost behind the last change and its `commit`.
 pub(super) fn call_last(job: &mut Job, index: usize) {
     let last = last_step(job, |own| own.is_change() || *own == Operation::Commit);
     if let Some(last) = last.filter(|last| *last > index)

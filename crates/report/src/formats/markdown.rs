@@ -18,6 +18,7 @@ use crate::{Replayed, ReportOptions, Results, job, storage};
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
     let (checks, invocation) = (results.models, &options.invocation);
+    let mut shows_advice = false;
     let block = match (checks, results.jobs) {
         ([only], []) if !only.plan.checks_expectations() => {
             configuration::of_configuration(only, invocation, false).text(false, true)
@@ -25,6 +26,7 @@ pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
         ([], [only]) if !only.plan.checks_expectations() => {
             let mut block = job::closing::with_commands(only, invocation);
             job::lines::add_own(only, &mut block);
+            shows_advice = true;
             block.text(false, true)
         }
         _ => text::summary(results, options, false),
@@ -59,8 +61,6 @@ pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
             .iter()
             .map(|warning| format!("- At {}.\n", prose(warning))),
     );
-    let shows_advice =
-        matches!((checks, results.jobs), ([], [only]) if !only.plan.checks_expectations());
     page.extend(
         results
             .job_files()

@@ -1,4 +1,4 @@
-//! Leaving a counterexample for a path of one's own, and returning to it, on both pages of the Explorer.
+//! On both pages of the Explorer, a user can branch off from a counterexample and then return to it.
 
 use super::chrome::Chrome;
 use crate::process::command;

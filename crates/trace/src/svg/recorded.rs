@@ -87,7 +87,7 @@ impl Step {
         ]
     }
 
-    /// The symbols of the step that a legend must explain.
+    /// The symbols that this step draws, each of which needs an entry in the legend.
     fn signs(&self) -> impl Iterator<Item = Sign> {
         let own = match self.kind {
             Kind::Refused => Some(Sign::Mark(Symbol::Refused)),
