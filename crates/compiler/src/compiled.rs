@@ -65,7 +65,7 @@ impl Compiled {
         lower(program, asked, options).map(Compiled::of)
     }
 
-    fn of(system: System) -> Compiled {
+    pub(crate) fn of(system: System) -> Compiled {
         let mut analysis = Analysis::new(&system, &system.derived);
         let urgent_reads: Vec<_> = system
             .urgent

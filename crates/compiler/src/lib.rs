@@ -19,6 +19,7 @@ mod symmetry;
 #[cfg(test)]
 mod tests;
 mod tick;
+pub mod timed;
 
 pub use compiled::{Compiled, without_dead_slots};
 pub use describe::{Described, DescribedGroup, DescribedSlot};

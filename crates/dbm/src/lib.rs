@@ -138,14 +138,17 @@ impl Zone {
     /// within them now.
     #[inline]
     pub fn delay(&mut self, limits: &[Option<Time>]) {
+        let limited = (1..)
+            .zip(limits)
+            .filter_map(|(column, it)| Some((column, 2 * (*it)?)));
+        let limited: smallvec::SmallVec<(usize, Bound), 24> = limited.collect();
         for row in self.bounds.chunks_exact_mut(self.size).skip(1) {
-            let mut latest = UNBOUNDED;
-            for (bound, limit) in row[1..].iter().zip(limits) {
-                if let Some(limit) = limit {
-                    latest = latest.min(add(*bound, 2 * limit + 1));
-                }
-            }
-            row[0] = latest;
+            // A limit is not strict, so adding it keeps the strictness of a bound.
+            let sums = limited.iter().map(|(column, limit)| match row[*column] {
+                UNBOUNDED => UNBOUNDED,
+                bound => bound.wrapping_add(*limit),
+            });
+            row[0] = sums.fold(UNBOUNDED, Bound::min);
         }
     }
 

@@ -20,6 +20,7 @@ use super::{
     Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, System, TOO_MANY_CHOICES, to_i32,
 };
 use crate::coverage::Coverage;
+use crate::trace::{Input, Mark, Trace};
 
 /// What evaluation records besides successor states. It only grows, and all search threads share it.
 #[derive(Debug)]
@@ -83,6 +84,7 @@ struct ChoicePoint {
     point: Point,
     path: Path,
     alternative: i32,
+    mark: Mark,
     /// The lengths of the stack and the calls.
     stack: usize,
     calls: usize,
@@ -113,6 +115,7 @@ pub struct Evaluator<'a, 'm> {
     source: &'a [u16],
     memory: &'m mut Memory,
     path: Path,
+    trace: Option<&'m mut Trace>,
 }
 
 impl<'a> Evaluator<'a, '_> {
@@ -131,6 +134,7 @@ impl<'a> Evaluator<'a, '_> {
             source,
             memory: &mut memory,
             path: Path::default(),
+            trace: None,
         });
         SPARE.set(Some(memory));
         result
@@ -193,6 +197,36 @@ impl<'a> Evaluator<'a, '_> {
         Ok(discarded)
     }
 
+    /// Visits each transition of an enabled command with its faults, its target and its trace.
+    pub fn trace(
+        &mut self,
+        body: &'a Procedure,
+        trace: &mut Trace,
+        visit: &mut dyn FnMut(u8, &[u16], &Trace),
+    ) -> Result<(), &'a str> {
+        trace.return_to(Mark::default());
+        trace.cutoffs = Cutoffs::default();
+        let mut tracer = Evaluator {
+            memory: self.memory,
+            trace: Some(trace),
+            ..*self
+        };
+        let (code, mut count) = (body.code(), 0);
+        let mut next = Some((tracer.enter(code, self.source), 0));
+        while let Some((point, alternative)) = next {
+            cancel::checkpoint_growing(count, size_of_val(self.source));
+            match (tracer.run(code, point, &[], alternative), &tracer.trace) {
+                (Err(Exit::Fail(error)), _) => return Err(error),
+                (Ok(()), Some(trace)) => {
+                    visit(tracer.path.kind.faults, &tracer.memory.target, trace);
+                }
+                _ => {}
+            }
+            (next, count) = (tracer.backtrack(), count + 1);
+        }
+        Ok(())
+    }
+
     fn enter(&mut self, code: &Code, state: &[u16]) -> Point {
         let (memory, frame) = (&mut *self.memory, self.system.scratch);
         memory.target.clear();
@@ -248,7 +282,20 @@ impl<'a> Evaluator<'a, '_> {
             None => first..count,
         };
         let taken = candidates.find(is_open).ok_or(Exit::Excluded)?;
-        if let Some(alternative) = candidates.find(is_open) {
+        let next = candidates.find(is_open);
+        // A trace numbers the open alternatives, as the interpreter does.
+        let position = (self.trace.as_ref()).map_or(0, |_| (0..taken).filter(is_open).count());
+        let mark = self
+            .trace
+            .as_ref()
+            .map_or_else(Mark::default, |it| it.mark());
+        if let Some(trace) = &mut self.trace
+            && (position > 0 || next.is_some())
+        {
+            let position = u8::try_from(position).expect("a choice has at most 255 alternatives");
+            trace.choices.push(position);
+        }
+        if let Some(alternative) = next {
             let memory = &mut *self.memory;
             memory.saved_targets.extend_from_slice(&memory.target);
             memory.saved_stacks.extend_from_slice(&memory.stack);
@@ -256,6 +303,7 @@ impl<'a> Evaluator<'a, '_> {
                 point,
                 path: self.path,
                 alternative,
+                mark,
                 stack: memory.stack.len(),
                 calls: memory.calls.len(),
             });
@@ -276,6 +324,9 @@ impl<'a> Evaluator<'a, '_> {
         restore(&mut memory.saved_stacks, choice.stack, &mut memory.stack);
         memory.calls.truncate(choice.calls);
         self.path = choice.path;
+        if let Some(trace) = &mut self.trace {
+            trace.return_to(choice.mark);
+        }
         Some((choice.point, choice.alternative))
     }
 
@@ -353,20 +404,30 @@ impl<'a> Evaluator<'a, '_> {
                     if self.path.lines > MAX_LINES {
                         return Err(Exit::Fail("a step does not terminate"));
                     }
-                    findings.coverage.line(*code, *pc);
+                    match &mut self.trace {
+                        Some(trace) => trace.lines.push((*code, *pc)),
+                        None => findings.coverage.line(*code, *pc),
+                    }
                 }
-                Instruction::Side(code, pc, side) => findings.coverage.side(*code, *pc, *side),
+                Instruction::Side(code, pc, side) => match &mut self.trace {
+                    Some(trace) => trace.branches.push((*code, *pc, *side)),
+                    None => findings.coverage.side(*code, *pc, *side),
+                },
                 Instruction::Observe(event, operands) => self.observe(event, operands, at.frame),
                 Instruction::Violate(property) => self.violate([*property].into_iter().collect()),
                 Instruction::CountFault => self.path.kind.faults += 1,
                 Instruction::Fail(error) => return Err(Exit::Fail(error)),
                 Instruction::Discard(cutoff) => {
-                    cutoff.iter().for_each(|it| findings.cutoffs.note(*it));
+                    let cutoffs = (self.trace.as_ref()).map_or(&findings.cutoffs, |it| &it.cutoffs);
+                    cutoff.iter().for_each(|it| cutoffs.note(*it));
                     return Err(Exit::Discard);
                 }
-                Instruction::Lag(class) => {
-                    findings.inexact_ranks[usize::from(*class)].store(true, Ordering::Relaxed);
-                }
+                Instruction::Lag(class) => match &mut self.trace {
+                    Some(trace) => trace.lagged.push(*class),
+                    None => {
+                        findings.inexact_ranks[usize::from(*class)].store(true, Ordering::Relaxed);
+                    }
+                },
             }
             at.address = next;
         }
@@ -393,6 +454,9 @@ impl<'a> Evaluator<'a, '_> {
         match event {
             Event::Fixed(observation) => self.run_monitors(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
+            Event::Signal(signal) if let Some(trace) = &mut self.trace => {
+                trace.inputs.push(Input::Signal(signal.clone()));
+            }
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
                 self.path.kind.marks |= output.marks;
@@ -412,6 +476,9 @@ impl<'a> Evaluator<'a, '_> {
     }
 
     fn run_monitors(&mut self, observation: &Observation, is_new: bool) {
+        if let Some(trace) = &mut self.trace {
+            return (trace.inputs).push(Input::Observation(observation.clone(), is_new));
+        }
         let verdict = self
             .system
             .monitors

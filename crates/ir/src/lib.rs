@@ -22,6 +22,7 @@ mod eval;
 mod fold;
 mod sort;
 mod term;
+mod trace;
 
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
@@ -41,6 +42,7 @@ pub use self::coverage::Coverage;
 pub use self::eval::{Evaluator, Findings};
 pub use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
 pub use self::sort::{Sort, to_i32};
+pub use self::trace::{Input, Trace};
 
 /// How often one transition can raise a counter.
 pub const MAX_RAISES: u16 = 8;
@@ -104,6 +106,9 @@ pub struct System {
 /// A guarded command. It has one transition for each path through its choices, in depth-first order.
 #[derive(Debug)]
 pub struct Command {
+    /// The interpreter's event for its transitions, before their choices are made. It is `None` for a command that only
+    /// reports errors.
+    pub event: Option<fencepost_semantics::interpreter::Event>,
     /// Whether the command is enabled.
     pub guard: Query,
     /// A slot that is not zero wherever the guard holds.

@@ -10,7 +10,6 @@
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -88,16 +87,6 @@ impl Deadline {
     /// This thread's deadline, to hand to threads that it starts.
     pub(super) fn current() -> Option<Deadline> {
         CURRENT.with_borrow(Clone::clone)
-    }
-
-    /// For work that nobody waits for: it ends at this flag, or at this thread's limit on memory.
-    pub(super) fn for_helper(is_over: &Arc<AtomicBool>) -> Deadline {
-        let limits = Limits {
-            memory: Deadline::current().and_then(|it| it.limits.memory),
-            interrupt: Some(Arc::clone(is_over)),
-            ..Limits::default()
-        };
-        Deadline::new(&limits, Instant::now())
     }
 
     /// Applies the deadline to this thread until the scope is dropped.

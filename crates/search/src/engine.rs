@@ -217,11 +217,6 @@ pub trait Engine {
         None
     }
 
-    /// How many threads a timed program gets, which the zone engine searches in this one's place.
-    fn threads(&self) -> usize {
-        1
-    }
-
     /// Whether the driver may split a large search by property, and search reductions of the program.
     fn allows_splitting(&self) -> bool {
         false

@@ -48,10 +48,6 @@ impl Engine for Fast {
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
-    fn threads(&self) -> usize {
-        self.threads
-    }
-
     fn allows_splitting(&self) -> bool {
         self.reductions == Reductions::ALL
     }
@@ -97,10 +93,6 @@ impl Engine for Distributed<'_> {
             all.merge(alone(&progress)?.uncounted());
         }
         Ok(all)
-    }
-
-    fn threads(&self) -> usize {
-        self.engine.threads
     }
 
     fn allows_splitting(&self) -> bool {

@@ -74,9 +74,6 @@ pub(crate) fn refused(count: usize) -> Failure {
 /// How long a thread polls before it sleeps. Waking it takes about as long as a small level of a search.
 const BUSY_WAIT: Duration = Duration::from_millis(2);
 
-/// How often [`spin_lock`] tries before it lets other threads run.
-const SPINS: usize = 100;
-
 /// Repeats an attempt for a short time, and lets other threads run in between.
 pub(crate) fn poll<T>(mut attempt: impl FnMut() -> Option<T>) -> Option<T> {
     let mut begin = None;
@@ -93,18 +90,6 @@ pub(crate) fn poll<T>(mut attempt: impl FnMut() -> Option<T>) -> Option<T> {
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     poll(|| mutex.try_lock().ok())
         .unwrap_or_else(|| mutex.lock().unwrap_or_else(PoisonError::into_inner))
-}
-
-/// The same for a lock that is held for a microsecond, which is less than it takes to let other threads run.
-#[inline]
-pub(crate) fn spin_lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    for _ in 0..SPINS {
-        if let Ok(guard) = mutex.try_lock() {
-            return guard;
-        }
-        (0..8).for_each(|_| std::hint::spin_loop());
-    }
-    lock(mutex)
 }
 
 /// Order-preserving parallel map, with a thread for each item. Uses fewer threads if spawning fails.

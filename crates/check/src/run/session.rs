@@ -106,13 +106,8 @@ impl SharedThreads {
 impl Engine for SharedThreads {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut engine = self.engine;
-        engine.threads = self.threads();
+        engine.threads = (engine.threads).div_ceil(self.queries.load(Ordering::Relaxed));
         engine.search(pass, limits)
-    }
-
-    fn threads(&self) -> usize {
-        let queries = self.queries.load(Ordering::Relaxed);
-        self.engine.threads.div_ceil(queries)
     }
 
     fn allows_splitting(&self) -> bool {

@@ -305,6 +305,18 @@ impl Allocator<'_> {
         slot
     }
 
+    /// The slots through which a search tells the commands of a timed program about its timers.
+    pub(super) fn timer_inputs(&mut self) {
+        let Some(stamps) = self.program.stamps() else {
+            return;
+        };
+        self.layout.expiring = Some(self.slot("expiring timer".into(), u16::MAX, Owner::World));
+        for time in &stamps.remainders {
+            let slot = self.slot(format!("timers beyond {time} ns"), u16::MAX, Owner::World);
+            self.layout.remainders.push(slot);
+        }
+    }
+
     pub(super) fn monitors(&mut self, monitors: &Monitors, safety: usize) {
         let first = self.next_slot();
         for mut slot in monitors.slots().iter().cloned() {

@@ -10,6 +10,7 @@ use fencepost_language::program::{
     Base, ClientId, Code, Domain, Expr, Instruction, Literal, Machine, Operation, PathStep, Pc,
     Place, ThreadId,
 };
+use fencepost_semantics::interpreter::first_countdown;
 use fencepost_semantics::next_state::Owner;
 
 use super::allocator::{Allocator, to_u16};
@@ -86,7 +87,10 @@ impl Allocator<'_> {
         let stepped = self.slot(format!("{name}: has acted"), 1, owner);
         let wait = self.wait_timer(format!("{name}: waits"), max_wait(program, code)?, owner);
         self.initialise(Some(location), if starts_stopped { stopped } else { entry });
-        self.initialise(wait.filter(|_| !starts_stopped), code.waits_first());
+        self.initialise(
+            wait.filter(|_| !starts_stopped),
+            first_countdown(program, code),
+        );
         let mut locals = Vec::new();
         for (index, variable) in (0..).zip(&code.locals) {
             let is_live = code
@@ -188,6 +192,8 @@ impl Allocator<'_> {
                 .as_ref()
                 .map(|ty| self.optional(&format!("{name} value"), ty, owner)),
             is_delayed: delay > 0,
+            stepped: (self.program.timing.is_some())
+                .then(|| self.slot(format!("{name} was taken"), 1, owner)),
         })
     }
 

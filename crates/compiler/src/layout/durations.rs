@@ -4,6 +4,9 @@
 
 use fencepost_language::program::{Code, Expr, Instruction, Literal, Program, Type};
 
+/// The bound of every countdown in a timed program, where a countdown holds the code of a duration or refers to a timer.
+pub(super) const MAX_COUNTDOWN: u16 = 60_000;
+
 /// The longest lease of each lock; 0 if its grants never expire.
 pub(super) fn max_leases(program: &Program) -> Result<Vec<u16>, String> {
     let mut grants = Vec::new();
@@ -57,6 +60,9 @@ pub(super) fn max_wait(program: &Program, code: &Code) -> Result<u16, String> {
 
 /// A duration outside the range of `u16` is an error when it is evaluated.
 fn max_ticks(program: &Program, expr: &Expr) -> Option<u16> {
+    if program.timing.is_some() {
+        return Some(MAX_COUNTDOWN);
+    }
     Some(u16::try_from(bound(program, expr, true)?.max(0)).unwrap_or(u16::MAX))
 }
 

@@ -51,6 +51,7 @@ impl Layout {
                 .then(|| allocator.slot("uninitialised".into(), 1, Owner::World));
             allocator.initialise(uninitialised, 1);
             allocator.clocks();
+            allocator.timer_inputs();
             allocator.user_property();
             allocator.monitors(monitors, safety);
             allocator.check_size()?;

@@ -52,6 +52,10 @@ pub(crate) struct Layout {
     pub(crate) fault_budgets: TiVec<ServiceId, Vec<Option<u16>>>,
     /// 1 until the initial values have been chosen.
     pub(crate) uninitialised: Option<u16>,
+    /// In a timed program, the countdown of the timer that the current event ends.
+    pub(crate) expiring: Option<u16>,
+    /// For each duration with which a timed program compares `left of`, one bit for each timer that has more time left.
+    pub(crate) remainders: Vec<u16>,
     /// By slot.
     pub(crate) timers: BTreeMap<u16, TimerDecl>,
     /// The instants that keep their relative order however old they are.
@@ -168,7 +172,8 @@ pub(crate) struct ThreadSlots {
     /// The value of `location` when the thread starts.
     pub(crate) entry: u16,
     pub(crate) wait: Option<u16>,
-    /// Whether it has stepped in this tick.
+    /// Whether it has stepped in this tick. In a timed program, the slot is 0 between events, and each event leaves the
+    /// [code of the thread's deadline](crate::timed::DEADLINES) in it.
     pub(crate) stepped: u16,
     /// The locals that are live at some location.
     pub(crate) locals: Vec<Option<Storage>>,
@@ -270,6 +275,8 @@ pub(crate) struct Mailbox {
     pub(crate) state: u16,
     pub(crate) value: Option<Storage>,
     pub(crate) is_delayed: bool,
+    /// In a timed program, this slot is to a handler what [`ThreadSlots::stepped`] is to a thread.
+    pub(crate) stepped: Option<u16>,
 }
 
 impl Mailbox {

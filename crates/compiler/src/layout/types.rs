@@ -6,9 +6,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::program::timing::MAX_DURATIONS;
 use fencepost_language::program::{ClassId, Domain, Literal, Program, Type};
 use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
 
+use super::durations::MAX_COUNTDOWN;
 use super::shape::{Constant, Scalar, Shape};
 use crate::ir::{MAX_RAISES, Sort, to_i32};
 
@@ -143,7 +145,13 @@ impl Shapes<'_> {
                     )
                 }
             },
-            // A timed program is laid out only to find its symmetry, on which a duration has no effect.
+            Type::Duration { optional } if self.program.timing.is_some() => {
+                (Sort::Number, 0, MAX_DURATIONS.into(), optional, Plain)
+            }
+            Type::Timer(_) if self.program.timing.is_some() => {
+                (Sort::Timer, 0, MAX_COUNTDOWN.into(), false, Plain)
+            }
+            // A timed program is laid out in ticks to find its symmetry, on which a duration has no effect.
             Type::Duration { optional } => (Sort::Number, 0, 0, optional, Plain),
             Type::Timer(max) => (Sort::Timer, 0, self.stretched(max).into(), false, Plain),
             Type::Instant { past, ahead } => {

@@ -7,6 +7,7 @@ use fencepost_language::program::{
     ClientId, CodeId, Domain, Expr as Source, InternalAction, Machine,
 };
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::{self, Choices, Event};
 
 use super::builder::{Builder, Key};
 use super::command::Priority;
@@ -85,6 +86,7 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn action_commands(&mut self) {
+        let is_timed = self.is_timed();
         for action in &self.layout.actions {
             let (declared, instance) = (self.declaration(action), &action.instance);
             let early = action.deadline.map_or(FALSE, |slot| {
@@ -92,19 +94,28 @@ impl<'a> Builder<'a> {
                     .gt(1)
                     .and(self.all_hold(&self.no_urgent_delivery()))
             });
-            let guard = |b: &mut Self| {
-                b.is_urgent(action)
-                    .or(b.and_then(early, |b| b.is_any_action_urgent().not()))
+            let mut declare = |priority, guard: &dyn Fn(&mut Self) -> Expr| {
+                let label = self.label(&declared.name, instance);
+                let event = serve(action.index, instance);
+                self.command(label, event, priority, Vec::new(), guard, |b| {
+                    // In continuous time, a rule that stays enabled gets a new deadline.
+                    b.set(action.deadline.filter(|_| b.is_timed()), 0);
+                    b.run_action(action.index, declared.code, instance);
+                })
+                .actor = bound_client(instance);
             };
-            self.command(
-                self.label(&declared.name, instance),
-                Priority::Action,
-                Vec::new(),
-                guard,
-                |b| b.run_action(action.index, declared.code, instance),
-            )
-            .actor = bound_client(instance);
-            self.urgent(true, |b| b.is_urgent(action));
+            if is_timed {
+                declare(Priority::Action, &|b| b.is_urgent(action));
+                if action.deadline.is_some() {
+                    declare(Priority::Normal, &|_| early.clone());
+                }
+            } else {
+                declare(Priority::Action, &|b| {
+                    let is_urgent = b.is_urgent(action);
+                    is_urgent.or(b.and_then(early.clone(), |b| b.is_any_action_urgent().not()))
+                });
+                self.urgent(true, |b| b.is_urgent(action));
+            }
         }
     }
 
@@ -124,9 +135,16 @@ impl<'a> Builder<'a> {
     fn optional_action_command(&mut self, act: u8, action: &InternalAction, instance: &Instance) {
         let label = self.label(action.given_name().unwrap_or(&action.name), instance);
         let guard = |b: &mut Self| b.is_enabled(instance, action.code, Some(&action.condition));
-        self.command(label, Priority::Environment, Vec::new(), guard, |b| {
-            b.run_action(act, action.code, instance);
-        })
+        self.command(
+            label,
+            serve(act, instance),
+            Priority::Environment,
+            Vec::new(),
+            guard,
+            |b| {
+                b.run_action(act, action.code, instance);
+            },
+        )
         .actor = bound_client(instance);
         self.index_by_guard();
     }
@@ -161,6 +179,10 @@ impl<'a> Builder<'a> {
                     };
                     self.command(
                         self.label(&declared.name, instance),
+                        Event::Fault {
+                            instance: interpreted(fault, instance),
+                            choices: Choices::new(),
+                        },
                         Priority::Environment,
                         Vec::new(),
                         guard,
@@ -190,6 +212,24 @@ impl<'a> Builder<'a> {
             1
         };
         server_name(&service.name, servers, instance.server, name) + &instance.suffix(self.program)
+    }
+}
+
+/// The interpreter's name for an instance of the action or fault with this number.
+fn interpreted(number: u8, instance: &Instance) -> interpreter::Instance {
+    let position = |(_, it): &(Domain, u16)| u8::try_from(*it).expect("domains are small");
+    interpreter::Instance {
+        service: instance.service,
+        server: instance.server,
+        number,
+        bound: instance.binding.iter().map(position).collect(),
+    }
+}
+
+fn serve(act: u8, instance: &Instance) -> Event {
+    Event::Serve {
+        instance: interpreted(act, instance),
+        choices: Choices::new(),
     }
 }
 

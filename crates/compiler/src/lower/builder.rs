@@ -37,6 +37,7 @@ pub(super) enum Key {
     UpdateDeadline(u16),
     UpdateStatuses,
     CheckLag(ClassId, u16),
+    FinishEvent,
 }
 
 /// Identifies a scratch variable.
@@ -102,6 +103,8 @@ pub(super) struct Output {
     pub(super) commands: Vec<Command>,
     pub(super) groups: Vec<Group>,
     pub(super) urgent: Vec<Urgent>,
+    /// The commands that run a rule which is due.
+    pub(super) due_rules: Vec<usize>,
     /// The counters of each class that are raised, each after the key of its entry; `None` is a local.
     pub(super) raised: BTreeMap<ClassId, BTreeSet<(u16, Option<u16>)>>,
     /// The slots that are written other than by `raise`.
@@ -109,6 +112,10 @@ pub(super) struct Output {
 }
 
 impl Builder<'_> {
+    pub(super) fn is_timed(&self) -> bool {
+        self.program.timing.is_some()
+    }
+
     pub(super) fn emit(&mut self, stmt: Stmt) {
         self.frame.block.push(stmt);
     }

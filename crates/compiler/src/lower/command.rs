@@ -1,10 +1,12 @@
 //! Declares guarded commands and urgency conditions, and adds the priority rules to every guard.
 //!
 //! Priority is encoded as in timed automata with committed locations: a command is disabled while something
-//! of higher priority is pending.
+//! of higher priority is pending. In a timed program only a rule can have priority, and the search tests that once for all
+//! commands.
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::cancel;
+use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::next_state::Group;
 
 use super::builder::Builder;
@@ -32,6 +34,7 @@ impl Builder<'_> {
     pub(super) fn command(
         &mut self,
         label: String,
+        event: impl Into<Option<Event>>,
         priority: Priority,
         mut equalities: Equalities,
         guard: impl FnOnce(&mut Self) -> Expr,
@@ -46,15 +49,17 @@ impl Builder<'_> {
                 .is_zero(b.layout.uninitialised)
                 .or(priority == Priority::Initial);
             let enabled = b.and_then(b.all_hold(&equalities).and(initialised), guard);
-            match priority > Priority::Action {
+            match priority > Priority::Action && !b.is_timed() {
                 true => b.and_then(enabled, |b| b.is_any_action_urgent().not()),
                 false => enabled,
             }
         });
         let body = self.procedure(|b| {
             body(b);
+            b.finish_timed_event();
         });
         let index = self.out.commands.len();
+        (self.out.due_rules).extend((priority == Priority::Action).then_some(index));
         self.out.groups.push(Group {
             label,
             needs: equalities,
@@ -62,6 +67,7 @@ impl Builder<'_> {
             writes: Vec::new(),
         });
         self.out.commands.push(Command {
+            event: event.into(),
             guard,
             nonzero: None,
             disabling: &[],
@@ -116,15 +122,13 @@ impl Builder<'_> {
 
     /// No thread has stepped in this tick.
     pub(super) fn start_of_tick(&self) -> Equalities {
-        self.layout
-            .threads
-            .iter()
-            .map(|it| (it.stepped, 0))
-            .collect()
+        let threads = self.layout.threads.iter().filter(|_| !self.is_timed());
+        threads.map(|it| (it.stepped, 0)).collect()
     }
 
     pub(super) fn no_urgent_delivery(&self) -> Equalities {
-        self.layout.links.iter().map(|it| (it.urgent, 0)).collect()
+        let links = self.layout.links.iter().filter(|_| !self.is_timed());
+        links.map(|it| (it.urgent, 0)).collect()
     }
 
     /// Whether a fault budget is unlimited (`None`) or not yet used up.

@@ -6,6 +6,7 @@
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{ClientId, Instruction, Machine, ServerId, ServiceId};
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::Builder;
 use super::command::Priority;
@@ -28,6 +29,10 @@ impl Builder<'_> {
             let equalities = [vec![(down, 1)], self.start_of_tick()].concat();
             self.command(
                 format!("{name} recovers"),
+                Event::Recover {
+                    machine,
+                    choices: Choices::new(),
+                },
                 Priority::Environment,
                 equalities,
                 |_| TRUE,
@@ -38,9 +43,18 @@ impl Builder<'_> {
                 },
             );
         }
-        for (stays_down, verb, observation) in [
-            (false, "restarts", Observation::Restarted(machine)),
-            (true, "crashes", Observation::Crashed(machine)),
+        let restart = Event::Restart {
+            machine,
+            choices: Choices::new(),
+        };
+        for (stays_down, verb, event, observation) in [
+            (false, "restarts", restart, Observation::Restarted(machine)),
+            (
+                true,
+                "crashes",
+                Event::Crash(machine),
+                Observation::Crashed(machine),
+            ),
         ] {
             let rules = self
                 .program
@@ -59,6 +73,7 @@ impl Builder<'_> {
             let is_up = Vec::from_iter(down.map(|it| (it, 0)));
             self.command(
                 format!("{name} {verb}"),
+                event,
                 Priority::Environment,
                 is_up,
                 |_| any(affordable.clone()),

@@ -5,12 +5,13 @@
 
 use fencepost_language::program::{Instruction, LossKind, Machine};
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::Builder;
 use super::command::Priority;
 use super::rpc::Reply;
 use super::scope::Actor;
-use crate::ir::{Expr, FALSE, any};
+use crate::ir::{Expr, FALSE, TRUE, any};
 use crate::layout::{Continuation, MessageSlots, role, stage, status};
 
 impl Builder<'_> {
@@ -21,6 +22,10 @@ impl Builder<'_> {
         );
         let command = self.command(
             label,
+            Event::Deliver {
+                message: message.id,
+                choices: Choices::new(),
+            },
             Priority::Environment,
             Vec::new(),
             |b| b.can_deliver(message, false).or(b.can_ignore(message)),
@@ -29,7 +34,10 @@ impl Builder<'_> {
         const { assert!(stage::FREE == 0) };
         command.nonzero = Some(message.stage);
         command.disabling = &[stage::FREE, stage::LOST, stage::NO, stage::YES];
-        if message.operations.values().any(|it| !it.waiting.is_empty()) {
+        let can_wait = message.operations.values().any(|it| !it.waiting.is_empty());
+        // In ticks, the link itself records whether a message is due.
+        let delay = self.delay_of(message.link);
+        if can_wait || self.is_timed() && delay.is_due(delay.most) {
             self.urgent(true, |b| b.can_deliver(message, true));
         }
     }
@@ -47,10 +55,12 @@ impl Builder<'_> {
     fn can_deliver(&mut self, message: &MessageSlots, urgently: bool) -> Expr {
         let (delay, remaining) = (self.delay_of(message.link), self.get(message.delay));
         let is_due = remaining.is(0).and(!delay.endless);
-        let is_early = remaining
-            .gt(delay.most - delay.least)
-            .not()
-            .and(self.all_hold(&self.start_of_tick()));
+        // In continuous time, the zones decide whether the shortest delay has passed.
+        let is_early = match self.is_timed() {
+            true => TRUE,
+            false => (remaining.gt(delay.most - delay.least).not())
+                .and(self.all_hold(&self.start_of_tick())),
+        };
         let in_order = self.is_queued(message).not().or(delay.reorders);
         let in_flight = self
             .is_reply(message)
@@ -72,7 +82,7 @@ impl Builder<'_> {
         let can_come_later = self
             .get(message.delay)
             .gt(0)
-            .or(self.delay_of(message.link).endless);
+            .or(self.delay_of(message.link).endless || self.is_timed());
         let is_reply = self.is_reply(message).and(link.from.server.is_none());
         self.and_then(is_reply.and(can_come_later), |b| {
             b.is_late_for(link.from.thread, link.service)
@@ -212,7 +222,7 @@ impl Builder<'_> {
             }
             b.copy(message.slots.clone(), copy.slots.clone());
             b.set(copy.role, role::DUPLICATE);
-            b.set(copy.delay, b.delay_of(copy.link).most);
+            b.set(copy.delay, b.first_delay(copy.link));
             // The original's own write does not make the duplicate's snapshots stale.
             let snapshots = b
                 .layout
@@ -250,7 +260,7 @@ impl Builder<'_> {
             ] {
                 b.when(outcome.is(status), |b| {
                     b.set(message.stage, stage);
-                    b.set(message.delay, b.delay_of(message.link).most);
+                    b.set(message.delay, b.first_delay(message.link));
                 });
             }
         };

@@ -81,7 +81,15 @@ impl Builder<'_> {
                 let first = self.value(scope, left, type_of(right));
                 let second = self.value(scope, right, type_of(left));
                 self.check_keys(left, &first, &second);
-                Value::boolean(first.equals(&second))
+                let (one, other) = ((&**left, &first), (&**right, &second));
+                let in_time = self
+                    .is_less_in_time(one, other)
+                    .zip(self.is_less_in_time(other, one));
+                Value::boolean(match in_time {
+                    Some((is_less, is_more)) => (first.is_none().or(second.is_none()))
+                        .if_else(first.equals(&second), is_less.or(is_more).not()),
+                    None => first.equals(&second),
+                })
             }
             Source::Less(left, right) | Source::Plus(left, right) | Source::Minus(left, right) => {
                 let operands = [
@@ -89,10 +97,14 @@ impl Builder<'_> {
                     self.value(scope, right, type_of(left)),
                 ];
                 self.check_keys(left, &operands[0], &operands[1]);
-                let [a, b] =
-                    operands.map(|it| self.require_number(&it, "`none` is used as a number"));
+                let [a, b] = (operands.each_ref())
+                    .map(|it| self.require_number(it, "`none` is used as a number"));
                 match source {
-                    Source::Less(..) => Value::boolean(a.expr.lt(b.expr)),
+                    Source::Less(..) => {
+                        let in_time =
+                            self.is_less_in_time((left, &operands[0]), (right, &operands[1]));
+                        Value::boolean(in_time.unwrap_or_else(|| a.expr.lt(b.expr)))
+                    }
                     Source::Plus(..) => Value::number(
                         a.expr.plus(b.expr),
                         a.low.saturating_add(b.low),

@@ -5,6 +5,7 @@
 
 use fencepost_language::program::Type;
 use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::Builder;
 use super::command::Priority;
@@ -19,6 +20,9 @@ impl Builder<'_> {
         };
         self.command(
             "choose initial values".into(),
+            Event::Begin {
+                choices: Choices::new(),
+            },
             Priority::Initial,
             vec![(slot, 1)],
             |_| TRUE,
@@ -72,7 +76,8 @@ impl Builder<'_> {
                 .choose(clock.ahead.len())
                 .select(clock.ahead.iter().copied());
             let offset = self.save(&offset);
-            self.set(slots.phase, phase);
+            // In continuous time, the rate of a clock is not part of a location.
+            self.set(slots.phase.filter(|_| !self.is_timed()), phase);
             self.set(slots.offset, offset.minus(clocks.range(index).0));
             if let Some(skew) = clock.apart {
                 let distance = |other: &Expr| offset.minus(other).max(other.minus(&offset));

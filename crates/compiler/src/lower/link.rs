@@ -28,6 +28,15 @@ impl<'a> Builder<'a> {
             .expect("only delayed services have links")
     }
 
+    /// The countdown of a message that has just been sent. In continuous time, an unbounded delay has no timer.
+    pub(super) fn first_delay(&self, link: usize) -> u16 {
+        let delay = self.delay_of(link);
+        match delay.endless && self.is_timed() {
+            true => 0,
+            false => delay.most,
+        }
+    }
+
     /// A message and those behind it on its link.
     pub(super) fn tail(&self, message: &MessageSlots) -> &'a [MessageSlots] {
         &self.layout.messages_on(message.link)[self.link_of(message).position_of(message.id)..]
@@ -73,6 +82,9 @@ impl<'a> Builder<'a> {
 
     /// Recomputes whether a message on a link must arrive in this tick.
     pub(super) fn update_urgency(&mut self, link: usize) {
+        if self.is_timed() {
+            return;
+        }
         let messages = self.layout.messages_on(link).iter();
         let overdue = any(messages.map(|it| {
             self.get(it.delay)
@@ -127,7 +139,7 @@ impl<'a> Builder<'a> {
             return self.fail("the link cannot carry this request");
         };
         self.set(message.stage, state.request_stage());
-        self.set(message.delay, self.delay_of(message.link).most);
+        self.set(message.delay, self.first_delay(message.link));
         self.set(
             message.role,
             if awaited {

@@ -29,6 +29,7 @@ mod snapshot;
 mod statement;
 mod thread;
 mod time;
+mod timed;
 mod value;
 mod work;
 
@@ -39,6 +40,7 @@ use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::property::{CheckSet, Monitors};
 
 use self::builder::{Builder, Frame, Output};
+use self::timed::TimedParts;
 use crate::ir::{Analysis, Evaluator, Findings, System, unite};
 use crate::layout::Layout;
 use crate::{Options, merge};
@@ -59,54 +61,16 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     fencepost_semantics::property::check_size(&monitors)?;
     let safety: Vec<_> = asked.iter().filter(|it| !it.is_liveness()).collect();
     let layout = Layout::new(&program, &monitors, safety.len())?;
-    let mut builder = Builder {
-        program: &program,
-        layout: &layout,
-        monitors: &monitors,
-        options,
-        weights: &weights,
-        unread: program
-            .services
-            .keys()
-            .filter(|_| options.omits_unread)
-            .map(|service| program.unread_variables(service))
-            .collect(),
-        frame: Frame::default(),
-        out: Output::default(),
-    };
+    let mut builder = Builder::new(&program, &layout, &monitors, options, &weights);
     builder.commands();
     builder.define_rank_checks();
     let deadlines = builder.deadline_updates();
     let status_update = builder.status_update();
+    let tick = builder.tick(monitors.parts().len());
     let mut system = System {
-        tick: builder.tick(monitors.parts().len()),
-        threads: program
-            .threads
-            .keys()
-            .map(|it| builder.thread_status(it))
-            .collect(),
-        idle_handlers: builder.idle_handlers(),
-        derived: builder.derived_promises(&monitors),
-        fresh_id: layout.shapes(&program).fresh_id(),
-        key_strides: program
-            .keyed_classes()
-            .map(|it| (it, layout.shapes(&program).key_stride(it)))
-            .into_map(),
-        scratch: builder.out.scratch.len(),
-        procedures: builder.out.procedures,
-        commands: builder.out.commands,
-        groups: builder.out.groups,
-        urgent: builder.out.urgent,
-        slots: layout.slots,
-        unpermuted: layout.unpermuted,
-        initial: layout.initial,
-        timers: layout.timers.into_values().collect(),
-        monitor_slots: layout.monitors,
-        asked,
-        pending: layout.statuses,
+        tick,
         violated: layout.violated.map(|slot| (slot, safety)),
-        monitors,
-        program,
+        ..builder.finish(&program, asked)
     };
     add_dependencies(&mut system, &deadlines);
     if let Some(update) = status_update {
@@ -124,7 +88,94 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     Ok(system)
 }
 
-impl Builder<'_> {
+/// Lowers a timed program. Its monitors only get their slots, because the search runs them itself.
+pub(crate) fn lower_timed(
+    program: &Arc<Program>,
+    layout: &Layout,
+    monitors: &Monitors,
+    asked: CheckSet,
+    options: Options,
+) -> Result<(System, TimedParts), String> {
+    let expiring = layout.expiring.ok_or("the program is not timed")?;
+    let weights = vec![1; program.services.len()];
+    let mut builder = Builder::new(program, layout, monitors, options, &weights);
+    builder.commands();
+    builder.define_rank_checks();
+    let (is_rule_due, expiry) = (builder.is_rule_due(), builder.expiry(expiring));
+    let (early_replies, deadlines) = (builder.early_replies(), builder.deadline_slots());
+    let start = builder.procedure(Builder::finish_timed_event);
+    let due_rules = std::mem::take(&mut builder.out.due_rules);
+    let mut system = builder.finish(program, asked);
+
+    let (mut initial, findings) = (system.initial.clone(), Findings::new(program));
+    Evaluator::with(&system, &findings, &[], |it| {
+        it.update(&start, &mut initial);
+    });
+    system.initial = initial;
+    let parts = TimedParts {
+        is_rule_due,
+        due_rules,
+        expiry,
+        expiring,
+        early_replies,
+        deadlines,
+    };
+    Ok((system, parts))
+}
+
+impl<'a> Builder<'a> {
+    fn new(
+        program: &'a Program,
+        layout: &'a Layout,
+        monitors: &'a Monitors,
+        options: Options,
+        weights: &'a [u8],
+    ) -> Builder<'a> {
+        let services = program.services.keys().filter(|_| options.omits_unread);
+        Builder {
+            program,
+            layout,
+            monitors,
+            options,
+            weights,
+            unread: services.map(|it| program.unread_variables(it)).collect(),
+            frame: Frame::default(),
+            out: Output::default(),
+        }
+    }
+
+    /// The system with all that has been generated. It has no tick, and records no violations.
+    fn finish(mut self, program: &Arc<Program>, asked: CheckSet) -> System {
+        let (layout, shapes) = (self.layout, self.layout.shapes(self.program));
+        let threads = program.threads.keys();
+        System {
+            tick: Vec::new(),
+            threads: threads.map(|it| self.thread_status(it)).collect(),
+            idle_handlers: self.idle_handlers(),
+            derived: self.derived_promises(self.monitors),
+            fresh_id: shapes.fresh_id(),
+            key_strides: program
+                .keyed_classes()
+                .map(|it| (it, shapes.key_stride(it)))
+                .into_map(),
+            scratch: self.out.scratch.len(),
+            procedures: self.out.procedures,
+            commands: self.out.commands,
+            groups: self.out.groups,
+            urgent: self.out.urgent,
+            slots: layout.slots.clone(),
+            unpermuted: layout.unpermuted.clone(),
+            initial: layout.initial.clone(),
+            timers: layout.timers.values().cloned().collect(),
+            monitor_slots: layout.monitors.clone(),
+            asked,
+            pending: layout.statuses.clone(),
+            violated: None,
+            monitors: self.monitors.clone(),
+            program: Arc::clone(program),
+        }
+    }
+
     fn commands(&mut self) {
         self.condition_command();
         for client in self.clients() {

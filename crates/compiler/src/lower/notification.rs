@@ -11,6 +11,7 @@ use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::{Builder, EXIT, Key};
 use super::command::Priority;
@@ -25,7 +26,7 @@ impl<'a> Builder<'a> {
         &self.program.kinds[usize::from(self.program.clients[client].kind)]
     }
 
-    fn mailbox(&self, client: ClientId, notice: u8) -> Option<&'a Mailbox> {
+    pub(super) fn mailbox(&self, client: ClientId, notice: u8) -> Option<&'a Mailbox> {
         self.layout.mailboxes[usize::from(client)][usize::from(notice)].as_ref()
     }
 
@@ -103,6 +104,7 @@ impl<'a> Builder<'a> {
             return Value::None;
         };
         self.observe(Observation::TookNotice(client, notice));
+        self.set(head.stepped, 1);
         let value = head
             .value
             .as_ref()
@@ -145,7 +147,7 @@ impl<'a> Builder<'a> {
 
     pub(super) fn handler_commands(&mut self, client: ClientId) {
         let declared = &self.program.clients[client];
-        for handler in &self.kind_of(client).handlers {
+        for (number, handler) in (0..).zip(&self.kind_of(client).handlers) {
             let label = format!(
                 "{}: on {}",
                 declared.name,
@@ -157,6 +159,11 @@ impl<'a> Builder<'a> {
             );
             self.command(
                 label,
+                Event::Handle {
+                    client,
+                    handler: number,
+                    choices: Choices::new(),
+                },
                 Priority::Normal,
                 delivered,
                 |b| b.can_handle(client, handler),
@@ -166,7 +173,7 @@ impl<'a> Builder<'a> {
                     b.update_beliefs();
                 },
             );
-            if !self.program.mode.has_slow_handlers {
+            if !self.program.mode.has_slow_handlers && !self.is_timed() {
                 self.urgent(true, |b| b.can_handle(client, handler));
             }
         }
@@ -221,6 +228,7 @@ impl<'a> Builder<'a> {
             let state = self.get(entry.state);
             self.command(
                 label,
+                Event::Arrive { client, notice },
                 Priority::Normal,
                 Vec::new(),
                 |_| state.gt(mailbox::DELIVERED),

@@ -15,13 +15,14 @@ use super::rpc::{Reply, Request};
 use super::scope::{Actor, Address, Scope};
 use super::statement::Point;
 use super::value::Value;
-use crate::ir::{Expr, FALSE, MAX_LINES, Sort, Var, any};
+use crate::ir::{Expr, FALSE, MAX_LINES, Sort, Stmt, Var, any};
 use crate::layout::{Constant, Continuation, Shape, location_at, status};
 
 const MAX_SEND_DEPTH: i32 = 64;
 
 /// The buffer of one `send` line.
 struct Outbox<'a> {
+    pc: Pc,
     /// The oldest buffered request.
     head: Request<'a>,
     /// The position of `head` among all requests of this transition, from 1. It is 0 if the line has sent nothing.
@@ -204,7 +205,7 @@ impl<'a> Builder<'a> {
                 Instruction::Send(call) => {
                     let request = b.request(scope, call);
                     let capacity = max_executions(&b.program.codes[scope.code], point.pc);
-                    outboxes.push(b.buffer(&request, sent, capacity));
+                    outboxes.push(b.buffer(point.pc, &request, sent, capacity));
                     return b.goto_line(point.pc + 1);
                 }
                 _ => return b.statement(scope, point, line),
@@ -296,7 +297,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Lowers a `send` that runs at most `capacity` times in one transition. `sent` counts the requests of all lines.
-    fn buffer(&mut self, request: &Request<'a>, sent: Var, capacity: usize) -> Outbox<'a> {
+    fn buffer(&mut self, pc: Pc, request: &Request<'a>, sent: Var, capacity: usize) -> Outbox<'a> {
         let head_position = self.local();
         let (mut operands, mut first) = (vec![sent.get()], vec![head_position]);
         let head = request.map(&mut |operand| {
@@ -317,6 +318,7 @@ impl<'a> Builder<'a> {
         });
         self.increment(used, 1);
         Outbox {
+            pc,
             head,
             head_position,
             rows,
@@ -329,6 +331,10 @@ impl<'a> Builder<'a> {
             return;
         }
         let send = |b: &mut Self, outbox: &Outbox<'a>| {
+            // The zone engine compares the executed lines with the interpreter's, which has this line twice.
+            if b.is_timed() {
+                b.emit(Stmt::Line(scope.code, outbox.pc));
+            }
             let depth = b.scratch(Scratch::SendDepth);
             b.fail_if(
                 depth.get().is(MAX_SEND_DEPTH),

@@ -4,6 +4,7 @@
 //! All bits are 0 while there is no partition.
 
 use fencepost_language::program::{Machine, ServiceId};
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::Builder;
 use super::command::Priority;
@@ -21,6 +22,7 @@ impl Builder<'_> {
         let heal = |b: &mut Self| b.reset(slots.sides.values().copied().chain([slots.state]));
         self.command(
             "the partition ends".into(),
+            Event::Heal,
             Priority::Environment,
             self.start_of_tick(),
             |b| b.get(slots.state).gt(0),
@@ -28,6 +30,9 @@ impl Builder<'_> {
         );
         self.command(
             "a partition begins".into(),
+            Event::Part {
+                choices: Choices::new(),
+            },
             Priority::Environment,
             vec![(slots.state, 0)],
             |b| b.has_budget(slots.budget),

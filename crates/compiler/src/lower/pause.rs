@@ -4,6 +4,7 @@
 //! holder idles. It ends at the start of a tick, at the latest when its timer expires.
 
 use fencepost_language::program::{ClientId, PauseTarget, ThreadId};
+use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::Builder;
@@ -42,6 +43,7 @@ impl<'a> Builder<'a> {
         let label = format!("{} resumes", self.program.pause_name(target));
         self.command(
             label,
+            Event::Resume(target),
             Priority::Normal,
             equalities,
             |b| b.get(pause.state).gt(0),
@@ -88,6 +90,7 @@ impl<'a> Builder<'a> {
         let label = format!("{} pauses", program.pause_name(target));
         self.command(
             label,
+            Event::Pause(target),
             Priority::Normal,
             equalities,
             |b| b.and_then(any(affordable.clone()), matters),

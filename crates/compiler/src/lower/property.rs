@@ -137,6 +137,7 @@ impl Builder<'_> {
         if !self.query(guard).prelude.is_empty() {
             self.command(
                 format!("property.{}", property.name),
+                None,
                 Priority::Initial,
                 Vec::new(),
                 guard,

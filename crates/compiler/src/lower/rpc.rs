@@ -9,6 +9,7 @@ use fencepost_language::program::{
     ThreadId, Type,
 };
 use fencepost_semantics::interpreter::signal::{Invocation, Signal};
+use fencepost_semantics::interpreter::{Choices, Event};
 
 use super::builder::{Builder, Scratch};
 use super::command::Priority;
@@ -386,6 +387,11 @@ impl<'a> Builder<'a> {
                 };
                 self.command(
                     label,
+                    Event::Proceed {
+                        thread,
+                        server,
+                        choices: Choices::new(),
+                    },
                     Priority::Normal,
                     Vec::new(),
                     |b| b.can_resume(actor, state, false),

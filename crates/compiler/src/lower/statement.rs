@@ -15,6 +15,8 @@ use super::expression::member_type;
 use super::scope::Scope;
 use super::value::Value;
 use crate::ir::{Event, Expr, FALSE, Sort, Stmt, TRUE};
+use fencepost_language::program::timing::MAX_DURATIONS;
+use fencepost_semantics::interpreter::timed::RADIX;
 
 /// A point in the execution of some code.
 #[derive(Clone, Copy)]
@@ -264,13 +266,17 @@ impl<'a> Builder<'a> {
     ) -> Expr {
         let min = self.duration(scope, min).expr;
         self.fail_if(
-            min.is(0).and(scope.actor.server.is_none()),
+            min.is(0)
+                .and(scope.actor.server.is_none() && !self.is_timed()),
             "a thread waits for 0 ticks",
         );
         match max.map(|it| self.duration(scope, it).expr) {
             Some(max) if max != min => {
                 self.fail_if(max.lt(&min), "the range of a wait is empty");
-                min.plus(self.choose(max.minus(&min).plus(1)))
+                match self.is_timed() {
+                    true => interval(&min, &max),
+                    false => min.plus(self.choose(max.minus(&min).plus(1))),
+                }
             }
             _ => min,
         }
@@ -381,4 +387,10 @@ fn pushed(collection: &Value, member: &Value) -> Value {
     }
     items.push((previous, member.clone()));
     Value::collection(items, collection.is_dense())
+}
+
+/// The countdown of a wait between two durations, as the interpreter's `interval` computes it.
+fn interval(min: &Expr, max: &Expr) -> Expr {
+    let shortest = min.select((0..=MAX_DURATIONS).map(|it| (it + 1) * RADIX));
+    min.is(max).if_else(max, shortest.plus(max))
 }

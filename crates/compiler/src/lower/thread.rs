@@ -10,6 +10,7 @@ use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::{Choices, Event, first_countdown};
 use fencepost_semantics::property::marks;
 
 use super::builder::{Builder, EXIT, Key};
@@ -21,8 +22,11 @@ use super::value::Value;
 use crate::ir::{Expr, FALSE, TRUE, ThreadStatus, ZERO, all, any, sum};
 use crate::layout::{Continuation, Storage, ThreadSlots, location_at, status};
 
+/// The value of a thread's slot `stepped` after a step that ends at a label which takes no time.
+const CONTINUES: u16 = 2;
+
 impl<'a> Builder<'a> {
-    fn slots_of(&self, thread: ThreadId) -> &'a ThreadSlots {
+    pub(super) fn slots_of(&self, thread: ThreadId) -> &'a ThreadSlots {
         &self.layout.threads[thread]
     }
 
@@ -43,7 +47,7 @@ impl<'a> Builder<'a> {
         self.kind_of(self.program.client_of(thread)).any_pace
     }
 
-    fn line_of(&self, thread: ThreadId, pc: Pc) -> &'a Instruction {
+    pub(super) fn line_of(&self, thread: ThreadId, pc: Pc) -> &'a Instruction {
         self.program
             .thread_code(thread)
             .lines
@@ -53,11 +57,8 @@ impl<'a> Builder<'a> {
 
     /// The thread is not paused, and has not stepped in this tick.
     pub(super) fn schedulable(&self, thread: ThreadId) -> Equalities {
-        [
-            vec![(self.slots_of(thread).stepped, 0)],
-            self.unpaused(thread),
-        ]
-        .concat()
+        let has_not_stepped = (!self.is_timed()).then_some((self.slots_of(thread).stepped, 0));
+        [Vec::from_iter(has_not_stepped), self.unpaused(thread)].concat()
     }
 
     pub(super) fn thread_commands(&mut self, thread: ThreadId) {
@@ -79,6 +80,10 @@ impl<'a> Builder<'a> {
             .concat();
             let command = self.command(
                 label,
+                Event::Act {
+                    thread,
+                    choices: Choices::new(),
+                },
                 Priority::Normal,
                 equalities,
                 |b| {
@@ -96,7 +101,7 @@ impl<'a> Builder<'a> {
             );
             command.marks = mark.unwrap_or(0);
         }
-        if !self.has_any_pace(thread) {
+        if !self.has_any_pace(thread) && !self.is_timed() {
             self.urgent(false, |b| b.is_ready(thread));
         }
     }
@@ -130,7 +135,7 @@ impl<'a> Builder<'a> {
         })
     }
 
-    fn has_timeout(&self, line: &Instruction) -> bool {
+    pub(super) fn has_timeout(&self, line: &Instruction) -> bool {
         match line {
             Instruction::Wait { .. }
             | Instruction::Await {
@@ -145,12 +150,12 @@ impl<'a> Builder<'a> {
     }
 
     /// Whether the wait at a line is over.
-    fn can_leave(&mut self, thread: ThreadId, pc: Pc) -> Expr {
+    pub(super) fn can_leave(&mut self, thread: ThreadId, pc: Pc) -> Expr {
         let (line, slots) = (self.line_of(thread, pc), self.slots_of(thread));
         let timed_out = self.is_zero(slots.wait).and(self.has_timeout(line));
-        timed_out.or(match (line, slots.calls.get(&pc)) {
-            (Instruction::Wait { .. }, _) => FALSE,
-            (Instruction::WaitUntil(condition), _) => {
+        timed_out.or(match line {
+            Instruction::Wait { .. } => FALSE,
+            Instruction::WaitUntil(condition) => {
                 let scope = self.read_only_scope(
                     self.program.threads[thread].code,
                     self.thread_actor(thread),
@@ -158,13 +163,12 @@ impl<'a> Builder<'a> {
                 );
                 self.condition(&scope, condition)
             }
-            (Instruction::Await { notice, .. }, _) => {
+            Instruction::Await { notice, .. } => {
                 self.has_notification(self.program.client_of(thread), *notice)
             }
-            (Instruction::Call(call), Some(states)) => {
-                self.is_answered(call, &self.statuses(states))
+            Instruction::Call(call) if self.is_blocking(thread, pc, call) => {
+                self.has_result(thread, pc)
             }
-            (Instruction::Call(call), _) if self.is_delayed(call) => self.is_decided(thread, call),
             _ => TRUE,
         })
     }
@@ -206,9 +210,11 @@ impl<'a> Builder<'a> {
         self.when(
             can_end.and(self.is_answered(call, statuses).not()),
             |builder| {
-                let timeout = call.within.as_ref();
-                let ticks = timeout.map_or(ZERO, |within| builder.duration(scope, within).expr);
-                builder.when(ticks.gt(0), |builder| {
+                let has_time = builder.or_else(builder.is_timed().into(), |builder| {
+                    let timeout = call.within.as_ref();
+                    timeout.map_or(FALSE, |within| builder.duration(scope, within).expr.gt(0))
+                });
+                builder.when(has_time, |builder| {
                     let chosen = builder.choose(2);
                     builder.assign(choice, &chosen);
                 });
@@ -217,7 +223,24 @@ impl<'a> Builder<'a> {
         can_end.not().or(choice.get().is(1))
     }
 
+    /// Whether the replies to the call at which a thread waits have decided it.
+    pub(super) fn has_result(&self, thread: ThreadId, pc: Pc) -> Expr {
+        match (
+            self.line_of(thread, pc),
+            self.slots_of(thread).calls.get(&pc),
+        ) {
+            (Instruction::Call(call), Some(states)) => {
+                self.is_answered(call, &self.statuses(states))
+            }
+            (Instruction::Call(call), None) if self.is_delayed(call) => {
+                self.is_decided(thread, call)
+            }
+            _ => FALSE,
+        }
+    }
+
     /// Whether a thread's call to a service is over, and the thread may be delayed while further replies arrive.
+    /// In continuous time, a reply can also arrive between the timeout and the thread's next step.
     pub(super) fn is_late_for(&mut self, thread: ThreadId, service: ServiceId) -> Expr {
         let is_delayed = self
             .all_hold(&self.unpaused(thread))
@@ -227,14 +250,14 @@ impl<'a> Builder<'a> {
             line @ Instruction::Call(call) if call.service == service => {
                 let timed_out = b.is_zero(b.slots_of(thread).wait).and(b.has_timeout(line));
                 let is_decided = b.is_decided(thread, call);
-                is_decided
-                    .not()
-                    .and(timed_out)
-                    .or(is_decided.and(b.program.uses_surplus_replies(call)))
+                let has_surplus = is_decided.and(b.program.uses_surplus_replies(call));
+                (is_decided.not().and(timed_out)).or(has_surplus.and(is_delayed.or(!b.is_timed())))
             }
             _ => FALSE,
         };
-        self.and_then(is_delayed, |b| b.by_location(thread, is_over))
+        self.and_then(is_delayed.or(self.is_timed()), |b| {
+            b.by_location(thread, is_over)
+        })
     }
 
     fn is_blocking(&self, thread: ThreadId, pc: Pc, call: &Call) -> bool {
@@ -291,7 +314,8 @@ impl<'a> Builder<'a> {
         match line {
             Instruction::Step if point.progress != Progress::Idle => {
                 if point.progress == Progress::Tested {
-                    self.set(self.slots_of(thread).stepped, 0);
+                    let stepped = if self.is_timed() { CONTINUES } else { 0 };
+                    self.set(self.slots_of(thread).stepped, stepped);
                 }
                 self.yield_at(thread, point.pc, ZERO);
             }
@@ -358,7 +382,10 @@ impl<'a> Builder<'a> {
         let drifts = clocks
             .of(ClockOwner::Node(self.program.node_of(thread)))
             .is_some_and(|it| !clocks.keeps_time(it));
-        ticks.is(1).and(drifts).if_else(0, ticks)
+        ticks
+            .is(1)
+            .and(drifts && !self.is_timed())
+            .if_else(0, ticks)
     }
 
     fn blocking_call(&mut self, scope: &Scope, point: Point, call: &Call) {
@@ -469,7 +496,10 @@ impl<'a> Builder<'a> {
         self.reset_locals(thread, true);
         self.set(slots.location, slots.entry);
         self.set(slots.stepped, 1);
-        self.set(slots.wait, self.program.thread_code(thread).waits_first());
+        self.set(
+            slots.wait,
+            first_countdown(self.program, self.program.thread_code(thread)),
+        );
         self.observe(Observation::Started(thread));
         self.choose_first_wait(thread);
     }
@@ -477,7 +507,7 @@ impl<'a> Builder<'a> {
     /// Begins the `wait a..b` at which a thread starts, in a tick in which the thread can take no step to do so.
     pub(super) fn choose_first_wait(&mut self, thread: ThreadId) {
         let (code, slots) = (self.program.thread_code(thread), self.slots_of(thread));
-        if let Some(wait) = code.first_wait()
+        if let Some(wait) = code.first_wait().filter(|_| !self.is_timed())
             && let Some(location) = location_at(code, wait.pc)
         {
             let ticks = self.choose(wait.most - wait.least + 1).plus(wait.least);
@@ -517,7 +547,7 @@ impl<'a> Builder<'a> {
 }
 
 /// Whether a thread may wait at this line for ever.
-fn is_unbounded(line: &Instruction) -> bool {
+pub(super) fn is_unbounded(line: &Instruction) -> bool {
     matches!(
         line,
         Instruction::WaitAny | Instruction::Wait { most: None, .. }

@@ -4,6 +4,7 @@
 //! its clock is set back. A drifting clock is a cycle of phases, each of which advances it by whole ticks.
 
 use fencepost_language::program::clocks::ClockOwner;
+use fencepost_semantics::interpreter::{self, Choices};
 
 use super::builder::Builder;
 use super::command::Priority;
@@ -116,7 +117,8 @@ impl Builder<'_> {
     /// A clock jumps at the start of a tick. Forward jumps are enumerated first, shortest first.
     pub(super) fn jump_commands(&mut self) {
         let clocks = &self.program.adversary.clocks;
-        for (rule, budget) in clocks.jumps.iter().zip(&self.layout.jump_budgets) {
+        let rules = clocks.jumps.iter().zip(&self.layout.jump_budgets);
+        for (number, (rule, budget)) in (0..).zip(rules) {
             for &clock in rule.of.iter().filter(|_| rule.times != Some(0)) {
                 let label = format!("clock of {} jumps", clocks.all[usize::from(clock)].name);
                 let actor = match clocks.all[usize::from(clock)].of {
@@ -125,29 +127,45 @@ impl Builder<'_> {
                 };
                 let guard =
                     |b: &mut Self| b.has_budget(*budget).and(b.all_hold(&b.start_of_tick()));
-                self.command(label, Priority::Environment, Vec::new(), guard, |b| {
-                    let choice = b
-                        .choose(i32::from(rule.ahead) + i32::from(rule.back))
-                        .plus(1);
-                    let ticks = b.save(
-                        &choice
-                            .gt(rule.ahead)
-                            .if_else(Expr::from(rule.ahead).minus(&choice), &choice),
-                    );
-                    b.charge(*budget);
-                    if let Some(offset) = b.layout.clocks[usize::from(clock)].offset {
-                        b.set(offset, b.get(offset).plus(&ticks));
-                    }
-                    for timer in b
-                        .layout
-                        .timers
-                        .values()
-                        .filter(|it| it.clock == Some(clock))
-                    {
-                        b.elapse(timer, &ticks);
-                    }
-                    b.update_beliefs();
-                })
+                let event = interpreter::Event::Jump {
+                    rule: number,
+                    clock,
+                    choices: Choices::new(),
+                };
+                self.command(
+                    label,
+                    event,
+                    Priority::Environment,
+                    Vec::new(),
+                    guard,
+                    |b| {
+                        if b.is_timed() {
+                            b.charge(*budget);
+                            return b.report_jump(rule, clock);
+                        }
+                        let choice = b
+                            .choose(i32::from(rule.ahead) + i32::from(rule.back))
+                            .plus(1);
+                        let ticks = b.save(
+                            &choice
+                                .gt(rule.ahead)
+                                .if_else(Expr::from(rule.ahead).minus(&choice), &choice),
+                        );
+                        b.charge(*budget);
+                        if let Some(offset) = b.layout.clocks[usize::from(clock)].offset {
+                            b.set(offset, b.get(offset).plus(&ticks));
+                        }
+                        for timer in b
+                            .layout
+                            .timers
+                            .values()
+                            .filter(|it| it.clock == Some(clock))
+                        {
+                            b.elapse(timer, &ticks);
+                        }
+                        b.update_beliefs();
+                    },
+                )
                 .actor = actor;
             }
         }

@@ -176,7 +176,6 @@ struct Driver<'a> {
 impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, steps: Steps, limits: &Limits) -> Driver<'a> {
         let zones = Zones {
-            threads: engine.threads(),
             slices: engine.allows_splitting(),
             sizes: engine.sizes(),
         };

@@ -68,7 +68,7 @@ use self::job::Job;
 pub(crate) use self::job::Model;
 use self::job::{InitialState, ViolationBits};
 use self::locality::Locality;
-use self::normalise::Normaliser;
+pub(crate) use self::normalise::{Normaliser, Ranks};
 use self::pack::Packing;
 use self::plan::Plan;
 use self::renaming::Renamings;

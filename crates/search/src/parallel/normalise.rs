@@ -39,7 +39,7 @@ pub(super) struct Number {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Normaliser {
+pub(crate) struct Normaliser {
     pub(super) named: Vec<RankedSlot>,
     /// Number of classes: the keys of counters first, then id pools.
     pub(super) classes: usize,
@@ -52,10 +52,10 @@ pub(super) struct Normaliser {
 }
 
 /// The sorted live values of each class before renaming.
-pub(super) type Ranks = Vec<Vec<u16>>;
+pub(crate) type Ranks = Vec<Vec<u16>>;
 
 impl Normaliser {
-    pub(super) fn of(system: &dyn NextState) -> Normaliser {
+    pub(crate) fn of(system: &dyn NextState) -> Normaliser {
         let slots = system.slots();
         let mut keys = BTreeMap::<ClassId, u16>::new();
         let mut pools = 0;
@@ -119,8 +119,25 @@ impl Normaliser {
         self.is_concerned[slot]
     }
 
+    /// Whether a successor of a normalised state may need normalising.
+    #[inline]
+    pub(crate) fn may_change(&self, source: &Slots, target: &Slots) -> bool {
+        let differs = |slot: u16| source[usize::from(slot)] != target[usize::from(slot)];
+        self.named.iter().any(|it| differs(it.slot))
+            || self.lists.iter().cloned().flatten().any(differs)
+    }
+
+    /// The greatest number of live ids in one pool, given the result of [`Normaliser::rename`].
+    pub(crate) fn most_ids(&self, ranks: &Ranks) -> usize {
+        ranks[self.counters..]
+            .iter()
+            .map(Vec::len)
+            .max()
+            .unwrap_or(0)
+    }
+
     /// Normalises a state, leaving its former values in `ranks`.
-    pub(super) fn rename(&self, state: &mut Slots, ranks: &mut Ranks) {
+    pub(crate) fn rename(&self, state: &mut Slots, ranks: &mut Ranks) {
         ranks.resize(self.classes, Vec::new());
         ranks.iter_mut().for_each(Vec::clear);
         for named in self.named.iter().filter(|named| named.keeps) {

@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 use smallvec::SmallVec;
 
 /// For one location, whether a thread is in a busy loop of a level.
-pub(super) type LoopCache = SmallVec<(ThreadId, Loops, Looping), 4>;
+pub(super) type LoopCache = SmallVec<(ThreadId, Loops, Looping), 2>;
 
 #[derive(Clone, Copy)]
 pub(super) enum Looping {

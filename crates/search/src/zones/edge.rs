@@ -6,8 +6,10 @@ use std::sync::Arc;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::interpreter::timed::Permutation;
+use fencepost_semantics::interpreter::timed::{Permutation, Timer};
 use smallvec::SmallVec;
+
+use super::timer_tags::tag_of;
 
 pub(super) type LocationId = usize;
 
@@ -19,9 +21,8 @@ pub(super) struct Edge {
     pub(super) effect: Arc<Effect>,
 }
 
-/// What an edge does. Many edges share one, so it has no cache line in common with its reference count.
+/// What an edge does. Many edges share one effect.
 #[derive(PartialEq, Eq, Hash)]
-#[repr(align(64))]
 pub(super) struct Effect {
     pub(super) event: Event,
     pub(super) guard: Option<usize>,
@@ -48,6 +49,14 @@ impl Deref for Edge {
 }
 
 impl Effect {
+    /// Renames the target once more. `timers` are the renamed timers, which were tagged before this renaming.
+    pub(super) fn rename_target(&mut self, permutation: &Permutation, timers: &[Timer]) {
+        let transpositions = [&self.permutation, permutation].map(Permutation::transpositions);
+        self.permutation = transpositions.into_iter().flatten().copied().collect();
+        let origin = |timer| self.origins[usize::from(tag_of(timer)) - 1];
+        self.origins = timers.iter().map(origin).collect();
+    }
+
     /// For each timer of the target, the timer of the source that it continues.
     pub(super) fn origins(&self) -> impl Iterator<Item = Option<usize>> {
         self.origins

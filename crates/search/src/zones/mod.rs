@@ -102,7 +102,6 @@ fn fits(program: &Program) -> bool {
 
 /// The zone engine. It checks all properties at once, and the counts are the sums over its rounds.
 pub(crate) struct Zones {
-    pub(crate) threads: usize,
     /// Whether it may prove safety on the [slice](crate::slice).
     pub(crate) slices: bool,
     pub(crate) sizes: Sizes,
@@ -125,7 +124,7 @@ impl Engine for Zones {
             asked: pass.asked.filter(|it| !incidental.contains(it)),
             ..Findings::default()
         };
-        let mut strategy = Strategy::new(pass, limits, self.threads, self.sizes);
+        let mut strategy = Strategy::new(pass, limits, self.sizes);
         if !self.slices {
             strategy.failures.insert(Relaxation::Untimed, pass.asked);
         }

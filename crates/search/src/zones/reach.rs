@@ -12,7 +12,6 @@ use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::{self, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
-use super::rates::Rates;
 use crate::Progress;
 use crate::turn::Size;
 
@@ -52,9 +51,6 @@ pub(super) struct Reach {
     pub(super) revisits_last: bool,
     /// With that hint, the known locations whose zones have grown.
     revisits: BTreeSet<LocationId>,
-    is_helped: bool,
-    /// The locations that have begun to wait, and that no helper has got. Some may no longer wait.
-    undelegated: Vec<LocationId>,
     taken: Vec<bool>,
     /// Each edge that was taken in the time of a clock, with the number of that clock in its source.
     pub(super) references: BTreeSet<(EdgeId, u8)>,
@@ -74,8 +70,6 @@ impl Reach {
             waiting: BTreeMap::new(),
             revisits_last: false,
             revisits: BTreeSet::new(),
-            is_helped: false,
-            undelegated: Vec::new(),
             taken: Vec::new(),
             references: BTreeSet::new(),
             zones: 0,
@@ -212,9 +206,6 @@ impl Reach {
                 };
                 self.waiting.entry(key).or_default().push_back(at);
             }
-            if self.is_helped {
-                self.undelegated.push(at);
-            }
         }
         self.zones -= stored.len();
         stored.retain(|it| !subsumes(&part, &it.0));
@@ -274,18 +265,6 @@ impl Reach {
         next.or_else(|| self.revisits.pop_first())
     }
 
-    /// Offers the automaton's helpers the newest waiting locations, which a breadth-first search needs last.
-    fn delegate(&mut self, automaton: &mut Automaton, current: LocationId) {
-        // A search at other rates follows known edges.
-        self.is_helped = self.abstraction.rates == Rates::Any && automaton.has_helpers();
-        let newest = std::iter::from_fn(|| self.undelegated.pop()).filter(|it| *it != current);
-        let waiting = newest.filter_map(|at| {
-            let (part, _) = self.stored[&at].iter().rfind(|it| it.1)?;
-            Some((at, &part.zone))
-        });
-        automaton.delegate(&self.abstraction, waiting);
-    }
-
     /// Adds the successors of a location's waiting zones.
     pub(super) fn explore(
         &mut self,
@@ -293,7 +272,6 @@ impl Reach {
         at: LocationId,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) {
-        self.delegate(automaton, at);
         let stored = self.stored.entry(at).or_default().iter_mut();
         let parts: SmallVec<Part, 2> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))

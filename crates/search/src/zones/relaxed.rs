@@ -45,7 +45,7 @@ impl Relaxed {
         symmetric: &Interchangeable,
     ) -> Relaxed {
         let mut automaton = Automaton::new(Product::new(program, asked), symmetric);
-        automaton.options.is_relaxed = true;
+        (automaton.options.is_relaxed, automaton.options.may_compile) = (true, true);
         let reach = Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
         Relaxed { automaton, reach }
     }

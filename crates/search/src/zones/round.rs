@@ -74,9 +74,7 @@ impl<'a> Round<'a> {
             strategy.symmetric.clients.clear();
         }
         let (symmetric, earlier) = (&strategy.symmetric, strategy.automata.as_ref());
-        let mut automaton =
-            Automaton::of_round(product, symmetric, strategy.merges_wakeups, earlier);
-        automaton.options.threads = strategy.threads;
+        let automaton = Automaton::of_round(product, symmetric, strategy.merges_wakeups, earlier);
         Round {
             automaton,
             asked,

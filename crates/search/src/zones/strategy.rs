@@ -48,12 +48,11 @@ pub(super) struct Strategy {
     /// See [`Hints::revisits_last`](crate::Hints::revisits_last).
     pub(super) revisits_last: bool,
     pub(super) observer: Option<Observer>,
-    pub(super) threads: usize,
     pub(super) sizes: Sizes,
 }
 
 impl Strategy {
-    pub(super) fn new(pass: &Pass, limits: &Limits, threads: usize, sizes: Sizes) -> Strategy {
+    pub(super) fn new(pass: &Pass, limits: &Limits, sizes: Sizes) -> Strategy {
         let reduces = pass.program.properties.selected.is_none();
         let mut symmetric = match reduces {
             true => symmetry::interchangeable(&pass.program),
@@ -82,7 +81,6 @@ impl Strategy {
             automata: pass.hints.automata.clone(),
             revisits_last: pass.hints.revisits_last,
             observer: pass.hints.observer.clone(),
-            threads,
             sizes,
         };
         if pass.hints.needs_fewer_reductions {

@@ -132,12 +132,7 @@ impl Abstraction {
     }
 
     /// All actions of a location, or the delivery that comes first.
-    pub(super) fn tried_actions(
-        &self,
-        automaton: &Automaton,
-        at: LocationId,
-        zone: &Zone,
-    ) -> Range<usize> {
+    fn tried_actions(&self, automaton: &Automaton, at: LocationId, zone: &Zone) -> Range<usize> {
         let actions = automaton.actions(at);
         let is_delivery = |it: &Action| {
             matches!(it.event, Event::Deliver { .. })
@@ -177,7 +172,9 @@ impl Abstraction {
                 false => before_expiries.as_deref(),
             };
             if let Some(zone) = zone.and_then(|it| self.enable(automaton, at, guard, it)) {
-                enabled.push((automaton.take(at, action), zone));
+                let edges = automaton.take(at, action);
+                automaton.prefetch_targets(edges.clone());
+                enabled.push((edges, zone));
             }
         }
         let mut successors = Vec::with_capacity(enabled.len());

@@ -4,11 +4,10 @@
 //! The interpreter keeps the age of a running timer, and starts a new one at 0. So the tags of a successor show
 //! where each of its timers came from.
 
-use fencepost_semantics::interpreter::ProductState;
 use fencepost_semantics::interpreter::timed::Timer;
 
-pub(super) fn tag_timers(node: &mut ProductState) {
-    for (tag, timer) in (1..).zip(&mut node.state.timers) {
+pub(super) fn tag_timers(timers: &mut [Timer]) {
+    for (tag, timer) in (1..).zip(timers) {
         timer.age = tag;
     }
 }

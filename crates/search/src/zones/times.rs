@@ -173,28 +173,49 @@ impl Constraints {
         self.solve_up_to(times, gap, limit)
     }
 
-    /// Bellman-Ford, with passes in alternating directions. It fails once an event is later than its limit.
+    /// Bellman-Ford, with passes in alternating directions. It fails once an event is later than its limit, or the
+    /// constraints that have last delayed each event form a cycle, which would delay them for ever.
     fn solve_up_to(
         &self,
         mut times: Vec<Nanos>,
         gap: Nanos,
         (event, limit): (usize, Nanos),
     ) -> Option<Vec<Nanos>> {
-        for _ in 0..MAX_PASSES {
+        let mut causes = vec![None; times.len()];
+        for pass in 1..=MAX_PASSES {
             crate::cancel::checkpoint();
             let mut is_stable = true;
             for it in self.all.iter().chain(self.all.iter().rev()) {
                 let min =
                     times[it.earlier].checked_add(it.distance + gap * Nanos::from(it.is_strict))?;
-                is_stable &= times[it.later] >= min;
-                times[it.later] = times[it.later].max(min);
+                if times[it.later] < min {
+                    (is_stable, times[it.later], causes[it.later]) = (false, min, Some(it.earlier));
+                }
             }
-            if is_stable || times[0] > 0 || times[event] > limit {
+            if is_stable
+                || times[0] > 0
+                || times[event] > limit
+                || pass % 4 == 0 && has_cycle(&causes)
+            {
                 return is_stable.then_some(times);
             }
         }
         None
     }
+}
+
+/// Whether following the predecessors from some position never ends.
+fn has_cycle(predecessors: &[Option<usize>]) -> bool {
+    // For each position, the start of the walk that has first visited it.
+    let mut walks = vec![None; predecessors.len()];
+    (0..predecessors.len()).any(|start| {
+        let mut walk = std::iter::successors(Some(start), |it| predecessors[*it]);
+        let visited = walk.find_map(|it| match walks[it] {
+            None => walks[it].replace(start),
+            earlier => earlier,
+        });
+        visited == Some(start)
+    })
 }
 
 /// Whether a timer of a path's first location runs out on the path.

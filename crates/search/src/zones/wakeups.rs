@@ -22,15 +22,15 @@
 
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
-use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::timed::{Site, Timer};
 use fencepost_semantics::interpreter::{Event, ModelError, ObservedStep, Product, Workspace};
 
 use super::timer_tags::origin_of;
 
-/// Whether an event has made a thread ready.
-pub(super) fn has_woken(step: &ObservedStep, thread: ThreadId) -> bool {
-    let mut timers = step.node.state.timers.iter();
-    step.faults == 0 && timers.any(|it| it.site == Site::Step(thread) && origin_of(it).is_none())
+/// Whether an event with these faults, whose target has these timers, has made a thread ready.
+pub(super) fn has_woken(faults: u32, timers: &[Timer], thread: ThreadId) -> bool {
+    let is_new_deadline = |it: &Timer| it.site == Site::Step(thread) && origin_of(it).is_none();
+    faults == 0 && timers.iter().any(is_new_deadline)
 }
 
 /// The steps and pauses that can follow the wake-up of a thread, each combined with it.

@@ -185,7 +185,9 @@ impl Event {
         self.clone().with(Choices::new())
     }
 
-    pub(super) fn with(mut self, chosen: Choices) -> Event {
+    /// The same event with these choices.
+    #[must_use]
+    pub fn with(mut self, chosen: Choices) -> Event {
         match &mut self {
             Event::Act { choices, .. }
             | Event::Proceed { choices, .. }

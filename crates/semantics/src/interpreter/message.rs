@@ -173,30 +173,6 @@ impl State {
             }
     }
 
-    /// Whether an event delivers a reply whose time of arrival matters only as the earliest time of its thread's next
-    /// step: the call has one server and no timeout, and no fault cuts connections.
-    pub fn only_wakes_thread(&self, program: &Program, event: &Event) -> bool {
-        let Event::Deliver { message: id, .. } = *event else {
-            return false;
-        };
-        let Some(at) = program.network.link_of(id) else {
-            return false;
-        };
-        let link = &program.network.links[at];
-        let pc = self.threads[link.from.thread].pc;
-        let line = program
-            .thread_code(link.from.thread)
-            .lines
-            .get(usize::from(pc));
-        matches!(
-            self.messages[at][link.position_of(id)].way,
-            DeliveryStage::Answers { .. }
-        ) && matches!(line, Some(Instruction::Call(call)) if call.within.is_none() && is_of(link, link.from.thread, call))
-            && program.services[link.service].servers == 1
-            && program.adversary.crashes.is_empty()
-            && program.adversary.partitions().is_none()
-    }
-
     /// Whether an event discards a reply because its call is over.
     pub fn ignores_reply(&self, program: &Program, event: &Event) -> bool {
         matches!(event, Event::Deliver { message, choices } if self.can_ignore(program, *message)

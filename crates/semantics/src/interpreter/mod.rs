@@ -51,6 +51,7 @@ mod time;
 pub mod timed;
 mod update;
 mod user_monitor;
+mod watch;
 mod work;
 mod zeno;
 
@@ -62,14 +63,15 @@ pub use evidence::Evidence;
 pub use execute::Workspace;
 pub use instance::{Choices, Instance};
 pub use observation::{ClearedBy, Observation, ObservedValue, Provenance, Response, Values};
-pub use product::{ObservedStep, Product, ProductState, TrialProduct};
+pub use product::{ObservedStep, Product, ProductState};
 pub use readings::{describe_id, describe_instant, describe_stamp};
 pub use run::{ExecutedCode, ModelError};
 pub use state::{
     BlockedOperation, CallState, ClientState, DeliveryStage, Message, Partition, PausedState,
-    PendingNotification, Reply, ServiceState, State, ThreadState, Value,
+    PendingNotification, Reply, ServiceState, State, ThreadState, Value, first_countdown,
 };
 pub use thread_status::ThreadStatus;
+pub use watch::Watch;
 pub use zeno::{StoppedTime, is_progress, may_stop_time};
 
 use fencepost_language::program::ClassId;

@@ -7,13 +7,14 @@ use fencepost_language::program::pauses::is_client_paused;
 use fencepost_language::program::{ClassId, ClientId, CodeId, Pc, Program, ThreadId};
 
 use super::counter::note_maximum;
-use super::cutoff::{Cutoff, Cutoffs};
+use super::cutoff::Cutoffs;
 use super::execute::Workspace;
 use super::signal::Signal;
+use super::timed::timer::Timer;
 use super::user_monitor::UserMonitor;
-use super::{Event, Interpreter, ModelError, Observation, State};
+use super::{Event, Interpreter, ModelError, Observation, State, Watch};
 use crate::fairness::{IDLE_HANDLERS_BIT, idle_handlers_fact};
-use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
+use crate::next_state::{AcceptanceCondition, SlotType};
 use crate::property::{CheckId, CheckSet, Monitors, Property, marks, response_conditions};
 
 /// An interpreter composed with the monitors of some properties.
@@ -60,38 +61,6 @@ pub struct ObservedStep {
     pub branches: Vec<(CodeId, Pc, bool)>,
 }
 
-/// A copy of a product for steps that may never count. It records their cutoffs and subjects separately.
-pub struct TrialProduct {
-    /// The copy.
-    pub product: Product,
-    original: Product,
-}
-
-impl TrialProduct {
-    /// One that has recorded nothing.
-    #[must_use]
-    pub fn of(original: &Product) -> TrialProduct {
-        let product = Product {
-            monitors: Arc::new(original.monitors.with_own_subjects()),
-            cutoffs: Arc::default(),
-            ..original.clone()
-        };
-        let original = original.clone();
-        TrialProduct { product, original }
-    }
-
-    /// Whether its steps would have added anything to the original's records.
-    #[must_use]
-    pub fn has_news(&self) -> bool {
-        let (own, original) = (&self.product, &self.original);
-        own.cutoffs.bits() & !original.cutoffs.bits() != 0
-            || !own
-                .monitors
-                .subjects()
-                .is_within(original.monitors.subjects())
-    }
-}
-
 impl Product {
     /// The product for a program and a set of properties.
     #[must_use]
@@ -111,6 +80,24 @@ impl Product {
     #[must_use]
     pub fn monitors(&self) -> &Monitors {
         &self.monitors
+    }
+
+    /// Begins to follow an event. `before` has the timers of its source, and `timers` has the timers of its target.
+    pub fn watch<'a>(
+        &'a self,
+        memory: &'a mut [u16],
+        before: &[Timer],
+        timers: &'a mut Vec<Timer>,
+    ) -> Watch<'a> {
+        let timing = self.world.program.timing.as_ref();
+        Watch::begin(
+            &self.monitors,
+            &self.cutoffs,
+            timing,
+            memory,
+            before,
+            timers,
+        )
     }
 
     /// The initial state.
@@ -310,47 +297,21 @@ impl Product {
             way_out: None,
         })?;
         let mut memory = node.memory.clone();
-        let mut violated = CheckSet::EMPTY;
-        let mut marks = 0;
-        successor
-            .state
-            .end_promises(&node.state, &self.monitors, &mut memory);
+        let timers = &mut successor.state.timers;
+        let mut watch = self.watch(&mut memory, &node.state.timers, timers);
+        // The signals are in the order of their positions.
+        let mut next = signals.iter().peekable();
         for at in before..=seen.len() {
             let mut is_new = false;
-            for (_, signal) in signals.iter().filter(|(before, _)| *before == at) {
-                is_new |= *signal == Signal::NewGrant;
-                if matches!(
-                    signal,
-                    Signal::Job(super::Value::Id {
-                        number: IDS_PER_POOL..,
-                        ..
-                    })
-                ) {
-                    self.cutoffs.note(Cutoff::Jobs);
-                }
-                if self.monitors.is_inexact(&memory, signal) {
-                    self.cutoffs.note(Cutoff::ReplicaSnapshot);
-                }
-                let output = self.monitors.observe_signal(&mut memory, signal);
-                marks |= output.marks;
-                violated = violated.union(output.violated);
-                output.cutoffs().for_each(|it| self.cutoffs.note(it));
+            while let Some((_, signal)) = next.next_if(|it| it.0 == at) {
+                is_new |= matches!(signal, Signal::NewGrant);
+                watch.signal(signal);
             }
-            let Some(observation) = seen.get(at) else {
-                break;
-            };
-            let output = self.monitors.observe_with(&mut memory, observation, is_new);
-            violated = violated.union(output.violated);
-            marks |= output.marks;
-            if let Some(timing) = &self.world.program.timing {
-                successor
-                    .state
-                    .track_promises(timing, &self.monitors, &memory, observation);
-            }
-            if output.is_full {
-                self.cutoffs.note(Cutoff::Jobs);
+            if let Some(observation) = seen.get(at) {
+                watch.observe(observation, is_new);
             }
         }
+        let (mut marks, mut violated) = (watch.marks, watch.violated);
         let mut fails = signals
             .iter()
             .any(|it| matches!(it.1, Signal::AssertionFailed(..)));

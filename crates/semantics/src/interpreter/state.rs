@@ -422,7 +422,7 @@ pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> 
 }
 
 /// The countdown of a thread at its entry point.
-pub(super) fn first_countdown(program: &Program, code: &Code) -> Ticks {
+pub fn first_countdown(program: &Program, code: &Code) -> Ticks {
     match code.first_wait() {
         Some(wait) if program.timing.is_some() && wait.pc == code.rests_first() => {
             super::timed::timer::interval(wait.least, wait.most)

@@ -190,14 +190,6 @@ impl Monitors {
         self.observe_with(memory, seen, false)
     }
 
-    /// A copy that records its subjects separately.
-    pub(crate) fn with_own_subjects(&self) -> Monitors {
-        Monitors {
-            subjects: Arc::new(self.subjects.empty_copy()),
-            ..self.clone()
-        }
-    }
-
     /// Records a signal in `memory`.
     pub fn observe_signal(&self, memory: &mut [u16], signal: &Signal) -> SignalOutput {
         if let Signal::Acts(thread, _, true) = signal {

@@ -64,23 +64,8 @@ impl Subjects {
         }
     }
 
-    pub(super) fn empty_copy(&self) -> Subjects {
-        Subjects {
-            sharing: self.sharing.clone(),
-            clients: self.clients.iter().map(|_| AtomicU64::new(0)).collect(),
-            rivals: AtomicU64::new(0),
-            ..*self
-        }
-    }
-
     fn words(&self) -> impl Iterator<Item = &AtomicU64> {
         self.clients.iter().chain([&self.rivals])
-    }
-
-    pub(crate) fn is_within(&self, other: &Subjects) -> bool {
-        self.words()
-            .zip(other.words())
-            .all(|(own, other)| own.load(Relaxed) & !other.load(Relaxed) == 0)
     }
 
     /// The sentence for a property that [`Subjects::absent`] returns.

@@ -1,16 +1,22 @@
-//! The timed automaton of a program and its monitors, built on demand by the interpreter.
+//! The timed automaton of a program and its monitors, built on demand.
 //!
 //! A location is a state without the ages of its timers and the rates of its clocks. Its timers are its clocks.
 //! With symmetry reduction, each edge renames its target into a standard order.
+//!
+//! The interpreter defines the edges. A large automaton builds the same edges from [compiled](compiled) commands, and
+//! [`store`] explains when it switches. Counterexamples are always built from the interpreter's states.
 
-mod builder;
-mod helpers;
+mod action;
+mod compiled;
+mod graph;
+mod interpreted;
+mod outcome;
 mod sharing;
 mod states;
 mod store;
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeSet, HashMap};
 use std::ops::Range;
 use std::rc::Rc;
@@ -23,17 +29,18 @@ use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState
 use fencepost_semantics::property::CheckSet;
 use foldhash::fast::FixedState;
 
-use self::builder::{Cache, abstract_time};
-use self::helpers::Role;
-use self::states::{Table, narrow};
-use self::store::{Built, Findings, StateId, Store};
+pub(super) use self::action::Action;
+use self::action::Actions;
+use self::graph::{Built, Findings, StateId, narrow};
+use self::interpreted::{Cache, abstract_time};
+use self::outcome::Context;
+use self::store::{Representation, Store, lock};
 use super::acceleration::{LoopCache, LoopHistory};
 use super::dbm::Window;
 use super::edge::{Edge, EdgeId, Effect, LocationId, Repetition};
 use super::memory_guard::{self, MemoryGuard};
 use super::rates::Rates;
 use super::windows::Windows;
-use crate::threads::spin_lock;
 use crate::turn::Continuation;
 
 pub(super) const INITIAL: LocationId = 0;
@@ -45,8 +52,8 @@ pub(super) struct Automaton {
 
     // The graph so far.
     store: Arc<Mutex<Store>>,
-    /// The state of each location.
-    state_ids: Table<u32>,
+    /// For each state of the store, its location plus 1, or 0 if it has none yet.
+    location_ids: Vec<u32>,
     locations: Vec<Location>,
     pub(super) windows: Windows,
     pub(super) edges: Vec<Edge>,
@@ -57,7 +64,7 @@ pub(super) struct Automaton {
     pending: HashMap<(LocationId, usize), Findings, FixedState>,
 
     // What its construction has shown.
-    pub(super) coverage: Arc<CoverageRecorder>,
+    pub(super) coverage: CoverageRecorder,
     pub(super) loop_history: LoopHistory,
     /// A counter class whose rank abstraction is inexact.
     pub(super) inexact_ranks: Option<ClassId>,
@@ -66,8 +73,9 @@ pub(super) struct Automaton {
 
     /// The comparisons of zones in all refinements of its components.
     pub(super) refinement_cost: u64,
-    role: Role,
     cache: Cache,
+    /// The interpreter's states of some locations, while the store has compiled states.
+    replayed: RefCell<HashMap<LocationId, ProductState, FixedState>>,
     memory: MemoryGuard,
 }
 
@@ -85,13 +93,18 @@ pub(super) struct Options {
     pub(super) is_shrinking: bool,
     /// The threads whose loops with faults are never accelerated.
     pub(super) reliable: BTreeSet<ThreadId>,
-    /// How many threads of this process may build its edges. That changes no result.
-    pub(super) threads: usize,
+    /// Whether it may be compiled once it is large. All its locations must then be the targets of its own edges.
+    pub(super) may_compile: bool,
     /// Present if other searches [share](sharing) its store, with the sets of clients that it renames.
     shared_with: Option<Vec<Vec<ClientId>>>,
 }
 
+/// A search reads most of these fields for each edge into the location, so they share a cache line.
+#[repr(align(64))]
 struct Location {
+    state: u32,
+    /// The edge that first reached it. The initial location has none, and neither has an [interned](Automaton::intern) state.
+    parent: u32,
     /// The number of its list of timers.
     timers: u32,
     violated: CheckSet,
@@ -101,22 +114,6 @@ struct Location {
     /// One for each action, once any has been executed.
     results: Box<[Option<Executed>]>,
     loops: LoopCache,
-}
-
-/// Aligned for the same reason as an [`Effect`].
-#[derive(PartialEq, Eq, Hash)]
-#[repr(align(64))]
-struct Actions {
-    all: Vec<Action>,
-    may_wait: bool,
-}
-
-/// An event before its choices are made. It has one edge for each combination of them.
-#[derive(PartialEq, Eq, Hash)]
-pub(super) struct Action {
-    pub(super) event: Event,
-    /// The timer that must have run for its shortest duration.
-    pub(super) guard: Option<usize>,
 }
 
 /// The edges of an action.
@@ -153,6 +150,7 @@ impl Automaton {
             automaton.options.merges_wakeups,
             automaton.options.shared_with,
         ) = (merges_wakeups, shared_with);
+        automaton.options.may_compile = true;
         automaton
     }
 
@@ -161,38 +159,41 @@ impl Automaton {
         symmetric: &Interchangeable,
         store: Arc<Mutex<Store>>,
     ) -> Automaton {
-        let coverage = Arc::new(CoverageRecorder::of(&product.world.program));
-        let symmetry = Symmetry::new(&product, symmetric);
-        let mut automaton = Automaton::empty(product, symmetry, store, coverage);
-        automaton.intern(&mut automaton.product.initial(), None);
-        automaton
-    }
-
-    fn empty(
-        product: Product,
-        symmetry: Option<Symmetry>,
-        store: Arc<Mutex<Store>>,
-        coverage: Arc<CoverageRecorder>,
-    ) -> Automaton {
-        Automaton {
+        let mut automaton = Automaton {
             cache: Cache::new(&product.world.program),
+            symmetry: Symmetry::new(&product, symmetric),
+            coverage: CoverageRecorder::of(&product.world.program),
             product,
-            symmetry,
             options: Options::default(),
             refinement_cost: 0,
             store,
-            state_ids: Table::default(),
+            location_ids: Vec::new(),
             locations: Vec::new(),
             windows: Windows::default(),
             edges: Vec::new(),
             repetitions: HashMap::new(),
             pending: HashMap::default(),
-            coverage,
             loop_history: LoopHistory::default(),
             inexact_ranks: None,
             has_merged: false,
-            role: Role::Alone,
+            replayed: RefCell::default(),
             memory: MemoryGuard::new(),
+        };
+        // The initial state is the first state of every store.
+        let is_empty = lock(&automaton.store).graph.states() == 0;
+        match is_empty {
+            true => automaton.intern(&mut automaton.product.initial(), None),
+            false => automaton.locate(0),
+        };
+        automaton
+    }
+
+    fn context(&self) -> Context<'_> {
+        Context {
+            product: &self.product,
+            symmetry: self.symmetry.as_ref(),
+            options: &self.options,
+            coverage: &self.coverage,
         }
     }
 
@@ -241,18 +242,31 @@ impl Automaton {
     }
 
     /// Whether time may pass in a location.
+    #[inline]
     pub(super) fn may_wait(&self, id: LocationId) -> bool {
         self.listed(id).may_wait
     }
 
     fn listed(&self, id: LocationId) -> &Arc<Actions> {
         self.locations[id].actions.get_or_init(|| {
-            let known = spin_lock(&self.store).actions(self.state_id(id));
+            let known = lock(&self.store).graph.actions(self.state_id(id)).cloned();
             known.unwrap_or_else(|| {
-                let actions = self.list_actions(&self.state(id));
-                spin_lock(&self.store).set_actions(self.state_id(id), actions)
+                let actions = interpreted::actions(self.context(), &self.state(id));
+                Arc::clone(
+                    lock(&self.store)
+                        .graph
+                        .set_actions(self.state_id(id), actions),
+                )
             })
         })
+    }
+
+    /// Asks the processor to load the targets of some edges, which a search is about to follow.
+    #[inline]
+    pub(super) fn prefetch_targets(&self, edges: Range<EdgeId>) {
+        for edge in &self.edges[edges] {
+            prefetch_index::prefetch_index(&self.locations, edge.to);
+        }
     }
 
     pub(super) fn loop_cache(&mut self, id: LocationId) -> &mut LoopCache {
@@ -261,11 +275,32 @@ impl Automaton {
 
     /// Reassembles a location's state. Its timers have [tags](super::timer_tags) instead of ages.
     pub(super) fn state(&self, id: LocationId) -> ProductState {
-        spin_lock(&self.store).states.get(self.state_id(id))
+        let store = lock(&self.store);
+        match &store.states {
+            Representation::Interpreted(states) => states.get(self.state_id(id), &store.graph),
+            Representation::Compiled(_) => self.replay(id),
+        }
+    }
+
+    /// Computes the interpreter's state of a location, along the edges that first reached it.
+    fn replay(&self, id: LocationId) -> ProductState {
+        let mut replayed = self.replayed.borrow_mut();
+        (replayed.entry(INITIAL)).or_insert_with(|| store::initial(self.context()));
+        let (mut path, mut at) = (Vec::new(), id);
+        while !replayed.contains_key(&at) {
+            let edge = &self.edges[self.locations[at].parent as usize];
+            path.push(edge);
+            at = edge.from;
+        }
+        for edge in path.into_iter().rev() {
+            let node = interpreted::follow(self.context(), &replayed[&edge.from], edge);
+            replayed.insert(edge.to, node);
+        }
+        replayed[&id].clone()
     }
 
     fn state_id(&self, id: LocationId) -> StateId {
-        self.state_ids[id] as usize
+        self.locations[id].state as usize
     }
 
     /// The properties that the edges into a location violate.
@@ -279,16 +314,24 @@ impl Automaton {
     }
 
     pub(super) fn pc(&self, id: LocationId, thread: ThreadId) -> Pc {
-        let states = &spin_lock(&self.store).states;
-        states.thread(self.state_id(id), thread.into()).pc
+        match &lock(&self.store).states {
+            Representation::Interpreted(states) => {
+                states.thread(self.state_id(id), thread.into()).pc
+            }
+            Representation::Compiled(machine) => machine.pc(self.state_id(id), thread),
+        }
     }
 
     /// The liveness facts of a location.
     pub(super) fn facts(&mut self, id: LocationId) -> u64 {
-        let (state, spare) = (self.state_id(id), self.cache.spare.take());
-        let node = spin_lock(&self.store).states.get_from(spare, state);
-        self.product
-            .facts(&self.cache.spare.insert((state, node)).1)
+        let state = self.state_id(id);
+        let Store { graph, states, .. } = &mut *lock(&self.store);
+        match states {
+            Representation::Interpreted(states) => {
+                self.product.facts(self.cache.get(states, graph, state))
+            }
+            Representation::Compiled(machine) => machine.facts(graph, state),
+        }
     }
 
     pub(super) fn timers(&self, id: LocationId) -> &[Timer] {
@@ -319,7 +362,7 @@ impl Automaton {
         seen
     }
 
-    /// The location of a state, which may resemble a known one.
+    /// The location of a state, which may resemble a known one. The automaton must not be compiled.
     pub(super) fn intern(
         &mut self,
         node: &mut ProductState,
@@ -327,64 +370,122 @@ impl Automaton {
     ) -> LocationId {
         abstract_time(node);
         let similar = similar.map(|it| self.state_id(it));
-        let state = spin_lock(&self.store).states.insert(node, similar);
+        let state = match &mut *lock(&self.store) {
+            Store {
+                graph,
+                states: Representation::Interpreted(states),
+                ..
+            } => states.insert(node, similar, graph),
+            _ => unreachable!("only the automaton of a search is compiled"),
+        };
         self.locate(state)
     }
 
-    /// The location of a stored state. New locations get consecutive numbers.
+    /// The location of a stored state. New locations get consecutive numbers, and their parent is the next edge.
     fn locate(&mut self, state: StateId) -> LocationId {
-        let (id, is_new) = self.state_ids.insert_full(narrow(state));
-        if is_new {
-            let store = spin_lock(&self.store);
-            let (remainder, (list, timers)) =
-                (store.states.remainder(state), store.states.timers(state));
-            let (violated, is_mistake) = (remainder.violated, remainder.is_mistake);
-            let timers = self.windows.add(&self.product.world.program, list, timers);
-            let actions = store.actions(state);
-            drop(store);
-            self.locations.push(Location {
-                timers: narrow(timers),
-                violated,
-                is_mistake,
-                actions: actions.map_or_else(OnceCell::new, OnceCell::from),
-                results: Box::default(),
-                loops: LoopCache::default(),
-            });
-            self.note_growth();
+        if let Some(known @ 1..) = self.location_ids.get(state) {
+            return *known as usize - 1;
         }
+        let (id, store) = (self.locations.len(), lock(&self.store));
+        let summary = store.graph.summary(state);
+        let (program, timers) = (&self.product.world.program, store.graph.timers(state));
+        self.locations.push(Location {
+            state: narrow(state),
+            parent: narrow(self.edges.len()),
+            timers: narrow(self.windows.add(program, summary.timers, timers)),
+            violated: summary.violated,
+            is_mistake: summary.is_mistake,
+            actions: (store.graph.actions(state).cloned())
+                .map_or_else(OnceCell::new, OnceCell::from),
+            results: Box::default(),
+            loops: LoopCache::default(),
+        });
+        drop(store);
+        self.set_location(state, id);
         id
     }
 
-    fn keeps_results(&self) -> bool {
-        match self.role {
-            Role::Alone => self.options.shared_with.is_some(),
-            Role::Helped(_) | Role::Helper(_) => self.role.shares_results(),
-        }
+    fn set_location(&mut self, state: StateId, id: LocationId) {
+        (self.location_ids).resize(self.location_ids.len().max(state + 1), 0);
+        self.location_ids[state] = narrow(id + 1);
     }
 
-    fn takes_results(&self) -> bool {
-        match (&self.role, &self.options.shared_with) {
-            (Role::Alone, None) => false,
-            (Role::Helped(_), None) | (Role::Helper(_), _) => true,
-            // Only executing an action records the subjects of the properties.
-            (_, Some(renamed)) => self
-                .product
-                .monitors()
-                .subjects()
-                .absent(renamed)
-                .is_empty(),
-        }
+    /// The edge that first reached each location after the initial one.
+    fn parents(&self) -> impl Iterator<Item = &Edge> {
+        let locations = self.locations[INITIAL + 1..].iter();
+        locations.map(|it| &self.edges[it.parent as usize])
     }
 
-    /// Executes an action, unless another thread or search has.
-    fn result(&mut self, from: LocationId, action: usize) -> Built {
-        let state = self.state_id(from);
-        let kept = || spin_lock(&self.store).result(state, action, &self.coverage);
-        let known = self.takes_results().then(kept).flatten();
-        known.unwrap_or_else(|| {
-            let actions = Arc::clone(self.listed(from));
-            self.build(state, action, &actions.all[action])
+    /// Replaces the store by one that has the same locations in another representation.
+    fn switch(&mut self, (store, states): (Store, Vec<StateId>)) {
+        self.location_ids.clear();
+        for (id, state) in states.into_iter().enumerate() {
+            let (list, timers) = (store.graph.summary(state).timers, store.graph.timers(state));
+            let timers = self.windows.add(&self.product.world.program, list, timers);
+            (self.locations[id].state, self.locations[id].timers) = (narrow(state), narrow(timers));
+            self.set_location(state, id);
+        }
+        *lock(&self.store) = store;
+        self.cache = Cache::new(self.program());
+    }
+
+    /// The result of an action that an earlier search has executed, if this search may use it.
+    fn kept_result(&self, from: LocationId, action: usize) -> Option<Built> {
+        let renamed = self.options.shared_with.as_ref()?;
+        // Only executing an action records the subjects of the properties.
+        let has_all_subjects = self
+            .product
+            .monitors()
+            .subjects()
+            .absent(renamed)
+            .is_empty();
+        let graph = &lock(&self.store).graph;
+        graph
+            .result(self.state_id(from), action, &self.coverage)
+            .filter(|_| has_all_subjects)
+    }
+
+    /// Executes an action, and switches the representation of the states if that is due.
+    fn build(&mut self, from: LocationId, number: usize) -> Built {
+        if self.options.may_compile && lock(&self.store).is_worth_compiling() {
+            let compiled = lock(&self.store).compiled(self.context(), self.parents());
+            match compiled {
+                Some(compiled) => self.switch(compiled),
+                None => lock(&self.store).needs_interpreter = true,
+            }
+        }
+        self.build_in_store(from, number).unwrap_or_else(|| {
+            let interpreted = lock(&self.store).interpreted(self.context(), self.parents());
+            self.switch(interpreted);
+            self.build(from, number)
         })
+    }
+
+    /// The result is `None` if the compiled commands cannot execute the action.
+    fn build_in_store(&mut self, from: LocationId, number: usize) -> Option<Built> {
+        let (state, actions) = (self.state_id(from), Arc::clone(self.listed(from)));
+        let context = Context {
+            product: &self.product,
+            symmetry: self.symmetry.as_ref(),
+            options: &self.options,
+            coverage: &self.coverage,
+        };
+        // An action can have very many targets, which become locations only afterwards.
+        let grow = || self.memory.note_growth(self.locations.len());
+        let Store { graph, states, .. } = &mut *lock(&self.store);
+        let action = &actions.all[number];
+        let built = match states {
+            Representation::Interpreted(states) => {
+                (self.cache).build(context, (states, graph), state, action, grow)
+            }
+            Representation::Compiled(machine) => {
+                machine.build(context, graph, state, action, grow)?
+            }
+        };
+        if self.options.shared_with.is_some() {
+            graph.keep(state, number, &built);
+        }
+        Some(built)
     }
 
     /// The edges of an action. One that is a model error leads to a location without actions.
@@ -398,15 +499,16 @@ impl Automaton {
             *results = vec![None; count].into();
         }
 
-        let built = self.result(from, action);
+        let built = (self.kept_result(from, action)).unwrap_or_else(|| self.build(from, action));
         let first = narrow(self.edges.len());
         for (state, effect) in built.edges {
-            let to = self.locate(state);
+            let (to, effect) = (self.locate(state), lock(&self.store).graph.effect(effect));
             self.edges.push(Edge { from, to, effect });
+            // This can cancel the search, so it comes after the location has got its parent.
+            self.note_growth();
         }
         self.has_merged |= built.has_merged;
-        // What a helper takes does not count.
-        if built.findings.has_news(&self.coverage) && !matches!(self.role, Role::Helper(_)) {
+        if built.findings.has_news(&self.coverage) {
             self.pending.insert((from, action), built.findings);
         }
         let result = self.locations[from].results[action].insert(Executed {
@@ -418,7 +520,7 @@ impl Automaton {
     }
 
     pub(super) fn add_edge(&mut self, from: LocationId, to: LocationId, effect: Effect) -> EdgeId {
-        let (effect, _) = spin_lock(&self.store).share_effect(effect);
+        let effect = Arc::new(effect);
         self.edges.push(Edge { from, to, effect });
         self.edges.len() - 1
     }

@@ -1,6 +1,6 @@
 //! Lets the searches of `margin` share the states and edges of their automata, which differ only in the length of a pause.
 //!
-//! That length is only the deadline of a timer, so the interpreter gives the same edges for each. Every search still
+//! That length is only the deadline of a timer, so the edges are the same for each length. Every search still
 //! numbers its own locations, and records the coverage and cutoffs of just the edges that it takes.
 
 use std::sync::{Arc, Mutex};
@@ -11,8 +11,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckSet;
 
-use super::store::Store;
-use crate::threads::spin_lock;
+use super::store::{Store, lock};
 use crate::turn::Continuation;
 
 /// A check has one automaton with merged wake-ups, and may have one without.
@@ -54,7 +53,7 @@ pub(super) fn store(
     let mut all = earlier.take::<Vec<Kept>>().unwrap_or_default();
     let known = all.iter().position(|kept| kept.graph == graph);
     let store = known.map_or_else(Arc::default, |at| all.remove(at).store);
-    spin_lock(&store).states.set_pause_length(length);
+    lock(&store).set_pause_length(length);
     all.truncate(MOST_STORES - 1);
     let latest = Kept {
         graph,

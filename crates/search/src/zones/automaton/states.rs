@@ -2,27 +2,23 @@
 
 use std::hash::Hash;
 use std::mem::take;
-use std::sync::Arc;
 
-use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::timed::{Site, Timer};
+use fencepost_semantics::interpreter::timed::Timer;
 use fencepost_semantics::interpreter::{
     ClientState, Message, ProductState, ServiceState, State, ThreadState,
 };
 use smallvec::SmallVec;
 
-/// Distinct values, numbered in order of insertion.
-pub(super) type Table<T> = indexmap::IndexSet<T, foldhash::fast::FixedState>;
+use super::graph::{self, Graph, Summary, Table};
 
 type Key = SmallVec<u32, 64>;
 
 #[derive(Default)]
 pub(super) struct States {
-    /// For each state, the numbers of its parts in the tables below, in their order.
+    /// For each state, the numbers of its parts in the tables below, in their order. The second number is that of its timers.
     keys: Table<Box<[u32]>>,
     /// What is left of a state without the other parts.
     remainders: Table<ProductState>,
-    timers: Table<Arc<[Timer]>>,
     memories: Table<Vec<u16>>,
     threads: Parts<ThreadState>,
     services: Parts<ServiceState>,
@@ -100,42 +96,23 @@ fn number<T: Clone + Eq + Hash>(table: &mut Table<T>, part: &T, likely: Option<&
     if let Some(number) = likely.filter(|it| table[**it as usize] == *part) {
         return *number;
     }
-    let known = table.get_index_of(part);
-    let number = known.unwrap_or_else(|| table.insert_full(part.clone()).0);
-    narrow(number)
-}
-
-pub(super) fn narrow(number: usize) -> u32 {
-    u32::try_from(number).expect("memory runs out first")
+    graph::number(table, part, T::clone)
 }
 
 impl States {
-    /// Gives the pauses of all states this length. Their numbers stay, because all had the same length before.
-    pub(super) fn set_pause_length(&mut self, length: Nanos) {
-        let with_length = |list: Arc<[Timer]>| {
-            let mut list = list.to_vec();
-            let pauses = list
-                .iter_mut()
-                .filter(|timer| matches!(timer.site, Site::Pause(_)));
-            pauses.for_each(|timer| timer.most = length);
-            list.into()
-        };
-        self.timers = take(&mut self.timers)
-            .into_iter()
-            .map(with_length)
-            .collect();
-    }
-
     /// Returns the state's number, and leaves it as it is. New states get consecutive numbers. It is fastest if the
     /// state resembles the one with the number `similar`.
-    pub(super) fn insert(&mut self, node: &mut ProductState, similar: Option<usize>) -> usize {
+    pub(super) fn insert(
+        &mut self,
+        node: &mut ProductState,
+        similar: Option<usize>,
+        graph: &mut Graph,
+    ) -> usize {
         let similar = similar.map_or(&[][..], |it| &self.keys[it]);
         let (lists, memory) = (Lists::take(&mut node.state), take(&mut node.memory));
         let mut key = Key::new();
         key.push(number(&mut self.remainders, node, similar.first()));
-        let known = self.timers.get_index_of(&lists.timers[..]);
-        let timers = known.unwrap_or_else(|| self.timers.insert_full(lists.timers[..].into()).0);
-        key.push(narrow(timers));
+        key.push(graph.share_timers(&lists.timers));
         key.push(number(&mut self.memories, &memory, similar.get(2)));
         self.threads.insert(&lists.threads, &mut key, similar);
         self.services.insert(&lists.services, &mut key, similar);
@@ -143,13 +120,19 @@ impl States {
         self.links.insert(&lists.links, &mut key, similar);
         lists.restore(&mut node.state);
         node.memory = memory;
-        let known = self.keys.get_index_of(&key[..]);
-        known.unwrap_or_else(|| self.keys.insert_full(key[..].into()).0)
+        let id = graph::number(&mut self.keys, &key[..], |it| it.into()) as usize;
+        let summary = Summary {
+            timers: key[1],
+            violated: node.violated,
+            is_mistake: node.is_mistake,
+        };
+        graph.add(id, summary);
+        id
     }
 
-    pub(super) fn get(&self, id: usize) -> ProductState {
+    pub(super) fn get(&self, id: usize, graph: &Graph) -> ProductState {
         let mut node = self.remainder(id).clone();
-        node.state.timers = self.timers(id).1.to_vec();
+        node.state.timers = graph.timers(id).to_vec();
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
         node.state.threads = self.threads.get(&mut key).into();
@@ -160,10 +143,15 @@ impl States {
     }
 
     /// As [`States::get`], but reuses the parts that another state of the set has in common with it.
-    pub(super) fn get_from(&self, other: Option<(usize, ProductState)>, id: usize) -> ProductState {
+    pub(super) fn get_from(
+        &self,
+        other: Option<(usize, ProductState)>,
+        id: usize,
+        graph: &Graph,
+    ) -> ProductState {
         let key = &self.keys[id];
         let Some((other, mut node)) = other else {
-            return self.get(id);
+            return self.get(id, graph);
         };
         let old = &self.keys[other];
         if old[0] != key[0] {
@@ -180,7 +168,7 @@ impl States {
         }
         let state = &mut node.state;
         if old[1] != key[1] {
-            self.timers[key[1] as usize][..].clone_into(&mut state.timers);
+            graph.timers(id)[..].clone_into(&mut state.timers);
         }
         node.memory.clone_from(&self.memories[key[2] as usize]);
         let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
@@ -192,14 +180,8 @@ impl States {
     }
 
     /// A state without its timers, monitors, threads, services, clients and messages.
-    pub(super) fn remainder(&self, id: usize) -> &ProductState {
+    fn remainder(&self, id: usize) -> &ProductState {
         &self.remainders[self.keys[id][0] as usize]
-    }
-
-    /// A state's list of timers, and the number of that list.
-    pub(super) fn timers(&self, id: usize) -> (u32, &Arc<[Timer]>) {
-        let list = self.keys[id][1];
-        (list, &self.timers[list as usize])
     }
 
     pub(super) fn thread(&self, id: usize, thread: usize) -> &ThreadState {

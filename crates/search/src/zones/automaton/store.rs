@@ -1,143 +1,111 @@
-//! The states and edges that all threads of one automaton share.
+//! [`Store`]: the states of an automaton, either as the interpreter's states or as compiled vectors.
 //!
-//! Their numbers depend on the timing of the threads, so nothing that a search decides may depend on those.
+//! The interpreter builds the first edges, because compiling takes as long as a few thousand of them. An automaton that
+//! grows beyond that switches to the compiled commands. It switches back for good if they meet a model error or a limit
+//! of their encoding. Both switches convert each location by executing the edge that first reached it, so the numbers
+//! of all locations and edges stay the same.
 
-use std::collections::HashMap;
-use std::hash::Hash;
-use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use fencepost_language::program::{ClassId, CodeId, Pc};
-use fencepost_semantics::coverage::{CoverageRecorder, has_noted};
-use foldhash::fast::FixedState;
-use smallvec::SmallVec;
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::ProductState;
 
-use super::Actions;
-use super::states::{States, Table, narrow};
-use crate::zones::edge::Effect;
+use super::compiled::Machine;
+use super::graph::{Graph, StateId};
+use super::interpreted::{self, abstract_time};
+use super::outcome::Context;
+use super::states::States;
+use crate::zones::edge::Edge;
 
-pub(super) type StateId = usize;
-
-/// What the execution of an action has shown.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub(super) struct Findings {
-    pub(super) cutoffs: u32,
-    /// Unless the store is shared with later searches, without the code that was known to be covered.
-    pub(super) lines: Vec<(CodeId, Pc)>,
-    pub(super) branches: Vec<(CodeId, Pc, bool)>,
-    pub(super) inexact_ranks: Option<ClassId>,
-}
-
-impl Findings {
-    /// Whether it adds to what a search has recorded.
-    pub(super) fn has_news(&self, coverage: &CoverageRecorder) -> bool {
-        self.cutoffs != 0
-            || self.inexact_ranks.is_some()
-            || !has_noted(coverage, &self.lines, &self.branches)
-    }
-}
-
-/// The result of an action.
-#[derive(Default)]
-pub(super) struct Built {
-    pub(super) edges: SmallVec<(StateId, Arc<Effect>), 2>,
-    /// Whether the merging of wake-ups has changed an edge.
-    pub(super) has_merged: bool,
-    pub(super) findings: Findings,
-}
-
-/// A state and one of its actions.
-type Key = [u32; 2];
-
-/// A [`Built`] in the store.
-struct Kept {
-    edges: Range<u32>,
-    has_merged: bool,
-    findings: u32,
-}
+/// An automaton is compiled when it has this many states. The models of the crate's tests count as large.
+const LARGE: usize = if cfg!(test) { 16 } else { 400 };
 
 #[derive(Default)]
 pub(super) struct Store {
-    pub(super) states: States,
-    effects: Table<Arc<Effect>>,
-    action_lists: Table<Arc<Actions>>,
-    /// For each state, the number of its list of actions plus 1, or 0 until that is known.
-    actions: Vec<u32>,
-
-    // The results that one thread has kept for the others, or for later searches.
-    results: HashMap<Key, Kept, FixedState>,
-    /// The numbers of a target and an effect.
-    edges: Vec<[u32; 2]>,
-    findings: Table<Findings>,
-    /// For each state, whether a thread has looked for its busy loops.
-    is_examined: Vec<bool>,
+    pub(super) graph: Graph,
+    pub(super) states: Representation,
+    /// Whether the compiled commands have turned out not to support the program.
+    pub(super) needs_interpreter: bool,
 }
 
-/// The number of the one copy of a value.
-fn share<T: Eq + Hash>(table: &mut Table<Arc<T>>, value: T) -> usize {
-    let known = table.get_index_of(&value);
-    known.unwrap_or_else(|| table.insert_full(Arc::new(value)).0)
+pub(super) enum Representation {
+    Interpreted(Box<States>),
+    Compiled(Box<Machine>),
+}
+
+impl Default for Representation {
+    fn default() -> Representation {
+        Representation::Interpreted(Box::default())
+    }
+}
+
+/// Only one search uses a store at a time. A search that is cancelled leaves it in a usable state.
+#[inline]
+pub(super) fn lock(store: &Mutex<Store>) -> MutexGuard<'_, Store> {
+    store.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The interpreter's state of the initial location.
+pub(super) fn initial(context: Context<'_>) -> ProductState {
+    let mut node = context.product.initial();
+    abstract_time(&mut node);
+    node
 }
 
 impl Store {
-    /// The one copy of an effect, and its number.
-    pub(super) fn share_effect(&mut self, effect: Effect) -> (Arc<Effect>, usize) {
-        let number = share(&mut self.effects, effect);
-        (Arc::clone(&self.effects[number]), number)
+    /// Gives the pauses of all states this length.
+    pub(super) fn set_pause_length(&mut self, length: Nanos) {
+        self.graph.set_pause_length(length);
+        if let Representation::Compiled(machine) = &mut self.states {
+            machine.forget_source();
+        }
     }
 
-    pub(super) fn actions(&self, state: StateId) -> Option<Arc<Actions>> {
-        let number = self.actions.get(state)?.checked_sub(1)?;
-        Some(Arc::clone(&self.action_lists[number as usize]))
+    pub(super) fn is_worth_compiling(&self) -> bool {
+        matches!(self.states, Representation::Interpreted(_))
+            && self.graph.states() >= LARGE
+            && !self.needs_interpreter
     }
 
-    pub(super) fn set_actions(&mut self, state: StateId, actions: Actions) -> Arc<Actions> {
-        let number = share(&mut self.action_lists, actions);
-        self.actions.resize(self.actions.len().max(state + 1), 0);
-        self.actions[state] = narrow(number + 1);
-        Arc::clone(&self.action_lists[number])
-    }
-
-    /// Returns whether this is the first call for the state.
-    pub(super) fn examine(&mut self, state: StateId) -> bool {
-        let length = self.is_examined.len().max(state + 1);
-        self.is_examined.resize(length, false);
-        !std::mem::replace(&mut self.is_examined[state], true)
-    }
-
-    /// Its findings are empty unless they add to the coverage, or have a cutoff.
-    pub(super) fn result(
+    /// A compiled store with some locations, and the state of each. `parents` has the edge that first reached each
+    /// location after the initial one. The result is `None` if the compiled commands do not support the program.
+    pub(super) fn compiled<'a>(
         &self,
-        state: StateId,
-        action: usize,
-        coverage: &CoverageRecorder,
-    ) -> Option<Built> {
-        let kept = self.results.get(&[state, action].map(narrow))?;
-        let edges = self.edges[kept.edges.start as usize..kept.edges.end as usize].iter();
-        let edge =
-            |[to, effect]: &[u32; 2]| (*to as usize, Arc::clone(&self.effects[*effect as usize]));
-        let findings = Some(&self.findings[kept.findings as usize]);
-        let findings = findings.filter(|findings| findings.has_news(coverage));
-        Some(Built {
-            edges: edges.map(edge).collect(),
-            has_merged: kept.has_merged,
-            findings: findings.cloned().unwrap_or_default(),
-        })
+        context: Context<'_>,
+        parents: impl Iterator<Item = &'a Edge>,
+    ) -> Option<(Store, Vec<StateId>)> {
+        let (mut machine, mut graph) = (Machine::new(context)?, self.graph.without_states());
+        let mut states = vec![machine.insert_initial(context, &mut graph)?];
+        for edge in parents {
+            states.push(machine.follow(context, &mut graph, states[edge.from], edge)?);
+        }
+        machine.keep_representatives(context, &mut graph);
+        let store = Store {
+            graph,
+            states: Representation::Compiled(Box::new(machine)),
+            needs_interpreter: false,
+        };
+        Some((store, states))
     }
 
-    /// `effects` has the numbers of the result's effects.
-    pub(super) fn keep(&mut self, state: StateId, action: usize, built: &Built, effects: &[usize]) {
-        let first = narrow(self.edges.len());
-        let edges = built.edges.iter().zip(effects);
-        self.edges
-            .extend(edges.map(|(edge, effect)| [edge.0, *effect].map(narrow)));
-        let known = self.findings.get_index_of(&built.findings);
-        let findings = known.unwrap_or_else(|| self.findings.insert_full(built.findings.clone()).0);
-        let kept = Kept {
-            edges: first..narrow(self.edges.len()),
-            has_merged: built.has_merged,
-            findings: narrow(findings),
+    /// Likewise, a store for the interpreter, which is never compiled again.
+    pub(super) fn interpreted<'a>(
+        &self,
+        context: Context<'_>,
+        parents: impl Iterator<Item = &'a Edge>,
+    ) -> (Store, Vec<StateId>) {
+        let (mut stored, mut graph) = (States::default(), self.graph.without_states());
+        let mut states = vec![stored.insert(&mut initial(context), None, &mut graph)];
+        for edge in parents {
+            let from = states[edge.from];
+            let mut node = interpreted::follow(context, &stored.get(from, &graph), edge);
+            states.push(stored.insert(&mut node, Some(from), &mut graph));
+        }
+        let store = Store {
+            graph,
+            states: Representation::Interpreted(Box::new(stored)),
+            needs_interpreter: true,
         };
-        self.results.insert([state, action].map(narrow), kept);
+        (store, states)
     }
 }

@@ -92,9 +92,7 @@ impl Round<'_> {
             }
             Relaxation::Unpaced => Arc::new(self.automaton.program().at_any_pace()),
         };
-        let mut search = Relaxed::new(&program, safety, &self.strategy.symmetric);
-        search.automaton.options.threads = self.strategy.threads;
-        Some(search)
+        Some(Relaxed::new(&program, safety, &self.strategy.symmetric))
     }
 
     fn slice(&self) -> Option<&Slice> {

@@ -3,18 +3,30 @@
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr, Instruction, Program, Ticks};
 
-use super::Site;
+use super::{Site, Timer};
 use crate::interpreter::instance::actions;
 use crate::interpreter::{DeliveryStage, Reply, State, Value};
 
 /// A running countdown.
-pub(super) struct Countdown<'a> {
-    pub(super) site: Site,
+pub struct Countdown<'a> {
+    /// What the countdown measures.
+    pub site: Site,
     /// Whose clock drives it; `None` for true time.
-    pub(super) owner: Option<ClockOwner>,
+    pub owner: Option<ClockOwner>,
     /// The index of its shortest duration, if that is not stored in it.
-    pub(super) min: Option<Ticks>,
-    pub(super) value: &'a mut Ticks,
+    pub min: Option<Ticks>,
+    /// Its content, which is not 0.
+    pub value: &'a mut Ticks,
+}
+
+/// A state whose countdowns refer to a list of timers. The interpreter's states and the compiled states both implement
+/// this trait, so they share the code that starts, orders and removes timers.
+pub trait Countdowns {
+    /// The list of timers.
+    fn timers(&mut self) -> &mut Vec<Timer>;
+
+    /// Visits the running countdowns. Their order determines the order of the timers.
+    fn each_countdown(&mut self, program: &Program, visit: impl FnMut(Countdown<'_>));
 }
 
 struct Visitor<'a, F> {
@@ -24,8 +36,12 @@ struct Visitor<'a, F> {
     variables: u16,
 }
 
-impl State {
-    pub(super) fn each_countdown(&mut self, program: &Program, visit: impl FnMut(Countdown<'_>)) {
+impl Countdowns for State {
+    fn timers(&mut self) -> &mut Vec<Timer> {
+        &mut self.timers
+    }
+
+    fn each_countdown(&mut self, program: &Program, visit: impl FnMut(Countdown<'_>)) {
         let mut visitor = Visitor {
             program,
             visit,
@@ -206,7 +222,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
 
 /// Whether a line waits for `left of` a timer. Its countdown then counts as a copy of that variable, and so shares its
 /// timer: the two end in one event, also on a clock that drifts.
-fn waits_for_timer(line: &Instruction) -> bool {
+pub fn waits_for_timer(line: &Instruction) -> bool {
     let length = match line {
         Instruction::Wait { least, .. } => Some(least),
         Instruction::Await { within, .. } => within.as_ref(),

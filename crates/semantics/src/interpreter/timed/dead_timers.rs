@@ -7,6 +7,7 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
+use super::countdowns::Countdowns;
 use super::settle::clock_id;
 use super::stamp::Reading;
 use super::timer::{handle, timer_of};
@@ -59,6 +60,7 @@ impl Run<'_> {
             if timer.site == Site::Dead
                 && timer.age >= timer.bounds(&self.state.rates(self.program())).1
             {
+                self.state.timers[at].promises.clear();
                 self.expire(at);
             }
         }

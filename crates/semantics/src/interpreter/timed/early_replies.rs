@@ -11,8 +11,8 @@
 use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::{Call, Instruction, LossKind, Program};
 
-use super::Site;
-use super::timer::{handle, timer_of};
+use super::settle::remove_timer;
+use super::timer::timer_of;
 use crate::interpreter::{DeliveryStage, State};
 
 impl State {
@@ -62,26 +62,13 @@ impl State {
             self.messages[link][number].way = in_flight;
             return false;
         }
-        self.remove_timer(program, timer);
+        remove_timer(self, program, timer);
         true
-    }
-
-    /// No countdown may refer to it.
-    fn remove_timer(&mut self, program: &Program, timer: usize) {
-        self.timers.remove(timer);
-        self.each_countdown(program, |it| {
-            *it.value -= u16::from(*it.value > handle(timer));
-        });
-        for it in &mut self.timers {
-            if let Site::Remainder { of, .. } = &mut it.site {
-                *of -= u16::from(usize::from(*of) > timer);
-            }
-        }
     }
 }
 
 /// Whether a call has several replies, none of which is lost or shares its timer with a duplicate or another message.
-fn has_plain_replies(program: &Program, call: &Call) -> bool {
+pub fn has_plain_replies(program: &Program, call: &Call) -> bool {
     let mut losses = program.adversary.losses.iter();
     let mut lines = program.codes[program.callee(call).code].lines.iter();
     program.can_reach_several_servers(call)

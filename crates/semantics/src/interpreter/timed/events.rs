@@ -20,6 +20,47 @@ const FIRST_DELAY: Choice = 1_000_000;
 /// Likewise for a repetition.
 const FIRST_REPEAT: Choice = 1 << (Choice::BITS - 2);
 
+/// The expiries that can happen next, if the ages of the timers allow them.
+pub fn expiries(timers: &[Timer]) -> impl Iterator<Item = Event> {
+    let site = |timer: usize| timers[timer].site;
+    let is_next =
+        move |it: &usize| site(*it).expires() && !(*it > 0 && site(it - 1).precedes(site(*it)));
+    let expiring = (0..timers.len()).filter(is_next);
+    expiring.map(|it| Event::Time(TimeEvent::Expiry(it)))
+}
+
+/// Applies the expiry of a timer to the list. Returns whether countdowns refer to the timer, which the caller must end.
+pub fn end_timer(timers: &mut Vec<Timer>, timer: usize) -> bool {
+    match timers[timer].site {
+        // These timers come last, so removing one renumbers no countdown.
+        site if site.is_ghost() => drop(timers.remove(timer)),
+        // The next settlement drops a dead timer to which no countdown refers.
+        Site::Threshold { .. } | Site::Remainder { .. } | Site::PauseGap(_) => {
+            timers[timer].site = Site::Dead;
+        }
+        _ => {
+            timers[timer].promises.clear();
+            return true;
+        }
+    }
+    false
+}
+
+/// Applies the jump of a clock to its timers. `by` is the index of the distance, and is negative for a backward jump.
+pub fn shift_timers(timers: &mut [Timer], timing: &Timing, clock: u8, by: i32) {
+    let distance = timing.durations[by.unsigned_abs() as usize];
+    // A threshold has a timer for the clock's new setting already.
+    let is_moved =
+        |it: &Timer| it.clock == Some(clock) && !matches!(it.site, Site::Threshold { .. });
+    for timer in timers.iter_mut().filter(|it| is_moved(it)) {
+        match by > 0 {
+            // A timer that is over gets no further over.
+            true => timer.ahead = (timer.ahead + distance).min(timer.most + timer.back),
+            false => timer.back += distance,
+        }
+    }
+}
+
 impl State {
     /// The rate of each modelled clock.
     pub fn rates(&self, program: &Program) -> Vec<Rate> {
@@ -51,11 +92,9 @@ impl State {
     /// Replaces the tick in a list of events by the expiries. Returns whether there was one.
     fn replace_tick(&self, events: &mut Vec<Event>) -> bool {
         let may_wait = events.pop_if(|it| *it == Event::Tick).is_some();
-        let site = |timer: usize| self.timers[timer].site;
-        let expiring = (0..self.timers.len()).filter(|&it| {
-            self.has_begun && site(it).expires() && !(it > 0 && site(it - 1).precedes(site(it)))
-        });
-        events.extend(expiring.map(|it| Event::Time(TimeEvent::Expiry(it))));
+        if self.has_begun {
+            events.extend(expiries(&self.timers));
+        }
         may_wait
     }
 
@@ -182,27 +221,16 @@ impl Run<'_> {
                 let program = self.program();
                 self.state.age_stamps(program, time);
             }
-            // No countdown refers to it, so it is dropped when the state settles.
-            TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_comparison() => {
-                self.state.timers[timer].site = Site::Dead;
+            TimeEvent::Expiry(timer) => {
+                if end_timer(&mut self.state.timers, timer) {
+                    self.expire(timer);
+                }
             }
-            // No countdown refers to these timers, and they come last.
-            TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
-                drop(self.state.timers.remove(timer));
-            }
-            // Settling drops a dead timer that no countdown refers to. Removing it here would renumber others.
-            TimeEvent::Expiry(timer)
-                if matches!(self.state.timers[timer].site, Site::PauseGap(_)) =>
-            {
-                self.state.timers[timer].site = Site::Dead;
-            }
-            TimeEvent::Expiry(timer) => self.expire(timer),
         }
     }
 
     /// Ends every countdown that refers to a timer.
     pub(super) fn expire(&mut self, timer: usize) {
-        self.state.timers[timer].promises.clear();
         let elapsed = Elapsed {
             own: 0,
             real: 0,
@@ -215,19 +243,9 @@ impl Run<'_> {
 
     /// Moves a clock by the duration with index `by`, backwards if that is negative.
     pub(in crate::interpreter) fn shift_timers(&mut self, timing: &Timing, clock: u8, by: i32) {
-        let distance = timing.durations[by.unsigned_abs() as usize];
         if let Some(ahead) = self.skews(timing).after_jump(clock, by > 0) {
             self.state.clocks.all[usize::from(clock)].ahead = ahead;
         }
-        // A threshold has a timer for the clock's new setting already.
-        let is_moved =
-            |it: &Timer| it.clock == Some(clock) && !matches!(it.site, Site::Threshold { .. });
-        for timer in self.state.timers.iter_mut().filter(|it| is_moved(it)) {
-            match by > 0 {
-                // A timer that is over gets no further over.
-                true => timer.ahead = (timer.ahead + distance).min(timer.most + timer.back),
-                false => timer.back += distance,
-            }
-        }
+        shift_timers(&mut self.state.timers, timing, clock, by);
     }
 }

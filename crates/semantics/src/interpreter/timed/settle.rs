@@ -7,7 +7,8 @@ use fencepost_language::program::timing::Timing;
 use fencepost_language::program::{Instruction, Program, Ticks};
 use smallvec::SmallVec;
 
-use super::countdowns::Countdown;
+use super::countdowns::{Countdown, Countdowns};
+use super::promises::sort_ghosts;
 use super::remainders::remainders;
 use super::timer::{RADIX, handle, timer_of};
 use super::{Site, Timer, pause_gaps};
@@ -46,25 +47,45 @@ impl Key {
     }
 }
 
-impl Run<'_> {
-    /// Does nothing in a tick program.
-    pub(in crate::interpreter) fn settle(&mut self) -> Fallible<()> {
-        let program = self.program();
-        let Some(timing) = &program.timing else {
-            return Ok(());
-        };
-        self.state.cancel_timeouts(program);
-        let old = std::mem::take(&mut self.state.timers);
-        let mut keys = SmallVec::<Key, 16>::new();
-        let mut timers = Vec::with_capacity(old.len() + 2);
-        let mut changes_clock = false;
-        self.state.each_countdown(program, |countdown| {
+/// What an event does to the deadline of a thread or handler that is ready afterwards.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deadline {
+    /// A running deadline continues, and otherwise a new deadline starts.
+    Kept,
+    /// The thread or handler has taken a step, so a new deadline starts.
+    Renewed,
+    /// The thread is at a label that takes no time.
+    Immediate,
+}
+
+/// Builds the list of timers after an event from the list before it. Call the methods in the order of their definitions.
+pub struct Settlement<'a> {
+    timing: &'a Timing,
+    old: &'a [Timer],
+    /// The key of each timer that a countdown refers to.
+    keys: SmallVec<Key, 16>,
+    /// Whether a running timer has moved to a clock on which it can end at other times. The search must discard the event.
+    pub changes_clock: bool,
+}
+
+impl<'a> Settlement<'a> {
+    /// Gives each countdown of a state its timer. The state's own list must be empty.
+    pub fn begin(
+        state: &mut impl Countdowns,
+        program: &Program,
+        timing: &'a Timing,
+        old: &'a [Timer],
+    ) -> Settlement<'a> {
+        let mut timers = std::mem::take(state.timers());
+        timers.reserve(old.len() + 2);
+        let (mut keys, mut changes_clock) = (SmallVec::new(), false);
+        state.each_countdown(program, |countdown| {
             let clock = countdown.owner.and_then(|it| clock_id(program, it));
             let key = Key::of(&countdown, clock);
             let shared = keys.iter().position(|it| *it == key && key != Key::Single);
             let at = shared.unwrap_or_else(|| {
                 timers.push(match key {
-                    Key::Running(at, ..) if old[at].site == Site::Dead => old[at].clone(),
+                    Key::Running(at, ..) if matches!(old[at].site, Site::Dead) => old[at].clone(),
                     Key::Running(at, _, kind) => {
                         changes_clock |= !run_alike(program, old[at].clock, clock);
                         let mut timer = Timer {
@@ -72,9 +93,9 @@ impl Run<'_> {
                             clock,
                             ..old[at].clone()
                         };
-                        timer
-                            .promises
-                            .retain(|_| kind == discriminant(&old[at].site));
+                        if kind != discriminant(&old[at].site) {
+                            timer.promises.clear();
+                        }
                         timer
                     }
                     _ => start(timing, &countdown, clock),
@@ -84,55 +105,99 @@ impl Run<'_> {
             });
             *countdown.value = handle(at);
         });
-        if changes_clock {
-            self.cut(Cutoff::MovedTimer);
+        *state.timers() = timers;
+        Settlement {
+            timing,
+            old,
+            keys,
+            changes_clock,
         }
-        let origins = keys.iter().map(|it| match it {
-            Key::Running(at, ..) => Some(*at),
-            _ => None,
-        });
-        let remainders = remainders(timing, &timers, origins, &old);
-        timers.extend(self.settle_stamps(timing, &old)?);
-        timers.extend(remainders);
-        self.state.timers = timers;
-        let mut signals = self.output.signals.iter();
-        let continuing = signals.find_map(|(_, signal)| match signal {
-            Signal::Continues(thread) => Some(Site::Step(*thread)),
-            _ => None,
-        });
-        for (site, has_stepped) in self.ready() {
-            let running = old.iter().find(|it| it.site == site && !has_stepped);
-            self.state.timers.push(match running {
-                _ if continuing == Some(site) => Timer::new(site, 0, 0, None),
-                Some(timer) => timer.clone(),
-                None => Timer::new(site, 0, timing.step, None),
+    }
+
+    /// Adds the timers that comparisons of `left of` need.
+    pub fn add_remainders(&self, timers: &mut Vec<Timer>) {
+        if !self.timing.stamps.remainders.is_empty() {
+            let origins = self.keys.iter().map(|it| match it {
+                Key::Running(at, ..) => Some(*at),
+                _ => None,
             });
+            timers.extend(remainders(self.timing, timers, origins, self.old));
         }
-        self.state.timers.extend(pause_gaps::running(&old));
-        self.state.move_dead_timers_last(program);
-        for (at, timer) in old.into_iter().enumerate() {
+    }
+
+    /// Adds the deadline of a thread or handler that is ready.
+    pub fn add_deadline(&self, timers: &mut Vec<Timer>, site: Site, deadline: Deadline) {
+        let running = || self.old.iter().rfind(|it| it.site == site).cloned();
+        let new = |length| Timer::new(site, 0, length, None);
+        timers.push(match deadline {
+            Deadline::Kept => running().unwrap_or_else(|| new(self.timing.step)),
+            Deadline::Renewed => new(self.timing.step),
+            Deadline::Immediate => new(0),
+        });
+    }
+
+    /// Adds the timers that only the monitors see.
+    pub fn add_ghosts(&self, timers: &mut Vec<Timer>) {
+        let first = timers.len();
+        for (at, timer) in self.old.iter().enumerate() {
+            let key = || Key::Running(at, timer.clock, discriminant(&timer.site));
             if let Site::Response(_) = timer.site {
-                self.state.timers.push(timer);
-            } else if !timer.promises.is_empty()
-                && !keys.contains(&Key::Running(at, timer.clock, discriminant(&timer.site)))
-            {
-                self.state.timers.push(Timer {
+                timers.push(timer.clone());
+            } else if !timer.promises.is_empty() && !self.keys.contains(&key()) {
+                timers.push(Timer {
                     site: Site::Promise,
-                    ..timer
+                    ..timer.clone()
                 });
             }
         }
+        sort_ghosts(&mut timers[first..]);
+    }
+}
+
+impl Run<'_> {
+    /// Does nothing in a tick program.
+    pub(in crate::interpreter) fn settle(&mut self) -> Fallible<()> {
+        let program = self.program();
+        let Some(timing) = &program.timing else {
+            return Ok(());
+        };
+        self.state.cancel_timeouts(program);
+        let old = std::mem::take(&mut self.state.timers);
+        let settlement = Settlement::begin(&mut *self.state, program, timing, &old);
+        if settlement.changes_clock {
+            self.cut(Cutoff::MovedTimer);
+        }
+        let mut timers = std::mem::take(&mut self.state.timers);
+        timers.extend(self.settle_stamps(timing, &old)?);
+        settlement.add_remainders(&mut timers);
+        self.state.timers = timers;
+        for (site, deadline) in self.ready() {
+            settlement.add_deadline(&mut self.state.timers, site, deadline);
+        }
+        self.state.timers.extend(pause_gaps::running(&old));
+        self.state.move_dead_timers_last(program);
+        settlement.add_ghosts(&mut self.state.timers);
         Ok(())
     }
 
-    /// The threads and handlers that must take a step, and whether each has just taken one.
-    fn ready(&mut self) -> SmallVec<(Site, bool), 8> {
+    /// The threads and handlers that must take a step.
+    fn ready(&mut self) -> SmallVec<(Site, Deadline), 8> {
         let program = self.program();
+        let after = |has_stepped| match has_stepped {
+            true => Deadline::Renewed,
+            false => Deadline::Kept,
+        };
         let mut ready = SmallVec::new();
         for id in program.threads.keys() {
             let has_stepped = std::mem::take(&mut self.state.threads[id].acted);
             if self.state.is_due(program, id) {
-                ready.push((Site::Step(id), has_stepped));
+                let mut signals = self.output.signals.iter();
+                let deadline =
+                    match signals.any(|it| matches!(it.1, Signal::Continues(own) if own == id)) {
+                        true => Deadline::Immediate,
+                        false => after(has_stepped),
+                    };
+                ready.push((Site::Step(id), deadline));
             }
         }
         for (id, client) in program.clients.iter_enumerated() {
@@ -144,7 +209,7 @@ impl Run<'_> {
                         .output
                         .observations
                         .contains(&Observation::TookNotice(id, handler.notice));
-                    ready.push((Site::Handler(id, handler.notice), has_stepped));
+                    ready.push((Site::Handler(id, handler.notice), after(has_stepped)));
                 }
             }
         }
@@ -177,34 +242,47 @@ fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer
     )
 }
 
-impl State {
-    /// Gives the timers the sites and the order that [`Run::settle`] would, after their users have moved.
-    pub(super) fn reorder_timers(&mut self, program: &Program) {
-        let mut old: Vec<_> = self.timers.drain(..).map(Err).collect();
-        let mut timers = std::mem::take(&mut self.timers);
-        self.each_countdown(program, |countdown| {
-            let entry = &mut old[timer_of(*countdown.value).expect("the state has settled")];
-            let at = std::mem::replace(entry, Ok(0)).unwrap_or_else(|timer| {
-                timers.push(Timer {
-                    site: countdown.site,
-                    ..timer
-                });
-                timers.len() - 1
+/// Gives the timers the sites and the order that a [`Settlement`] would, after their countdowns have moved.
+pub(super) fn reorder_timers(state: &mut impl Countdowns, program: &Program) {
+    let mut old: SmallVec<_, 12> = state.timers().drain(..).map(Err).collect();
+    let mut timers = std::mem::take(state.timers());
+    state.each_countdown(program, |countdown| {
+        let entry = &mut old[timer_of(*countdown.value).expect("the state has settled")];
+        let at = std::mem::replace(entry, Ok(0)).unwrap_or_else(|timer| {
+            timers.push(Timer {
+                site: countdown.site,
+                ..timer
             });
-            (*entry, *countdown.value) = (Ok(at), handle(at));
+            timers.len() - 1
         });
-        let first = timers.len();
-        timers.extend(old.into_iter().filter_map(Result::err));
-        // The handlers of one client keep their order.
-        let place = |it: &Timer| match it.site {
-            Site::Handler(client, _) => Site::Handler(client, 0),
-            site => site,
-        };
-        timers[first..]
-            .sort_by(|a, b| (place(a), &a.promises, a.most).cmp(&(place(b), &b.promises, b.most)));
-        self.timers = timers;
-    }
+        (*entry, *countdown.value) = (Ok(at), handle(at));
+    });
+    let first = timers.len();
+    timers.extend(old.into_iter().filter_map(Result::err));
+    // The handlers of one client keep their order.
+    let place = |it: &Timer| match it.site {
+        Site::Handler(client, _) => Site::Handler(client, 0),
+        site => site,
+    };
+    timers[first..]
+        .sort_by(|a, b| (place(a), &a.promises, a.most).cmp(&(place(b), &b.promises, b.most)));
+    *state.timers() = timers;
+}
 
+/// Removes a timer to which no countdown refers.
+pub fn remove_timer(state: &mut impl Countdowns, program: &Program, timer: usize) {
+    state.timers().remove(timer);
+    state.each_countdown(program, |it| {
+        *it.value -= u16::from(*it.value > handle(timer));
+    });
+    for it in state.timers() {
+        if let Site::Remainder { of, .. } = &mut it.site {
+            *of -= u16::from(usize::from(*of) > timer);
+        }
+    }
+}
+
+impl State {
     /// Stops the timeouts of calls that have their result.
     fn cancel_timeouts(&mut self, program: &Program) {
         for id in program.threads.keys() {

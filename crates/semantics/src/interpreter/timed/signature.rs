@@ -12,7 +12,8 @@ use smallvec::SmallVec;
 use crate::interpreter::{DeliveryStage, Message, ProductState, State, Value};
 use crate::next_state::Owner;
 
-pub(super) type Signatures = SmallVec<u64, 8>;
+/// A hash for each member of a domain.
+pub type Signatures = SmallVec<u64, 8>;
 
 /// A position in a state.
 #[derive(Clone, Copy)]

@@ -5,10 +5,12 @@
 use fencepost_language::program::{ClientId, Domain, ServiceId, ThreadId};
 use smallvec::SmallVec;
 
+use super::countdowns::Countdowns;
+use super::settle::reorder_timers;
 use super::signature::{Signatures, signatures};
-use super::transposition::{Pair, Transposition, places};
+use super::transposition::{Pair, SlotExchange, Transposition, places};
 use crate::interpreter::{Product, ProductState};
-use crate::next_state::Owner;
+use crate::next_state::{Owner, Slot};
 
 /// The clients and servers that a program's code and faults treat alike.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +24,20 @@ pub struct Interchangeable {
 /// A renaming, as a sequence of transpositions of one [`Symmetry`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Permutation(SmallVec<usize, 2>);
+
+impl Permutation {
+    /// The numbers of its transpositions, in order.
+    #[inline]
+    pub fn transpositions(&self) -> &[usize] {
+        &self.0
+    }
+}
+
+impl FromIterator<usize> for Permutation {
+    fn from_iter<I: IntoIterator<Item = usize>>(transpositions: I) -> Permutation {
+        Permutation(transpositions.into_iter().collect())
+    }
+}
 
 /// The permutations that preserve the executions and violations of a product.
 #[derive(Clone, Debug)]
@@ -94,16 +110,44 @@ impl Symmetry {
         (0..self.transpositions.len()).map(|it| Permutation([it][..].into()))
     }
 
-    /// Renames a successor into the standard order, and returns how.
-    pub fn normalise(&self, node: &mut ProductState) -> Permutation {
-        let (program, mut permutation) = (&*self.product.world.program, Permutation::default());
-        for class in &self.classes {
-            let all = signatures(program, &class.domain, &self.slots, node);
+    /// The domains whose members it renames, in the order in which it sorts them. A domain can occur several times.
+    pub fn domains(&self) -> impl Iterator<Item = &Domain> {
+        self.classes.iter().map(|it| &it.domain)
+    }
+
+    /// What each transposition does to a vector of these slots; `None` if the slots are not symmetric.
+    pub fn exchanges(&self, slots: &[Slot]) -> Option<Vec<SlotExchange>> {
+        let pairs = self.transpositions.iter().map(|it| &it.pair);
+        pairs.map(|it| SlotExchange::new(it, slots)).collect()
+    }
+
+    /// Sorts the members of each class by their signatures, and returns the permutation. `signatures` gets a position
+    /// in [`Symmetry::domains`], and `transpose` gets the number of a transposition.
+    pub fn sort<S>(
+        &self,
+        state: &mut S,
+        signatures: impl Fn(&S, usize) -> Signatures,
+        transpose: impl Fn(&mut S, usize),
+    ) -> Permutation {
+        let mut permutation = Permutation::default();
+        for (position, class) in self.classes.iter().enumerate() {
+            let all = signatures(state, position);
             for it in class.sort(|member| all[usize::from(member)]) {
-                self.transpositions[it].apply(program, node);
+                transpose(state, it);
                 permutation.0.push(it);
             }
         }
+        permutation
+    }
+
+    /// Renames a successor into the standard order, and returns how.
+    pub fn normalise(&self, node: &mut ProductState) -> Permutation {
+        let program = &*self.product.world.program;
+        let permutation = self.sort(
+            node,
+            |node, class| signatures(program, &self.classes[class].domain, &self.slots, node),
+            |node, it| self.transpositions[it].apply(program, node),
+        );
         self.finish(&permutation, node);
         permutation
     }
@@ -118,9 +162,19 @@ impl Symmetry {
 
     fn finish(&self, permutation: &Permutation, node: &mut ProductState) {
         if !permutation.0.is_empty() {
-            node.state.reorder_timers(&self.product.world.program);
+            self.rename_timers(permutation, &mut node.state);
             self.product.monitors().sort(&mut node.memory);
         }
+    }
+
+    /// Renames and reorders the timers of a state whose other parts have been renamed.
+    pub fn rename_timers(&self, permutation: &Permutation, state: &mut impl Countdowns) {
+        let program = &*self.product.world.program;
+        for transposition in permutation.0.iter().map(|it| &self.transpositions[*it]) {
+            let timers = state.timers().iter_mut();
+            timers.for_each(|it| transposition.timer(program, it));
+        }
+        reorder_timers(state, program);
     }
 
     /// The new name of a thread.

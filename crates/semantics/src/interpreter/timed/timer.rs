@@ -101,6 +101,7 @@ pub enum Site {
 
 impl Site {
     /// Whether the timer ends by an event of its own. The others are deadlines for ordinary events.
+    #[inline]
     pub fn expires(self) -> bool {
         self.is_half_open()
             || self.is_ghost()
@@ -198,12 +199,14 @@ pub fn true_time(own: Nanos, rate: Rate) -> (Nanos, Nanos) {
     )
 }
 
-pub(super) const RADIX: Ticks = MAX_DURATIONS + 1;
+/// The factor of the shortest duration in an [`interval`].
+pub const RADIX: Ticks = MAX_DURATIONS + 1;
 
-const FIRST_HANDLE: Ticks = RADIX * (RADIX + 1);
+/// The countdown that refers to the first timer of a state. All lower countdowns have just started.
+pub const FIRST_HANDLE: Ticks = RADIX * (RADIX + 1);
 
 /// The countdown that starts a wait between two durations.
-pub(in crate::interpreter) fn interval(min: Ticks, max: Ticks) -> Ticks {
+pub fn interval(min: Ticks, max: Ticks) -> Ticks {
     if min == max {
         max
     } else {
@@ -211,10 +214,14 @@ pub(in crate::interpreter) fn interval(min: Ticks, max: Ticks) -> Ticks {
     }
 }
 
-pub(crate) fn handle(timer: usize) -> Ticks {
+/// The countdown that refers to the timer at a position.
+#[inline]
+pub fn handle(timer: usize) -> Ticks {
     Ticks::try_from(usize::from(FIRST_HANDLE) + timer).expect("the size of a state is limited")
 }
 
-pub(crate) fn timer_of(countdown: Ticks) -> Option<usize> {
+/// The position of the timer to which a countdown refers.
+#[inline]
+pub fn timer_of(countdown: Ticks) -> Option<usize> {
     countdown.checked_sub(FIRST_HANDLE).map(usize::from)
 }

@@ -33,9 +33,64 @@ pub(super) struct Transposition {
     pub(super) clocks: Swaps,
     /// For each service, the deadlines of its actions.
     actions: Vec<Swaps>,
-    slots: Swaps,
-    /// The monitors' slots that hold ids, with their offsets.
-    ids: Vec<(usize, u16)>,
+    monitors: SlotExchange,
+}
+
+/// What a transposition does to a vector of slots, such as the memory of the monitors or a compiled state.
+#[derive(Clone, Debug)]
+pub struct SlotExchange {
+    pair: Pair,
+    swaps: Swaps,
+    /// The slots whose values can name a member of the pair.
+    references: Vec<(usize, SlotType)>,
+}
+
+impl SlotExchange {
+    /// `None` if a slot that belongs to one member of the pair has no counterpart.
+    pub(super) fn new(pair: &Pair, slots: &[Slot]) -> Option<SlotExchange> {
+        let names_member = |meaning: &SlotType| match *meaning {
+            SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => false,
+            SlotType::Server(service, _) => pair.domain == Domain::Server(ServiceId(service)),
+            SlotType::Client(_) | SlotType::Clients | SlotType::Id(_) | SlotType::WeakId(_) => {
+                pair.domain == Domain::Client
+            }
+        };
+        let meanings = slots.iter().map(|it| it.meaning).enumerate();
+        Some(SlotExchange {
+            swaps: swaps(&places(slots), |it| (pair.owner(it.0), it.1))?,
+            references: meanings.filter(|it| names_member(&it.1)).collect(),
+            pair: pair.clone(),
+        })
+    }
+
+    /// Exchanges the two members in a vector. Sorted lists must be sorted again afterwards.
+    pub fn apply(&self, values: &mut [u16]) {
+        exchange(values, &self.swaps);
+        let [one, other] = self.pair.members.map(u16::from);
+        // Each member has `width` consecutive values, and the first member's values begin at `offset`.
+        let renamed = |value: u16, offset: u16, width: u16| match value
+            .checked_sub(offset)
+            .map(|it| it / width)
+        {
+            Some(member) if member == one => value - one * width + other * width,
+            Some(member) if member == other => value - other * width + one * width,
+            _ => value,
+        };
+        for (at, meaning) in &self.references {
+            let value = values[*at];
+            values[*at] = match *meaning {
+                SlotType::Client(offset) | SlotType::Server(_, offset) => renamed(value, offset, 1),
+                // The numbers in a pool start at 1.
+                SlotType::Id(offset) | SlotType::WeakId(offset) => {
+                    renamed(value, offset + 1, IDS_PER_POOL)
+                }
+                _ => {
+                    let has_one_of_them = (value >> one ^ value >> other) & 1;
+                    value ^ has_one_of_them << one ^ has_one_of_them << other
+                }
+            };
+        }
+    }
 }
 
 impl Pair {
@@ -155,13 +210,14 @@ impl Transposition {
     /// `None` if a part of the state that belongs to one of the pair has no counterpart.
     pub(super) fn new(product: &Product, pair: Pair) -> Option<Transposition> {
         let (program, slots) = (&*product.world.program, product.monitors().slots());
-        let mut ids = Vec::new();
-        for (at, slot) in slots.iter().enumerate() {
-            match slot.meaning {
-                SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => {}
-                SlotType::Id(offset) | SlotType::WeakId(offset) => ids.push((at, offset)),
-                SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => return None,
-            }
+        let is_name = |it: &Slot| {
+            matches!(
+                it.meaning,
+                SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients
+            )
+        };
+        if slots.iter().any(is_name) {
+            return None;
         }
         let numbers = |count: usize| Vec::from_iter((0..=u8::MAX).take(count));
         let nodes = swaps(&numbers(program.nodes.len()), |it| pair.node(program, *it))?;
@@ -193,13 +249,12 @@ impl Transposition {
                 .keys()
                 .map(|it| pair.actions(program, it))
                 .collect::<Option<_>>()?,
-            slots: swaps(&places(slots), |it| (pair.owner(it.0), it.1))?,
-            ids,
+            monitors: SlotExchange::new(&pair, slots)?,
             pair,
         })
     }
 
-    /// Leaves the timers and the monitors' lists in their old order.
+    /// Renames everything but the timers. The monitors' lists keep their old order.
     pub(super) fn apply(&self, program: &Program, node: &mut ProductState) {
         let (pair, state) = (&self.pair, &mut node.state);
         state.for_each(program, &mut |ty, value| pair.value(ty, value));
@@ -217,20 +272,7 @@ impl Transposition {
             .iter_mut()
             .for_each(|it| *it = pair.machine(program, *it));
         state.down.sort_unstable();
-        state
-            .timers
-            .iter_mut()
-            .for_each(|it| self.timer(program, it));
-        exchange(&mut node.memory, &self.slots);
-        for (at, offset) in &self.ids {
-            let slot = &mut node.memory[*at];
-            if *slot > *offset
-                && let Ok(pool) = u8::try_from((*slot - offset) / IDS_PER_POOL)
-            {
-                let first = |pool: u8| u16::from(pool) * IDS_PER_POOL;
-                *slot = *slot - first(pool) + first(pair.member(&Domain::Client, pool));
-            }
-        }
+        self.monitors.apply(&mut node.memory);
     }
 
     fn pause(&self, program: &Program, target: PauseTarget) -> PauseTarget {
@@ -256,8 +298,8 @@ impl Transposition {
         }
     }
 
-    /// The sites of countdowns are left to [`State::reorder_timers`].
-    fn timer(&self, program: &Program, timer: &mut Timer) {
+    /// The sites of countdowns are left to [`reorder_timers`](super::settle::reorder_timers).
+    pub(super) fn timer(&self, program: &Program, timer: &mut Timer) {
         match &mut timer.site {
             Site::Step(thread) => *thread = self.pair.thread(program, *thread),
             Site::PauseGap(target) => *target = self.pause(program, *target),
