@@ -16,6 +16,8 @@ pub(crate) struct StateLimit {
     pub per_check: Option<usize>,
     /// If the user limits the states, each search gets an equal share of what is left, among this many.
     pub shares: Option<usize>,
+    /// In the next check only, the limit of a search that asks about nothing but progress.
+    pub for_progress: Option<usize>,
 }
 
 fn by_engine<T>(plan: &CheckPlan, in_ticks: T, timed: T) -> T {
@@ -53,6 +55,7 @@ pub(crate) const OF_VARIANT_FIXES: StateLimit = StateLimit {
     // A search with faster steps follows only one that has finished within the total.
     per_check: Some(6_000_000),
     shares: None,
+    for_progress: None,
 };
 
 /// How often the searches for the verdict have expanded a state or zone. A zone is expanded again whenever it grows.
@@ -60,6 +63,14 @@ fn own_work(plan: &CheckPlan) -> u64 {
     let searches = plan.meter.entries().into_iter();
     let own = searches.filter(|search| search.purposes.is_empty());
     own.map(|search| search.work.states).sum()
+}
+
+/// The zones in which the first fix for a harm to a storage may show that the work still finishes. The rule is proved safe
+/// without this search, and if it is cut off, the report asks the user to check the fix. Most locks that need more zones also need
+/// more than [`of_fix`] allows.
+pub(crate) fn of_progress_with_rule(plan: &CheckPlan) -> Option<usize> {
+    let applies = plan.model.storage.is_some() && !plan.has_any_clients();
+    by_engine(plan, None, applies.then_some(5_000))
 }
 
 /// All searches for the fix of one configuration.

@@ -17,6 +17,7 @@ use fencepost_semantics::property::PropertyId;
 use crate::plan::check_plan::{CheckPlan, EarlyEnd};
 use crate::plan::request::Request;
 use crate::run::budget::limited;
+use crate::run::search::is_progress;
 use crate::run::session::{Backend, Session, answer};
 use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
@@ -111,12 +112,18 @@ impl Session {
             engine.threads = 1;
         }
         let (weight, mut spent) = (limits::weight(&plan), 0);
+        let for_progress = limit.for_progress.take();
         let check = self.budget.run_one(plan, |query, users| {
             let states = match users.states.zip(limit.shares) {
                 Some((most, shares)) => most.saturating_sub(users.spent.states) / shares,
                 None if limit.is_total => (limit.states / weight).saturating_sub(spent),
                 None => limit.states,
             };
+            let is_about_progress = !query.properties.is_empty()
+                && (query.properties.iter()).all(|id| id.built_in().is_some() && is_progress(*id));
+            let states = for_progress
+                .filter(|_| is_about_progress)
+                .map_or(states, |most| most.min(states));
             let (mut query, limits) = (query.clone(), limited(users, states));
             query.hints.demand.total_states =
                 (limit.per_check).and_then(|states| limited(users, states).states);

@@ -74,11 +74,16 @@ pub(crate) fn of_configuration(
     meter: &Meter,
     session: &mut Session,
 ) -> Advice {
-    let mut assessor = Assessor::new(session, limits::of_fix(check));
+    let (violated, mut limit) = (reported(check), limits::of_fix(check));
+    // If the lock needs a repair, the search for progress decides whether the fix includes that repair.
+    if violated.iter().any(|id| is_harm(*id)) && repair.is_empty() {
+        limit.for_progress = limits::of_progress_with_rule(&check.plan);
+    }
+    let mut assessor = Assessor::new(session, limit);
     assessor.meter = meter.clone();
     advice(
         check,
-        reported(check),
+        violated,
         repair,
         &VariantSettings::new(),
         &mut assessor,

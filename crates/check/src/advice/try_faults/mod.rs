@@ -182,6 +182,7 @@ impl Round<'_> {
                         is_total: false,
                         per_check,
                         shares: Some(faults_left),
+                        for_progress: None,
                     },
                 })
             });

@@ -31,10 +31,8 @@ pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
 
 /// The same with late messages and two clients, for the table. With three, the search needs millions of states.
 pub(crate) fn plan_for_table(own: &CheckPlan) -> Option<CheckPlan> {
-    Some(with_clients(
-        &parse(&own.model.work_alone(true)?),
-        Some("2"),
-    ))
+    let file = parse(&own.model.work_alone(true)?);
+    Some(without_probe(with_clients(&file, Some("2"))))
 }
 
 /// Likewise for a rule that needs the lock's tokens to be unique.
@@ -42,7 +40,14 @@ pub(crate) fn plan_with_tokens(own: &CheckPlan) -> Option<CheckPlan> {
     let file = parse(&own.model.work_with_unique_tokens()?);
     let plan = with_clients(&file, Some("2"));
     let model = loaded(file.token_model(None, &plan.overrides, TokenProof::OfRule));
-    Some(CheckPlan { model, ..plan })
+    Some(without_probe(CheckPlan { model, ..plan }))
+}
+
+/// The driver first looks for a violation in lockstep, and then searches the faster steps that a proof needs.
+/// Only the proof is of use here, so this plan starts with the faster steps.
+fn without_probe(mut plan: CheckPlan) -> CheckPlan {
+    plan.model.program = plan.steps.of(&plan.model.program);
+    plan
 }
 
 fn parse(text: &str) -> ModelFile {

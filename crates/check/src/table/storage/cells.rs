@@ -314,11 +314,18 @@ impl<'a> Cells<'a> {
         let shortest = shortest_delays(plan);
         let (worst, others) = harms.split_at(1);
         let one = vec![ONE_IN_FLIGHT.to_owned()];
-        let probes = [
+        // If the lock's messages have a range of delays, the first probe is usually cut off. The order of the probes
+        // changes only the row's command, which the short report on a failed check does not print.
+        let postpones_first =
+            !shortest.is_empty() && self.column.is_advice && self.base.early_end.is_some();
+        let mut probes = [
             (one.clone(), BRIEF_ATTEMPTS),
             (Vec::from_iter(fixed_late_delay(plan)), BRIEF_ATTEMPTS),
             ([one, shortest].concat(), 1),
         ];
+        if postpones_first {
+            probes.swap(0, 1);
+        }
         for (restrictions, attempts) in probes {
             if let Some(probe) = self.load(settings, &restrictions)
                 && let harm @ Cell::Violates(_) = self.check(&probe, worst, attempts)
