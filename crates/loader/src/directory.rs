@@ -1,7 +1,8 @@
 //! Reads the code files of a model, from disk or from an editor.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::fs::File;
+use std::path::{self, Path, PathBuf};
 
 use fencepost_document::{SpecError, read};
 
@@ -10,6 +11,8 @@ use fencepost_document::{SpecError, read};
 pub struct Directory {
     /// The directory of the model file.
     pub path: PathBuf,
+    /// The same directory. A check reads the code files again for each changed model, and `explore` has then left the working directory.
+    absolute: PathBuf,
     /// Texts that replace those on disk, by the value of `file`.
     pub unsaved: BTreeMap<String, String>,
 }
@@ -18,8 +21,10 @@ impl Directory {
     /// The directory of a model file.
     #[must_use]
     pub fn of(model: &Path) -> Directory {
+        let parent = |file: &Path| file.parent().unwrap_or(Path::new("")).to_path_buf();
         Directory {
-            path: model.parent().unwrap_or(Path::new("")).to_path_buf(),
+            path: parent(model),
+            absolute: parent(path::absolute(model).as_deref().unwrap_or(model)),
             unsaved: BTreeMap::new(),
         }
     }
@@ -29,9 +34,11 @@ impl Directory {
     /// # Errors
     /// If it cannot be read.
     pub fn read(&self, name: &str) -> Result<String, SpecError> {
-        match self.unsaved.get(name) {
-            Some(text) => Ok(text.clone()),
-            None => read::text(&self.path.join(name), "the code file"),
+        if let Some(text) = self.unsaved.get(name) {
+            return Ok(text.clone());
         }
+        let origin = self.path.join(name).display().to_string();
+        let file = File::open(self.absolute.join(name));
+        read::text_of(file, &origin, "the code file").map(|(text, _)| text)
     }
 }
