@@ -13,6 +13,8 @@ mod saves;
 mod schema;
 #[path = "common/server.rs"]
 mod server;
+#[path = "common/staged.rs"]
+mod staged;
 
 mod api;
 mod cli;

@@ -206,11 +206,8 @@ impl Check {
             if !outputs.streams_text() {
                 return Ok(());
             }
-            let gap = if stage == Stage::Verdicts {
-                std::mem::replace(&mut gap, "\n")
-            } else {
-                ""
-            };
+            // An empty line separates the report on one file from the next.
+            let gap = std::mem::replace(&mut gap, if stage == Stage::Advice { "\n" } else { "" });
             emit_report(|| {
                 painted(|style| {
                     gap.to_owned() + &stage.text(results, files.len() == 1, style, self.verbose)

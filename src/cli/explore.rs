@@ -1,23 +1,20 @@
-//! `fencepost explore`: checks a model, then serves the Explorer and the timeline page.
+//! `fencepost explore`: checks a model, and gives each result to the [`Site`] as soon as it is known.
 
-use std::io::{self, ErrorKind};
-use std::net::SocketAddr;
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::cell::OnceCell;
+use std::io::ErrorKind;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
-use std::time::Instant;
-use std::{path, slice, thread};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{path, slice};
 
 use anstream::adapter::strip_str;
 use clap::Args;
-use fencepost_check::{Conclusion, Mode, Options, Plans, Session};
-use fencepost_explore::{Address, CheckRequest, Checker, Reloadable, Server, Stateright};
+use fencepost_check::job::LostLock;
+use fencepost_check::{CheckResult, Conclusion, Mode, Options, Plans, Session, preview};
+use fencepost_explore::{Address, CheckRequest, Checker, Pending, Stateright};
 use fencepost_loader::ModelFile;
-use fencepost_pipeline::Reports;
-use fencepost_report::ReportOptions;
-use fencepost_report::formats::links;
+use fencepost_pipeline::{Reports, Stage};
+use fencepost_report::Results;
 use fencepost_semantics::property::PropertyId;
-use tempfile::TempDir;
 
 use super::invocation::{default_address, invocation};
 use super::job_args::JobArgs;
@@ -25,13 +22,14 @@ use super::model_args::{ModelArgs, one_model, print_omissions, print_problems};
 use super::output::{emit_report, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
+use super::site::{Announcement, Site};
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
 
 /// Browse a model's states and counterexamples
 ///
-/// Checks the model, then serves stateright's Explorer and a timeline page, and prints the address to
-/// open. Loads the model again whenever it is saved. Runs until Ctrl-C.
+/// Checks the model, serves stateright's Explorer and a timeline page, and prints the address to open.
+/// The pages show each result when it is known. Loads the model again whenever it is saved. Runs until Ctrl-C.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
@@ -84,95 +82,85 @@ pub(super) struct Explore {
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
         let name = (self.model.clone()).unwrap_or_else(|| self.jobs.default_model().to_owned());
-        let mut watch = Watch::start(slice::from_ref(&name), false, self.model_args.overrides()?);
-        let (server, file, check) = loop {
-            let Some(revision) = watch.next() else {
-                return Ok(Conclusion::Unknown.exit_code());
-            };
-            revision.announce();
-            let mut server = None;
-            let file = one_model("explore", &name)?;
-            let check = self.check(&file, &revision, || {
-                Server::listen(&self.addr)
-                    .map(|it| server = Some(it))
-                    .map_err(CliError::invalid)
-            })?;
-            if let Some(server) = server.filter(|_| !revision.is_outdated()) {
-                break (server, file, check);
-            }
-        };
-        if check.results().was_interrupted() {
-            // After Ctrl-C, report partial results and do not serve.
-            emit_report(|| check.text(&invocation(), false))?;
-            return Ok(Conclusion::Unknown.exit_code());
-        }
         let path = path::absolute(&name).ok().filter(|it| is_on_disk(it));
         let path = path.map(|it| it.to_string_lossy().into_owned());
-        let _directory = enter_empty_directory()?;
-        let stateright = start_stateright(check)?;
-        let addr = server.addr();
-        if !addr.ip().is_loopback() {
-            emit_stderr(&format!(
-                "note: {addr} can be reached from other machines; anybody there can read this model"
-            ));
-        }
-        print_links(&stateright, addr, self.verbose);
-        if self.open {
-            open_page(addr);
-        }
-        let model = Reloadable::with_checker(stateright, self.checker(path.clone(), file));
-        let served = match path {
-            Some(path) => self.serve_file(&path, server, &model, watch),
-            None => server.serve(&model, &watch.quit),
-        };
-        served.map(|()| 0).map_err(CliError::internal)
-    }
-
-    /// Serves until Ctrl-C, and loads the file again after each save.
-    fn serve_file(
-        &self,
-        file: &str,
-        server: Server,
-        model: &Reloadable,
-        watch: Watch,
-    ) -> io::Result<()> {
-        let addr = server.addr();
-        let (served, quit) = (model.clone(), Arc::clone(&watch.quit));
-        let serving = thread::Builder::new().spawn(move || {
-            let result = catch_unwind(AssertUnwindSafe(|| server.serve(&served, &quit)));
-            quit.store(true, Ordering::Relaxed);
-            result.unwrap_or_else(|panic| resume_unwind(panic))
-        })?;
-        for revision in watch {
+        let watch = Watch::start(slice::from_ref(&name), false, self.model_args.overrides()?);
+        let (quit, site) = (Arc::clone(&watch.quit), OnceCell::<Site>::new());
+        for (index, revision) in watch.enumerate() {
             revision.announce();
-            model.begin_check();
-            let check = one_model("explore", file)
-                .map_err(CliError::from)
-                .and_then(|it| self.check(&it, &revision, || Ok(())));
-            if revision.interrupt.load(Ordering::Relaxed) {
-                continue;
-            }
-            match check.and_then(start_stateright) {
-                Ok(stateright) => {
-                    model.replace(stateright.clone());
-                    print_links(&stateright, addr, self.verbose);
+            let name = match site.get() {
+                Some(site) => {
+                    site.begin_check();
+                    // The site has left the working directory.
+                    path.as_ref().unwrap_or(&name)
                 }
-                Err(error) => {
-                    model.show_error(&plain_text(&error));
+                None => &name,
+            };
+            let file = one_model("explore", name).map_err(CliError::from);
+            let checked = file.and_then(|file| {
+                self.check(&file, &revision, |plans| match site.get() {
+                    Some(site) => Ok(site),
+                    None => {
+                        let new = self.start_site(plans, path.clone(), file.clone(), &quit)?;
+                        Ok(site.get_or_init(|| new))
+                    }
+                })
+            });
+            match (checked, site.get().filter(|site| site.model.has_result())) {
+                _ if revision.is_outdated() => {}
+                (Ok(_), Some(_)) => {}
+                (Ok(reports), None) => {
+                    // Ctrl-C has come before the first result.
+                    emit_report(|| reports.text(&invocation(), false))?;
+                }
+                (Err(error), Some(site)) if index > 0 => {
+                    site.model.show_error(&plain_text(&error));
                     emit_stderr(error.message());
                     emit_stderr("The previous version is still served.");
                 }
+                (Err(error), _) => return Err(error),
             }
         }
-        serving.join().unwrap_or_else(|panic| resume_unwind(panic))
+        let has_result = site.get().is_some_and(|site| site.model.has_result());
+        site.into_inner().map_or(Ok(()), Site::finish)?;
+        Ok(if has_result {
+            0
+        } else {
+            Conclusion::Unknown.exit_code()
+        })
     }
 
-    /// `prepare` runs if the model is valid, before the search.
-    fn check(
+    /// `plans` has one configuration.
+    fn start_site(
+        &self,
+        plans: &Plans,
+        path: Option<String>,
+        file: ModelFile,
+        quit: &Arc<AtomicBool>,
+    ) -> Result<Site, CliError> {
+        let name = match plans.jobs.first() {
+            Some(plan) => plan.configuration_name(),
+            None => plans.all[0].configuration_name(),
+        };
+        let announcement = Announcement {
+            opens_browser: self.open,
+            has_links: self.verbose,
+        };
+        Site::start(
+            &self.addr,
+            name,
+            self.checker(path, file),
+            announcement,
+            quit,
+        )
+    }
+
+    /// Checks one revision, and shows each result. `site` is called if the model and the options are valid, before the search.
+    fn check<'a>(
         &self,
         file: &ModelFile,
         revision: &Revision,
-        prepare: impl FnOnce() -> Result<(), CliError>,
+        site: impl FnOnce(&Plans) -> Result<&'a Site, CliError>,
     ) -> Result<Reports, CliError> {
         let options = Options {
             mode: Mode::FixedClients,
@@ -183,21 +171,52 @@ impl Explore {
             compare: self.compare.clone(),
             ..Options::default()
         };
-        check_one(file, &options, |plans| {
-            prepare()?;
+        let started = OnceCell::<&Site>::new();
+        let show = |results: Results<'_>, pending| {
+            // An interrupted check replaces no version. But if the pages show it already, they must stop waiting for it.
+            let is_interrupted = revision.interrupt.load(Ordering::Relaxed);
+            if let Some(site) = started
+                .get()
+                .filter(|site| site.has_shown() || !is_interrupted)
+            {
+                site.show(start_stateright(results)?, pending);
+            }
+            Ok(())
+        };
+        let start = |plans: &Plans| {
             self.search.reject_hosts("explore")?;
-            let session =
-                self.search
-                    .session(self.search.validate()?, Instant::now(), Some(revision))?;
+            self.search.validate()?;
             for plan in &plans.all {
                 self.search.check_plan(plan)?;
                 print_problems(&plan.model);
             }
-            plans
-                .jobs
-                .iter()
-                .for_each(|plan| print_omissions(&plan.jobs.omissions));
-            Ok(session)
+            for plan in &plans.jobs {
+                print_omissions(&plan.jobs.omissions);
+            }
+            let site = site(plans)?;
+            started.get_or_init(|| site);
+            // The preview has a session of its own, so that it takes nothing from the limits of the check.
+            let session = || (self.search).session_for_page(&revision.interrupt, &site.progress);
+            if let Some(plan) = plans.all.first()
+                && let Some(first) = preview(plan, &mut session()?)
+            {
+                show(Results::of_model(&first), Some(Pending::Verdicts))?;
+            }
+            session()
+        };
+        check_one(file, &options, start, |stage, results| {
+            match (stage, results.jobs.first()) {
+                (Stage::BeforeJobFix, _) | (Stage::Verdicts, None) => {
+                    show(results, Some(Pending::Advice))
+                }
+                (Stage::Verdicts, Some(jobs))
+                    if jobs.lock.as_ref().is_some_and(LostLock::awaits_rows) =>
+                {
+                    show(results, Some(Pending::Lock))
+                }
+                (Stage::Table | Stage::Verdicts, _) => Ok(()),
+                (Stage::Advice, _) => show(results, None),
+            }
         })
     }
 
@@ -217,43 +236,50 @@ impl Explore {
                 accept: request.selection.accept.clone(),
                 ..Options::default()
             };
-            let check = check_one(saved.as_ref().unwrap_or(&file), &options, |plans| {
-                plans
-                    .all
-                    .iter()
-                    .try_for_each(|plan| search.check_plan(plan))?;
-                search.session_for(request)
-            })?;
-            match check.results().was_interrupted() {
+            let start = |plans: &Plans| {
+                for plan in &plans.all {
+                    search.check_plan(plan)?;
+                }
+                search.session_for_page(&request.interrupt, &request.progress)
+            };
+            let file = saved.as_ref().unwrap_or(&file);
+            let reports = check_one(file, &options, start, |_, _| Ok(()))?;
+            match reports.results().was_interrupted() {
                 true => Err(CliError::invalid("the check was stopped")),
-                false => start_stateright(check),
+                false => start_stateright(reports.results()),
             }
         };
         Arc::new(move |request| serve(request).map_err(|it| plain_text(&it)))
     }
 }
 
+/// Ends at a model error, which `show` does not get.
 fn check_one(
     file: &ModelFile,
     options: &Options,
     start: impl FnOnce(&Plans) -> Result<Session, CliError>,
+    show: impl Fn(Stage, Results<'_>) -> Result<(), CliError>,
 ) -> Result<Reports, CliError> {
-    let (reports, _) = fencepost_pipeline::check(&[file], options, start, |_, _| Ok(()))?;
-    match reports.checks.iter().find_map(|check| check.model_error()) {
+    let show = |stage, results: Results<'_>| match results
+        .models
+        .iter()
+        .find_map(CheckResult::model_error)
+    {
         Some(error) => Err(CliError::InvalidInput(error.render(false))),
-        None => Ok(reports),
-    }
+        None => show(stage, results),
+    };
+    Ok(fencepost_pipeline::check(&[file], options, start, show)?.0)
 }
 
 fn plain_text(error: &CliError) -> String {
     strip_str(error.message().as_str()).to_string()
 }
 
-/// `reports` has one check.
-fn start_stateright(mut reports: Reports) -> Result<Stateright, CliError> {
-    let served = match reports.jobs.pop() {
-        Some(check) => Stateright::serve_jobs(check),
-        None => Stateright::serve(&reports.checks[0]),
+/// `results` has one check.
+fn start_stateright(results: Results<'_>) -> Result<Stateright, CliError> {
+    let served = match results.jobs.first() {
+        Some(check) => Stateright::serve_jobs(check.clone()),
+        None => Stateright::serve(&results.models[0]),
     };
     served.map_err(|error| match error.kind() {
         ErrorKind::InvalidInput => CliError::invalid(error),
@@ -261,38 +287,4 @@ fn start_stateright(mut reports: Reports) -> Result<Stateright, CliError> {
             "cannot start stateright's Explorer on 127.0.0.1: {error}"
         )),
     })
-}
-
-fn print_links(stateright: &Stateright, addr: SocketAddr, verbose: bool) {
-    let mut options = ReportOptions::plain(invocation());
-    options.invocation.explorer = addr;
-    let text = if verbose {
-        links::links(&stateright.paths(), &options)
-    } else {
-        links::start(&options)
-    };
-    // Keep serving even if standard output is closed.
-    let _ = emit_report(|| text.as_str().into());
-}
-
-/// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.
-fn enter_empty_directory() -> Result<TempDir, CliError> {
-    tempfile::tempdir()
-        .and_then(|directory| std::env::set_current_dir(&directory).map(|()| directory))
-        .map_err(|error| {
-            CliError::invalid(format!(
-                "cannot create a temporary directory: {error}; set TMPDIR to a writable one"
-            ))
-        })
-}
-
-/// Uses a thread because some browsers block the caller. Failure is not fatal: the URL is already printed.
-fn open_page(addr: SocketAddr) {
-    thread::spawn(move || {
-        if let Err(error) = open::that(fencepost_report::counterexample::address::stateright_start(
-            addr,
-        )) {
-            emit_stderr(&format!("note: no browser could be opened: {error}"));
-        }
-    });
 }

@@ -33,6 +33,7 @@ mod save_expect;
 mod schema;
 mod search_args;
 mod shrink;
+mod site;
 mod study;
 mod sweep;
 mod test;

@@ -11,10 +11,9 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use fencepost_check::{Backend, CheckPlan, JobEngine, Session};
 use fencepost_document::{duration, read};
-use fencepost_explore::CheckRequest;
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
-use fencepost_search::{Engine, Limits, Plain, SharedUsage, StaterightBfs};
+use fencepost_search::{Engine, Limits, Plain, ProgressHandle, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
 use super::format::name;
@@ -110,10 +109,14 @@ impl SearchArgs {
         })
     }
 
-    /// For a check that a page of `explore` has asked for. The page shows its progress.
-    pub(super) fn session_for(&self, request: &CheckRequest) -> Result<Session, CliError> {
-        let mut limits = self.limits(&request.interrupt);
-        limits.watch = Some(Arc::clone(&request.progress));
+    /// For a check of `explore`, whose progress a page shows.
+    pub(super) fn session_for_page(
+        &self,
+        interrupt: &Arc<AtomicBool>,
+        progress: &Arc<ProgressHandle>,
+    ) -> Result<Session, CliError> {
+        let mut limits = self.limits(interrupt);
+        limits.watch = Some(Arc::clone(progress));
         Ok(self.new_session(self.backend(None, &limits)?, &limits))
     }
 

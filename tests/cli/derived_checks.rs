@@ -5,8 +5,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_check::{Backend, Cell, Conclusion, Options, Session};
 use fencepost_loader::{ModelFile, Override};
+use fencepost_pipeline::Stage;
 use fencepost_report::{Invocation, ReportOptions};
-use fencepost_search::meter::Purpose;
+use fencepost_search::meter::{End, Purpose};
 use fencepost_search::{Fast, Limits};
 use serde_json::Value;
 
@@ -75,7 +76,10 @@ fn advice_changes_no_conclusion() {
         let start =
             |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
         let mut stages = Vec::new();
-        let result = fencepost_pipeline::check::<()>(&[file], &options, start, |_, checks| {
+        let result = fencepost_pipeline::check::<()>(&[file], &options, start, |stage, checks| {
+            if stage == Stage::Table {
+                return Ok(());
+            }
             let has_storage_table = checks
                 .models
                 .iter()
@@ -88,7 +92,8 @@ fn advice_changes_no_conclusion() {
             Ok(())
         });
         result.unwrap();
-        assert_eq!(stages, [(expected, true); 2], "{options:?}");
+        stages.dedup();
+        assert_eq!(stages, [(expected, true)], "{options:?}");
     }
 }
 
@@ -143,16 +148,74 @@ fn the_proof_of_the_rule_and_the_fix_come_before_the_faults() {
 
 #[test]
 #[ignore = "slow"]
-fn under_a_timeout_the_configured_rule_is_proved_before_the_check_and_only_once() {
+fn the_configured_rule_is_proved_once_and_first_unless_only_the_states_are_limited() {
     let timeout = Limits {
         time: Some(std::time::Duration::from_hours(1)),
         ..Limits::default()
     };
-    let [early, late] =
-        [timeout, Limits::default()].map(|limits| purposes(&["resource.fencing=cas"], &limits));
-    assert_eq!(early[0], [only_fault("none"), Purpose::WorkAlone]);
-    assert_ne!(late[0], early[0]);
-    assert_eq!(early.len(), late.len());
+    let states = Limits {
+        states: Some(10_000_000),
+        ..Limits::default()
+    };
+    let [timed, unlimited, late] = [timeout, Limits::default(), states]
+        .map(|limits| purposes(&["resource.fencing=cas"], &limits));
+    assert_eq!(timed[0], [only_fault("none"), Purpose::WorkAlone]);
+    assert_eq!(timed, unlimited);
+    assert_ne!(late[0], timed[0]);
+    assert_eq!(timed.len(), late.len());
+}
+
+/// With a lease of two seconds, every token of `issued` can be replaced before its write, so the data is safe but the work gets stuck.
+#[test]
+fn the_table_of_a_rule_is_shown_before_progress_is_searched_and_claims_no_pass() {
+    let file = fencepost_catalogue::get("lease").unwrap();
+    let invocation = crate::runs::invocation();
+    let style = ReportOptions::plain(invocation.clone());
+    for (settings, expected) in [
+        (&["resource.fencing=cas"][..], Conclusion::Holds),
+        (&["resource.fencing=issued", "ttl=2s"], Conclusion::Fails),
+    ] {
+        let mut parts = Vec::new();
+        let start = |_: &_| Ok(crate::runs::session());
+        let result =
+            fencepost_pipeline::check::<()>(&[&file], &with_sql(settings), start, |stage, all| {
+                let searches = all.models[0].plan.meter.entries();
+                let mut asked = searches.iter().flat_map(|search| &search.asked);
+                let has_progress = asked.any(|id| fencepost_check::is_progress(*id));
+                let text = stage.text(all, true, &style, false);
+                parts.push((stage, has_progress, all.conclusion(), text));
+                Ok(())
+            });
+        let (reports, _) = result.unwrap();
+        let (Stage::Table, false, Conclusion::Unknown, early) = &parts[0] else {
+            panic!("{parts:?}");
+        };
+        assert_eq!(early.matches("  safe\n").count(), 7, "{early}");
+        assert!(!early.to_lowercase().contains("pass"), "{early}");
+        assert_eq!(reports.conclusion(), expected);
+        let printed = String::from_iter(parts.iter().map(|(.., text)| &**text));
+        assert_eq!(printed.matches("The holder crashes").count(), 1);
+        assert_eq!(printed, reports.text(&invocation, false).as_str());
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_fix_stays_checked_if_its_short_search_for_progress_is_cut_off() {
+    let file = fencepost_catalogue::get("chubby").unwrap();
+    let start = |_: &_| Ok(crate::runs::session());
+    let result = fencepost_pipeline::check::<()>(&[&file], &with_sql(&[]), start, |_, _| Ok(()));
+    let (reports, _) = result.unwrap();
+    let mut searches = reports.checks[0].plan.meter.entries().into_iter();
+    let progress = searches.find(|search| search.purposes == [Purpose::Fix]);
+    assert_eq!(progress.unwrap().end, End::CutOff);
+    let text = reports.text(&crate::runs::invocation(), false);
+    for part in [
+        "`--fencing cas` (checked)",
+        "whether the work still finishes",
+    ] {
+        assert!(text.as_str().contains(part), "{}", text.as_str());
+    }
 }
 
 #[test]

@@ -33,6 +33,7 @@ mod ended_threads;
 mod evidence;
 mod explain;
 mod explore;
+mod explore_stages;
 mod explore_variants;
 mod failed_writes;
 mod findings;

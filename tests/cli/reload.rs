@@ -40,11 +40,14 @@ fn status(server: &Server) -> Value {
     serde_json::from_str(&get(server, "/.reload")).unwrap()
 }
 
-/// Saves the file and waits until the new version is served.
+/// Saves the file and waits until the check of the new version has ended.
 fn reload(server: &Server, directory: &TempDir, name: &str, text: &str) {
     let before = status(server);
     save(directory, name, text);
-    wait_until(|| status(server)["version"] != before["version"]);
+    wait_until(|| {
+        let now = status(server);
+        now["version"] != before["version"] && now["pending"].is_null()
+    });
 }
 
 #[test]

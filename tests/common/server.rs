@@ -3,8 +3,11 @@
 use std::io::{BufRead, BufReader, Lines, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::process::{Child, ChildStdout, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
+
+use crate::process::WATCHDOG;
 
 /// A running Explorer. It is killed when this is dropped.
 pub(crate) struct Server {
@@ -20,13 +23,23 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Starts the server on a free port and waits until it prints its address.
+    /// Starts the server on a free port and waits until its check has ended.
     pub(crate) fn start(model: &str) -> Server {
         Server::launch(command(model, "127.0.0.1:0"))
     }
 
+    /// Runs the command and waits until its check has ended.
+    pub(crate) fn launch(command: Command) -> Server {
+        let (server, begin) = (Server::launch_during_check(command), Instant::now());
+        while !request(server.addr, "GET", "/.reload").contains("\"pending\":null") {
+            assert!(begin.elapsed() < WATCHDOG, "the check has not ended");
+            std::thread::sleep(Duration::from_millis(20));
+        }
+        server
+    }
+
     /// Runs the command and waits until it prints its address.
-    pub(crate) fn launch(mut command: Command) -> Server {
+    pub(crate) fn launch_during_check(mut command: Command) -> Server {
         let temporary = tempfile::tempdir().unwrap();
         let mut process = command
             .env("TMPDIR", temporary.path())

@@ -1,15 +1,17 @@
-//! Checks a variant or a fix when a page asks for it. Each gets its own instance of stateright.
+//! Keeps the results of the command line's check as they arrive, and checks a variant or a fix when a page asks for it.
+//! Each result gets its own instance of stateright.
 
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Instant;
-use std::{fmt, thread};
+use std::{fmt, io, thread};
 
 use fencepost_search::ProgressHandle;
 use serde::Serialize;
 
+use crate::Pending;
 use crate::menu::Selection;
 use crate::mount::Mount;
 use crate::stateright::Stateright;
@@ -40,6 +42,8 @@ pub(super) enum Progress {
         name: String,
         states: usize,
         seconds: u64,
+        /// Whether the page can show a preview in the meantime.
+        has_preview: bool,
     },
     Failed {
         error: String,
@@ -47,10 +51,21 @@ pub(super) enum Progress {
     Ready,
 }
 
+/// A check that is running.
+#[derive(Clone, Debug)]
+pub(super) struct Running {
+    pub name: String,
+    pub progress: Arc<ProgressHandle>,
+    pub begin: Instant,
+}
+
 /// The configurations of one version of a model.
 pub(super) struct Configurations {
-    /// That of the command line.
-    pub first: Stateright,
+    /// The check of the command line.
+    pub running: Running,
+    preview: OnceLock<Stateright>,
+    /// The result of that check, once it has its verdicts.
+    first: Mutex<Option<Stateright>>,
     /// `None` if there are no others.
     pub checker: Option<Checker>,
     others: Mutex<HashMap<Mount, Arc<Check>>>,
@@ -58,44 +73,108 @@ pub(super) struct Configurations {
 
 struct Check {
     request: CheckRequest,
-    begin: Instant,
+    running: Running,
     result: OnceLock<Result<Stateright, String>>,
 }
 
+impl Running {
+    pub(super) fn new(name: String, progress: Arc<ProgressHandle>) -> Running {
+        let begin = Instant::now();
+        Running {
+            name,
+            progress,
+            begin,
+        }
+    }
+
+    fn progress(&self, has_preview: bool) -> Progress {
+        Progress::Checking {
+            name: self.name.clone(),
+            states: self.progress.states.load(Ordering::Relaxed),
+            seconds: self.begin.elapsed().as_secs(),
+            has_preview,
+        }
+    }
+}
+
 impl Configurations {
-    pub(super) fn new(first: Stateright, checker: Option<Checker>) -> Arc<Configurations> {
-        let others = Mutex::default();
+    pub(super) fn new(running: Running, checker: Option<Checker>) -> Arc<Configurations> {
         Arc::new(Configurations {
-            first,
+            running,
+            preview: OnceLock::new(),
+            first: Mutex::default(),
             checker,
-            others,
+            others: Mutex::default(),
         })
     }
 
-    /// `None` until its check has ended.
-    pub(super) fn get(&self, mount: &Mount) -> Option<Stateright> {
-        match *mount == Mount::default() {
-            true => Some(self.first.clone()),
-            false => self.others().get(mount)?.served().ok(),
+    /// Takes the next result of the command line's check. The preview stays, so that its links keep working.
+    pub(super) fn add(&self, result: Stateright) {
+        if result.pending == Some(Pending::Verdicts) {
+            self.preview.get_or_init(|| result);
+            return;
         }
+        let earlier = locked(&self.first).replace(result.clone());
+        if let Some(earlier) = earlier {
+            result.take_over_from(&earlier);
+        }
+    }
+
+    /// The most complete result of the command line's check, and where it is served.
+    pub(super) fn latest(&self) -> Option<(Mount, Stateright)> {
+        let served = |mount| Some((self.get(&mount)?, mount));
+        let (result, mount) = served(Mount::default()).or_else(|| served(Mount::preview()))?;
+        Some((mount, result))
+    }
+
+    /// `None` until its check has verdicts.
+    pub(super) fn get(&self, mount: &Mount) -> Option<Stateright> {
+        if mount.is_preview {
+            self.preview.get().cloned()
+        } else if *mount == Mount::default() {
+            locked(&self.first).clone()
+        } else {
+            self.others().get(mount)?.served().ok()
+        }
+    }
+
+    /// Fails once stateright has failed on the command line's configuration.
+    pub(super) fn health(&self) -> io::Result<()> {
+        self.own_results().try_for_each(|result| result.health())
+    }
+
+    /// Ends stateright's searches of the command line's configuration.
+    pub(super) fn stop(&self) {
+        self.own_results().for_each(|result| result.stop());
+    }
+
+    fn own_results(&self) -> impl Iterator<Item = Stateright> {
+        let mounts = [Mount::preview(), Mount::default()].into_iter();
+        mounts.filter_map(|mount| self.get(&mount))
     }
 
     /// Starts the next check that the configuration needs, unless it is running.
     pub(super) fn check(&self, mount: &Mount) -> Progress {
+        let Some(first) = self.get(&Mount::default()) else {
+            let has_preview = *mount == Mount::default() && self.preview.get().is_some();
+            return self.running.progress(has_preview);
+        };
         let mut others = self.others();
-        let served = mount
-            .chain()
-            .try_fold(self.first.clone(), |previous, mount| {
-                if !others.contains_key(&mount) {
-                    let selection = match (&mount.variant, mount.fixes) {
-                        (Some(name), 0) => previous.listing.menu.variant(name),
-                        _ => previous.listing.menu.fix(),
-                    };
-                    let check = selection.and_then(|it| self.start(it));
-                    others.insert(mount.clone(), check.map_err(failed)?);
-                }
-                others[&mount].served()
-            });
+        let served = mount.chain().try_fold(first, |previous, mount| {
+            if !others.contains_key(&mount) {
+                let selection = match (&mount.variant, mount.fixes) {
+                    (Some(name), 0) => previous.listing.menu.variant(name),
+                    // It is not yet known whether there is a fix.
+                    _ if previous.pending == Some(Pending::Advice) => {
+                        return Err(self.running.progress(false));
+                    }
+                    _ => previous.listing.menu.fix(),
+                };
+                let check = selection.and_then(|it| self.start(it));
+                others.insert(mount.clone(), check.map_err(failed)?);
+            }
+            others[&mount].served()
+        });
         served.err().unwrap_or(Progress::Ready)
     }
 
@@ -115,13 +194,14 @@ impl Configurations {
             .checker
             .clone()
             .ok_or("This server has only one configuration.")?;
+        let running = Running::new(selection.name.clone(), Arc::default());
         let check = Arc::new(Check {
             request: CheckRequest {
                 selection,
                 interrupt: Arc::default(),
-                progress: Arc::default(),
+                progress: Arc::clone(&running.progress),
             },
-            begin: Instant::now(),
+            running,
             result: OnceLock::new(),
         });
         let own = Arc::clone(&check);
@@ -137,7 +217,7 @@ impl Configurations {
     }
 
     fn others(&self) -> MutexGuard<'_, HashMap<Mount, Arc<Check>>> {
-        self.others.lock().unwrap_or_else(PoisonError::into_inner)
+        locked(&self.others)
     }
 }
 
@@ -155,11 +235,7 @@ impl fmt::Debug for Configurations {
 
 impl Check {
     fn served(&self) -> Result<Stateright, Progress> {
-        let result = self.result.get().ok_or_else(|| Progress::Checking {
-            name: self.request.selection.name.clone(),
-            states: self.request.progress.states.load(Ordering::Relaxed),
-            seconds: self.begin.elapsed().as_secs(),
-        })?;
+        let result = (self.result.get()).ok_or_else(|| self.running.progress(false))?;
         let stateright = result.clone().map_err(failed)?;
         stateright.health().map_err(|it| failed(it.to_string()))?;
         Ok(stateright)
@@ -176,6 +252,10 @@ impl Drop for Check {
             stateright.stop();
         }
     }
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn failed(error: String) -> Progress {

@@ -21,6 +21,8 @@ const MAX_CONNECTIONS: usize = 64;
 const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often an idle server checks whether it should stop.
 const STOP_INTERVAL: Duration = Duration::from_millis(100);
+/// How often the handler is asked again for a response that it does not have yet.
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 pub(super) const HTML: &str = "text/html; charset=utf-8";
 pub(super) const CSS: &str = "text/css; charset=utf-8";
@@ -68,10 +70,11 @@ pub(super) fn redirect(to: &str) -> Response {
     response
 }
 
-/// Answers requests on a non-blocking listener until `should_stop` returns true.
+/// Answers requests on a non-blocking listener until `should_stop` returns true. While `handler` returns `None`, that
+/// request waits and others are answered.
 pub(super) fn serve(
     listener: &std::net::TcpListener,
-    handler: impl Fn(Request) -> Response + Clone + Send + 'static,
+    handler: impl Fn(&Request) -> Option<Response> + Clone + Send + 'static,
     should_stop: impl Fn() -> bool + Send,
 ) -> io::Result<()> {
     let run = move || {
@@ -85,7 +88,7 @@ pub(super) fn serve(
 
 async fn accept(
     listener: std::net::TcpListener,
-    handler: impl Fn(Request) -> Response + Clone + Send + 'static,
+    handler: impl Fn(&Request) -> Option<Response> + Clone + Send + 'static,
     should_stop: impl Fn() -> bool,
 ) -> io::Result<()> {
     let listener = TcpListener::from_std(listener)?;
@@ -115,10 +118,17 @@ async fn accept(
     Ok(())
 }
 
-async fn connection(stream: TcpStream, handler: impl Fn(Request) -> Response) {
+async fn connection(stream: TcpStream, handler: impl Fn(&Request) -> Option<Response> + Clone) {
     let service = service_fn(move |request| {
-        let response = handler(request);
-        async { Ok::<_, Infallible>(response) }
+        let handler = handler.clone();
+        async move {
+            loop {
+                if let Some(response) = handler(&request) {
+                    return Ok::<_, Infallible>(response);
+                }
+                sleep(RETRY_INTERVAL).await;
+            }
+        }
     });
     // An error here is the client's: a malformed request, a timeout or a disconnect.
     let _ = hyper::server::conn::http1::Builder::new()

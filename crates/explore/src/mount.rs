@@ -9,6 +9,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 /// Not `/variant/`, because a variant may be called `..`.
 const VARIANT: &str = "/variant=";
 const FIX: &str = "/fix";
+const PREVIEW: &str = "/preview";
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
 
 /// "/variant=fenced/fix". The default is empty, and names the configuration of the command line.
@@ -17,27 +18,37 @@ pub(super) struct Mount {
     pub variant: Option<String>,
     /// A fix can leave a violation, which has a fix of its own.
     pub fixes: usize,
+    /// Whether it names the [preview](crate::Pending::Verdicts) of the command line's configuration.
+    pub is_preview: bool,
 }
 
 impl Mount {
+    pub(super) fn preview() -> Mount {
+        Mount {
+            is_preview: true,
+            ..Mount::default()
+        }
+    }
+
     pub(super) fn of_variant(name: &str) -> Mount {
         Mount {
             variant: Some(name.to_owned()),
-            fixes: 0,
+            ..Mount::default()
         }
     }
 
     /// Also returns the route below it.
     pub(super) fn split(mut path: &str) -> (Mount, &str) {
+        if let Some(rest) = below(PREVIEW, path) {
+            return (Mount::preview(), rest);
+        }
         let mut mount = Mount::default();
         if let Some(rest) = path.strip_prefix(VARIANT) {
             let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
             mount = Mount::of_variant(&percent_decode_str(name).decode_utf8_lossy());
             path = rest;
         }
-        while let Some(rest) = path.strip_prefix(FIX)
-            && (rest.is_empty() || rest.starts_with('/'))
-        {
+        while let Some(rest) = below(FIX, path) {
             mount.fixes += 1;
             path = rest;
         }
@@ -45,8 +56,10 @@ impl Mount {
     }
 
     pub(super) fn with_fixes(&self, fixes: usize) -> Mount {
-        let variant = self.variant.clone();
-        Mount { variant, fixes }
+        Mount {
+            fixes,
+            ..self.clone()
+        }
     }
 
     /// The configurations whose checks lead to this one, and then itself. That of the command line needs none.
@@ -55,9 +68,18 @@ impl Mount {
     }
 }
 
+/// The rest of a path that begins with this segment.
+fn below<'a>(segment: &str, path: &'a str) -> Option<&'a str> {
+    let rest = path.strip_prefix(segment)?;
+    (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+}
+
 /// Safe in markup and in a header.
 impl fmt::Display for Mount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_preview {
+            return f.write_str(PREVIEW);
+        }
         if let Some(name) = &self.variant {
             write!(f, "{VARIANT}{}", utf8_percent_encode(name, ENCODED))?;
         }

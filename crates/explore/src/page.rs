@@ -2,12 +2,14 @@
 
 use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
+use serde_json::json;
 
 use crate::listing::Listing;
 use crate::mount::Mount;
-use crate::{http, stateright};
+use crate::{Pending, http, stateright};
 
 const INDEX: &str = include_str!("page/index.htm");
+const WAITING: &str = include_str!("page/waiting.htm");
 const STYLE: [&str; 4] = [
     panels::BASE_STYLE,
     panels::STYLE,
@@ -47,8 +49,28 @@ pub(super) fn index(listing: &Listing, menu: &str) -> String {
 
 /// Stands in for a `page` of a configuration until that is checked.
 pub(super) fn waiting(mount: &Mount, page: &str) -> String {
-    let parts = [("page", page), ("mount", &mount.to_string())];
-    fill(include_str!("page/waiting.htm"), &parts)
+    let parts = [
+        ("mount", &*mount.to_string()),
+        ("hint", "Leaving this page stops the check."),
+        (
+            "below",
+            &format!("<p><a href=\"{page}\">Back to the first configuration</a></p>"),
+        ),
+    ];
+    fill(WAITING, &parts)
+}
+
+/// Stands in for a `page` of the command line's configuration until that has its verdicts.
+pub(super) fn before_verdicts(page: &str, preview: Option<&Listing>) -> String {
+    let answer = preview.map(|preview| {
+        let (mount, header) = (Mount::preview(), &preview.header);
+        format!("<p><a href=\"{mount}{page}#/steps/0\">Open the first counterexample that was found</a></p>{header}")
+    });
+    let parts = [
+        ("hint", "Ctrl-C in the terminal stops the check."),
+        ("below", &answer.unwrap_or_default()),
+    ];
+    fill(WAITING, &parts)
 }
 
 /// The links of the menu that stay in the configuration. Every path has the same, so no link moves while one loads.
@@ -88,11 +110,23 @@ pub(super) fn with_panel(html: &str, menu: &str) -> String {
     in_head(&html, "<link rel=\"stylesheet\" href=\"/panel.css\">")
 }
 
-/// Makes a page, ours or stateright's, reload once the model is no longer this version.
-pub(super) fn with_reload_script(html: &str, mount: &Mount, version: &str) -> String {
+/// Makes a page, ours or stateright's, reload once the model is no longer this version, or its check has a further result.
+pub(super) fn with_reload_script(
+    html: &str,
+    mount: &Mount,
+    version: &str,
+    pending: Option<Pending>,
+) -> String {
+    let pending = json!(pending)
+        .as_str()
+        .map(|name| format!("&amp;pending={name}"));
+    let source = format!(
+        "{mount}/reload.mjs?version={version}{}",
+        pending.unwrap_or_default()
+    );
     in_head(
         html,
-        &format!("<script type=\"module\" src=\"{mount}/reload.mjs?version={version}\"></script>"),
+        &format!("<script type=\"module\" src=\"{source}\"></script>"),
     )
 }
 

@@ -3,11 +3,12 @@
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use fencepost_search::ProgressHandle;
 use serde_json::{Value, json};
 
 use crate::Stateright;
-use crate::configurations::{Checker, Configurations};
-use crate::listing::Listing;
+use crate::configurations::{Checker, Configurations, Running};
+use crate::mount::Mount;
 
 /// The model that [`Server::serve`](super::Server::serve) shows. Clones share it.
 #[derive(Clone, Debug)]
@@ -18,30 +19,34 @@ pub(super) struct Version {
     pub configurations: Arc<Configurations>,
     /// Random, so that it also differs after a restart of the command.
     pub id: String,
-    checking: bool,
-    error: Option<String>,
+    /// The check of a later version, until it has a result.
+    next: Option<Running>,
+    pub error: Option<String>,
 }
 
 impl Version {
-    fn new(stateright: Stateright, checker: Option<Checker>) -> Version {
+    fn new(running: Running, checker: Option<Checker>) -> Version {
         Version {
-            configurations: Configurations::new(stateright, checker),
+            configurations: Configurations::new(running, checker),
             id: format!("{:016x}", RandomState::new().hash_one(())),
-            checking: false,
+            next: None,
             error: None,
         }
     }
 
-    /// What the open pages of a configuration poll. `page/reload.mjs` describes the fields.
-    pub(super) fn status(&self, listing: &Listing) -> Value {
+    /// What open pages poll, if they belong to the result at this mount. `page/reload.mjs` describes the fields.
+    pub(super) fn status(&self, mount: &Mount, result: &Stateright) -> Value {
+        let listing = &result.listing;
         let counterexamples = listing
             .verdicts
             .iter()
             .filter_map(|own| Some((own.property, listing.address(own.property)?)));
         json!({
             "version": self.id,
-            "checking": self.checking,
+            "checking": self.next.is_some(),
             "error": self.error,
+            "pending": result.pending,
+            "mount": mount.to_string(),
             "configuration": listing.name,
             "counterexamples": Vec::from_iter(counterexamples),
         })
@@ -49,44 +54,58 @@ impl Version {
 }
 
 impl Reloadable {
-    /// Starts with this configuration, and lets pages open its fix and the model's variants.
-    pub fn with_checker(stateright: Stateright, checker: Checker) -> Reloadable {
-        Reloadable(Arc::new(Mutex::new(Version::new(
-            stateright,
-            Some(checker),
-        ))))
+    /// Starts without a result, while the configuration with this name is being checked. With the `checker`, pages can open its
+    /// fix and the model's variants.
+    pub fn checking(name: String, progress: Arc<ProgressHandle>, checker: Checker) -> Reloadable {
+        let version = Version::new(Running::new(name, progress), Some(checker));
+        Reloadable(Arc::new(Mutex::new(version)))
     }
 
     /// Starts with this model.
     #[must_use]
     pub fn new(stateright: Stateright) -> Reloadable {
-        Reloadable(Arc::new(Mutex::new(Version::new(stateright, None))))
+        let running = Running::new(stateright.listing.name.clone(), Arc::default());
+        let version = Version::new(running, None);
+        version.configurations.add(stateright);
+        Reloadable(Arc::new(Mutex::new(version)))
     }
 
     /// Tells open pages that a new version is being checked.
     pub fn begin_check(&self) {
-        self.set_status(true, None);
+        let mut current = self.lock();
+        let Running { name, progress, .. } = current.configurations.running.clone();
+        (current.next, current.error) = (Some(Running::new(name, progress)), None);
     }
 
     /// Keeps the model, and shows on open pages why it was not replaced.
     pub fn show_error(&self, error: &str) {
-        self.set_status(false, Some(error.to_string()));
+        let mut current = self.lock();
+        (current.next, current.error) = (None, Some(error.to_string()));
     }
 
-    /// Serves another model, and stops stateright's search of the previous one. Open pages reload.
-    pub fn replace(&self, stateright: Stateright) {
-        let next = Version::new(stateright, self.lock().configurations.checker.clone());
-        let previous = std::mem::replace(&mut *self.lock(), next);
-        previous.configurations.first.stop();
+    /// Serves the next result of the running check, and open pages reload. The first result after [`Reloadable::begin_check`]
+    /// replaces the previous version, and stops stateright's search of that version.
+    pub fn show(&self, result: Stateright) {
+        let mut current = self.lock();
+        let previous = current.next.take().map(|running| {
+            let checker = current.configurations.checker.clone();
+            std::mem::replace(&mut *current, Version::new(running, checker))
+        });
+        current.configurations.add(result);
+        drop(current);
+        if let Some(previous) = previous {
+            previous.configurations.stop();
+        }
+    }
+
+    /// Whether the pages have shown any result, of this version or an earlier one.
+    #[must_use]
+    pub fn has_result(&self) -> bool {
+        self.lock().configurations.latest().is_some()
     }
 
     pub(super) fn current(&self) -> Version {
         self.lock().clone()
-    }
-
-    fn set_status(&self, checking: bool, error: Option<String>) {
-        let mut current = self.lock();
-        (current.checking, current.error) = (checking, error);
     }
 
     fn lock(&self) -> MutexGuard<'_, Version> {

@@ -1,5 +1,7 @@
 //! Checks each request's `Host` and `Origin`, finds its configuration, and routes it to the timeline or to stateright.
 
+use std::sync::Arc;
+
 use fencepost_report::counterexample::address::{PATH_OF, STATERIGHT_UI};
 use fencepost_semantics::choice::Choice;
 use fencepost_ui::AllowedHosts;
@@ -7,6 +9,7 @@ use hyper::header::{self, HeaderName};
 use hyper::{Method, StatusCode};
 use serde::Serialize;
 
+use crate::configurations::Progress;
 use crate::http::{self, Request, Response};
 use crate::listing::Verdict;
 use crate::mount::Mount;
@@ -20,71 +23,136 @@ const RELOAD_STATUS: &str = "/.reload";
 const PANEL: &str = "/.panel";
 const PAGES: [&str; 2] = ["/", STATERIGHT_UI];
 
-/// Everything the server has for one version of a model.
-pub(super) struct Routes {
-    pub stateright: Stateright,
-    version: Version,
+/// Everything the server has for one result.
+struct Routes<'a> {
+    stateright: &'a Stateright,
+    version: &'a Version,
 }
 
-impl Routes {
-    pub(super) fn current(model: &Reloadable) -> Routes {
-        let version = model.current();
-        Routes {
-            stateright: version.configurations.first.clone(),
-            version,
-        }
-    }
+/// `None` if the request has to wait for the check.
+pub(super) fn respond(
+    model: &Reloadable,
+    hosts: &AllowedHosts,
+    request: &Request,
+) -> Option<Response> {
+    let admitted = hosts.admit(
+        &values(request, header::HOST),
+        &values(request, header::ORIGIN),
+    );
+    let response =
+        admitted.and_then(|()| fencepost_ui::within_memory(|| route(&model.current(), request)));
+    response.unwrap_or_else(|refusal| Some(http::refusal(refusal)))
+}
 
-    pub(super) fn respond(&self, hosts: &AllowedHosts, request: &Request) -> Response {
-        let admitted = hosts.admit(
-            &values(request, header::HOST),
-            &values(request, header::ORIGIN),
-        );
-        let response = admitted.and_then(|()| fencepost_ui::within_memory(|| self.route(request)));
-        response.unwrap_or_else(http::refusal)
+fn route(version: &Version, request: &Request) -> Option<Response> {
+    let (mount, path) = Mount::split(request.uri().path());
+    if let Some(response) = without_result(version, request.method(), &mount, path) {
+        return Some(response);
     }
-
-    fn route(&self, request: &Request) -> Response {
-        let (mount, path) = Mount::split(request.uri().path());
-        // Only a POST starts work, because a GET from another site need not have an `Origin`.
-        match (
-            request.method(),
-            [RUN_TO_COMPLETION, PAUSE, CHECK, CANCEL].contains(&path),
-        ) {
-            (&Method::GET | &Method::HEAD, false) | (&Method::POST, true) => {}
-            (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
-            (_, true) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use POST"),
-        }
-        if PAGES.iter().any(|it| it.strip_suffix('/') == Some(path)) {
-            return http::redirect(&format!("{mount}{path}/"));
-        }
-        if let Some((content_type, body)) = page::file(path) {
-            return http::ok(content_type, body);
-        }
-        let configurations = &self.version.configurations;
-        let routes = match path {
-            CHECK => return found(json(&configurations.check(&mount))),
-            CANCEL => {
-                configurations.cancel(&mount);
-                return http::ok(http::TEXT, String::new());
-            }
-            _ => match configurations.get(&mount) {
-                Some(stateright) => Routes {
-                    stateright,
-                    version: self.version.clone(),
-                },
-                None => return unchecked(&mount, path),
-            },
+    let configurations = &version.configurations;
+    let is_of_command_line = mount.is_preview || mount == Mount::default();
+    if is_of_command_line && path == RELOAD_STATUS {
+        let (mount, latest) = configurations.latest()?;
+        return Some(found(json(&version.status(&mount, &latest))));
+    }
+    let Some(stateright) = &configurations.get(&mount) else {
+        return match mount {
+            Mount {
+                is_preview: true, ..
+            } => without_preview(version, path),
+            _ if is_of_command_line => before_verdicts(version, path),
+            _ => Some(unchecked(&mount, path)),
         };
-        let is_brief = request.uri().query() == Some("brief");
-        routes.dispatch(&mount, path, is_brief)
-    }
+    };
+    let routes = Routes {
+        stateright,
+        version,
+    };
+    let response = routes.dispatch(&mount, path, request.uri().query() == Some("brief"));
+    // The arrival of the advice stops this result, so the request is answered again by the complete result.
+    let is_current = |now: Stateright| Arc::ptr_eq(&now.listing, &stateright.listing);
+    (configurations.get(&mount).is_none_or(is_current)).then_some(response)
+}
 
+/// The responses that do not depend on the result of a check.
+fn without_result(
+    version: &Version,
+    method: &Method,
+    mount: &Mount,
+    path: &str,
+) -> Option<Response> {
+    let wrong_method = |text| Some(http::message(StatusCode::METHOD_NOT_ALLOWED, text));
+    // Only a POST starts work, because a GET from another site need not have an `Origin`.
+    match (
+        method,
+        [RUN_TO_COMPLETION, PAUSE, CHECK, CANCEL].contains(&path),
+    ) {
+        (&Method::GET | &Method::HEAD, false) | (&Method::POST, true) => {}
+        (_, false) => return wrong_method("use GET or HEAD"),
+        (_, true) => return wrong_method("use POST"),
+    }
+    if PAGES.iter().any(|it| it.strip_suffix('/') == Some(path)) {
+        return Some(http::redirect(&format!("{mount}{path}/")));
+    }
+    let configurations = &version.configurations;
+    match path {
+        CHECK => {
+            let progress = match unfinished(version) {
+                Some(error) => Progress::Failed { error },
+                None => configurations.check(mount),
+            };
+            Some(found(json(&progress)))
+        }
+        CANCEL => {
+            configurations.cancel(mount);
+            Some(http::ok(http::TEXT, String::new()))
+        }
+        _ => page::file(path).map(|(content_type, body)| http::ok(content_type, body)),
+    }
+}
+
+/// The error that has ended the check of the command line before its verdicts.
+fn unfinished(version: &Version) -> Option<String> {
+    let has_verdicts = version.configurations.get(&Mount::default()).is_some();
+    version.error.clone().filter(|_| !has_verdicts)
+}
+
+/// A page shows the progress and the preview's answer. The other routes wait, so that they mean the same at any time.
+fn before_verdicts(version: &Version, path: &str) -> Option<Response> {
+    let preview = version.configurations.get(&Mount::preview());
+    if PAGES.contains(&path) {
+        let answer = preview.map(|preview| preview.listing);
+        let html = page::before_verdicts(path, answer.as_deref());
+        return Some(http::ok(http::HTML, html));
+    }
+    if let (Some((page, name)), Some(preview)) = (named_path(path), preview)
+        && let Some(address) = preview.listing.address(name)
+    {
+        let mount = Mount::preview();
+        return Some(http::redirect(&format!("{mount}{page}{address}")));
+    }
+    unfinished(version).map(|error| http::message(StatusCode::SERVICE_UNAVAILABLE, &error))
+}
+
+/// A request for the preview waits until the check has a result. If that is not a preview, there will be none.
+fn without_preview(version: &Version, path: &str) -> Option<Response> {
+    version.configurations.get(&Mount::default())?;
+    Some(match path {
+        _ if PAGES.contains(&path) => http::redirect(&format!("{path}#/steps/0")),
+        _ if named_path(path).is_some() => http::redirect(path),
+        _ => found(None),
+    })
+}
+
+/// The page and the property of a link such as `/stateright/path/lost-update`.
+fn named_path(path: &str) -> Option<(&str, &str)> {
+    (path.split_once(PATH_OF)).filter(|(page, _)| PAGES.contains(page))
+}
+
+impl Routes<'_> {
     /// Answers for its own configuration, which is at `mount`.
     fn dispatch(&self, mount: &Mount, path: &str, is_brief: bool) -> Response {
-        if let Some((page, name)) = path.split_once(PATH_OF)
-            && PAGES.contains(&page)
-        {
+        if let Some((page, name)) = named_path(path) {
             return self.counterexample(&format!("{mount}{page}"), name);
         }
         if let Some(Err(refusal)) = path_length(path).map(fencepost_ui::check_length) {
@@ -97,7 +165,8 @@ impl Routes {
             _ => response,
         };
         if PAGES.contains(&path) {
-            response.map(|html| page::with_reload_script(&html, mount, &self.version.id))
+            let (version, pending) = (&self.version.id, self.stateright.pending);
+            response.map(|html| page::with_reload_script(&html, mount, version, pending))
         } else {
             response
         }
@@ -125,10 +194,10 @@ impl Routes {
     fn own(&self, mount: &Mount, path: &str) -> Option<(&'static str, String)> {
         let Stateright {
             listing, subject, ..
-        } = &self.stateright;
+        } = self.stateright;
         match (path, path.strip_prefix(PANEL)) {
             ("/", _) => Some((http::HTML, page::index(listing, &self.menu(mount, path)))),
-            (RELOAD_STATUS, _) => json(&self.version.status(listing)),
+            (RELOAD_STATUS, _) => json(&self.version.status(mount, self.stateright)),
             (_, Some(path)) => json(&subject.panel(
                 listing,
                 &choices(path.strip_prefix("/0")?.trim_suffix('/'))?,
@@ -139,11 +208,11 @@ impl Routes {
 
     fn menu(&self, mount: &Mount, page: &str) -> String {
         let (listing, all) = (&self.stateright.listing, &self.version.configurations);
-        let others = all
-            .checker
-            .as_ref()
-            .map(|_| listing.menu.html(mount, page, &all.first.listing.menu));
-        page::own_links(listing) + &others.unwrap_or_default()
+        let first =
+            (all.get(&Mount::default())).filter(|_| all.checker.is_some() && !mount.is_preview);
+        let others = first.map(|first| listing.menu.html(mount, page, &first.listing.menu));
+        let notice = self.stateright.pending.map(|pending| pending.notice(page));
+        page::own_links(listing) + &others.unwrap_or_default() + &notice.unwrap_or_default()
     }
 }
 

@@ -7,8 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use fencepost_ui::AllowedHosts;
 
 use crate::address::Address;
-use crate::routes::Routes;
-use crate::{Reloadable, ServeError, http};
+use crate::{Reloadable, ServeError, http, routes};
 
 /// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]
@@ -51,8 +50,8 @@ impl Server {
     pub fn serve(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
         let (hosts, served) = (self.hosts.clone(), model.clone());
         // A request is answered by the version of the model that is current when it arrives.
-        let handler = move |request| Routes::current(&served).respond(&hosts, &request);
-        let health = || Routes::current(model).stateright.health();
+        let handler = move |request: &_| routes::respond(&served, &hosts, request);
+        let health = || model.current().configurations.health();
         let should_stop = || stop.load(Ordering::Relaxed) || health().is_err();
         http::serve(&self.listener, handler, should_stop)?;
         health()

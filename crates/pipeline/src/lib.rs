@@ -5,12 +5,13 @@
 
 mod reports;
 
+use std::slice;
 use std::sync::Arc;
 
 use fencepost_check::job::{JobCheck, JobPlan, check_jobs, complete_lock_rows};
 use fencepost_check::{
     CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
-    advise, advise_on_storage, check_compared, complete_storage_table, prove_rule_first,
+    advise, advise_on_storage, check_compared, complete_storage_table, table_before_verdicts,
     try_faults,
 };
 use fencepost_loader::ModelFile;
@@ -30,9 +31,13 @@ pub enum Error<E> {
     Caller(E),
 }
 
-/// What has become final in the results of a model.
+/// What has become final in the results of a model. Every check reaches the last two stages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
+    /// The rows of the single faults, if the rule of a storage is safe without the lock. The results have no verdicts yet, and do not pass.
+    Table,
+    /// The verdicts of jobs that have failed, before the search for their fix. The text report waits for the fix, which is part of its table.
+    BeforeJobFix,
     /// The verdicts, the counterexamples, and whether each check passes.
     Verdicts,
     /// Also the whole table of a storage or a named lock, the fix, the comparison and the faults that were tried.
@@ -49,6 +54,8 @@ impl Stage {
         verbose: bool,
     ) -> String {
         match (self, results.jobs) {
+            (Stage::Table, _) => text::early_table(&results.models[0]),
+            (Stage::BeforeJobFix, _) => String::new(),
             (Stage::Verdicts, []) => {
                 text::verdicts(results.models, is_only_model, options, verbose)
             }
@@ -84,7 +91,6 @@ pub fn check<E>(
         show(stage, Results::of_models(checks)).map_err(Error::Caller)
     };
     session.budget.reserve_for(&plans.all);
-    prove_rule_first(&plans.all, &mut session);
 
     let models = Vec::from_iter(plans.all.chunk_by(|plan, next| plan.origin == next.origin));
     let mut stages = Stages {
@@ -100,7 +106,15 @@ pub fn check<E>(
     };
     let mut all = Vec::new();
     for batch in models.chunks(batch_size.max(1)) {
-        let decided = batch.iter().map(|model| stages.decide(model, &mut session));
+        let early_table = match batch {
+            [[plan]] => table_before_verdicts(plan, &mut session),
+            _ => None,
+        };
+        if let Some(table) = &early_table {
+            show(&session, Stage::Table, slice::from_ref(table))?;
+        }
+        let decided =
+            (batch.iter()).map(|model| stages.decide(model, early_table.clone(), &mut session));
         for mut checks in decided
             .collect::<Result<Vec<_>, _>>()
             .map_err(Error::Search)?
@@ -137,10 +151,15 @@ fn check_all_jobs<E>(
     let (mut local, mut all) = (session.without_cluster(), Vec::new());
     let session = local.as_mut().unwrap_or(session);
     for file in plans.chunk_by(JobPlan::is_variant_beside) {
-        let mut checks = Vec::from_iter(
-            file.iter()
-                .map(|plan| check_jobs(plan, fixes != WantedFixes::None, session)),
-        );
+        let checked = file.iter().map(|plan| {
+            check_jobs(plan, fixes != WantedFixes::None, session, |check| {
+                show(
+                    Stage::BeforeJobFix,
+                    Results::of_jobs(slice::from_ref(check)),
+                )
+            })
+        });
+        let mut checks = checked.collect::<Result<Vec<_>, _>>()?;
         show(Stage::Verdicts, Results::of_jobs(&checks))?;
         for check in checks
             .iter_mut()
@@ -185,9 +204,11 @@ impl Stages {
     fn decide(
         &self,
         plans: &[Arc<CheckPlan>],
+        early_table: Option<Arc<CheckResult>>,
         session: &mut Session,
     ) -> Result<Vec<CheckResult>, SearchError> {
         let mut checks = session.check(plans)?;
+        checks[0].follow(early_table);
         for check in &mut checks {
             session.decide(check, None)?;
         }

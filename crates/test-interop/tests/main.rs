@@ -17,6 +17,8 @@ mod saves;
 #[allow(dead_code, reason = "shared with the root package")]
 #[path = "../../../tests/common/server.rs"]
 mod server;
+#[path = "../../../tests/common/staged.rs"]
+mod staged;
 
 mod browser;
 mod itf_reader;

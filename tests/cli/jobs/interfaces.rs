@@ -259,7 +259,7 @@ fn a_named_lock_says_which_faults_lose_it() {
 }
 
 #[test]
-fn the_answer_is_printed_before_the_rows_of_a_named_lock_are_searched() {
+fn the_verdicts_come_before_the_fix_and_the_answer_before_the_rows_of_a_named_lock() {
     let options = Options {
         set: vec![jobs::option(&[OUTBOX.to_owned()])],
         fixes: WantedFixes::All,
@@ -268,12 +268,14 @@ fn the_answer_is_printed_before_the_rows_of_a_named_lock_are_searched() {
     let (style, mut parts) = (ReportOptions::plain(invocation()), Vec::new());
     let show = |stage: Stage, results: Results<'_>| {
         let rows = results.jobs[0].lock.as_ref().unwrap().rows.len();
-        parts.push((rows, stage.text(results, true, &style, false)));
+        let has_fix = results.jobs[0].advice.fix.is_some();
+        assert_eq!(results.conclusion(), fencepost_check::Conclusion::Fails);
+        parts.push((rows, has_fix, stage.text(results, true, &style, false)));
         Ok::<_, ()>(())
     };
     let lock = fencepost_catalogue::get("lease").unwrap();
     fencepost_pipeline::check(&[&lock], &options, |_| Ok(session()), show).unwrap();
-    let [(1, answer), (4, rest)] = &parts[..] else {
+    let [(1, false, _), (1, true, answer), (4, true, rest)] = &parts[..] else {
         panic!("{parts:?}");
     };
     assert!(

@@ -14,7 +14,7 @@ use crate::table::storage::cells::Cells;
 use crate::verdict::property_result::PropertyResult;
 
 /// Which faults lose a named lock.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct LostLock {
     pub plan: Arc<CheckPlan>,
     /// The first row has no fault. If that loses the lock, there is no other row.
@@ -35,10 +35,15 @@ impl LostLock {
         let row = |fault| -> Task<'_, StorageRow> {
             Box::new(move |session, base| lock_row(session, base, fault))
         };
-        if !self.is_lost_without_fault() {
+        if self.awaits_rows() {
             self.rows
                 .extend(session.side_by_side(&self.plan, FAULTS.map(row).into()));
         }
+    }
+
+    /// Whether the rows of the faults have yet to be searched.
+    pub fn awaits_rows(&self) -> bool {
+        self.rows.len() == 1 && !self.is_lost_without_fault()
     }
 
     pub fn is_lost_without_fault(&self) -> bool {

@@ -28,7 +28,17 @@ use crate::verdict::status::Conclusion;
 use searcher::Searcher;
 
 /// Checks one configuration. It leaves out the slow part of the advice, which is [`complete_lock_rows`].
-pub fn check_jobs(plan: &JobPlan, wants_fix: bool, session: &mut Session) -> JobCheck {
+///
+/// If a fix is searched for, `before_fix` first gets the final verdicts.
+///
+/// # Errors
+/// The error of `before_fix`.
+pub fn check_jobs<E>(
+    plan: &JobPlan,
+    wants_fix: bool,
+    session: &mut Session,
+    before_fix: impl FnOnce(&JobCheck) -> Result<(), E>,
+) -> Result<JobCheck, E> {
     let mut plan = plan.clone();
     let lock = (plan.named_lock.as_ref()).map(|lock| lost_lock::without_fault(lock, session));
     // `only-fault` cannot turn off a loss of the lock that needs no fault.
@@ -68,12 +78,14 @@ pub fn check_jobs(plan: &JobPlan, wants_fix: bool, session: &mut Session) -> Job
         && check.plan.jobs.omissions.is_empty()
         && check.conclusion_without_warnings() == Conclusion::Fails
     {
+        check.searches.clone_from(&searcher.searches);
+        before_fix(&check)?;
         let mut advice = fix::search(&check, &mut searcher);
         advice.questions = questions::search(&check, advice.fix.as_ref(), &mut searcher);
         check.advice = advice;
     }
     check.searches = searcher.searches;
-    check
+    Ok(check)
 }
 
 /// Adds the rows of the faults, if a lock is named beside the jobs.

@@ -14,7 +14,7 @@ use super::plan::JobPlan;
 use super::searcher::Searched;
 use crate::verdict::status::{Conclusion, Status};
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct JobCheck {
     pub plan: Arc<JobPlan>,
     pub assessment: Assessment,
@@ -34,7 +34,7 @@ pub struct JobVerdict<'a> {
     pub violation: Option<&'a Violation>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct JobAdvice {
     /// Whether there was a search for a fix.
     pub was_sought: bool,

@@ -140,12 +140,15 @@ impl CheckPlan {
         }
     }
 
+    /// Whether a counterexample to the property fails the check, whatever the other verdicts are.
+    pub(crate) fn fails_by_violation(&self, id: PropertyId) -> bool {
+        self.requires(id) && !self.may_tolerate(id) && !id.is_goal(&self.model.program)
+    }
+
     /// Lets the check end soon after it has failed.
     pub(crate) fn end_after_failure(&mut self) {
         let mut decisive = self.properties.clone();
-        decisive.retain(|id| {
-            self.requires(*id) && !self.may_tolerate(*id) && !id.is_goal(&self.model.program)
-        });
+        decisive.retain(|id| self.fails_by_violation(*id));
         let mut states = AFTER_FAILURE;
         // That report shows no other property.
         if self.model.storage.is_some() && !self.checks_expectations() && !self.asked_by_name {

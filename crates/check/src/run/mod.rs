@@ -4,6 +4,7 @@ pub(crate) mod any_clients;
 pub(crate) mod budget;
 pub(crate) mod notice;
 pub(crate) mod order;
+pub(crate) mod preview;
 pub(crate) mod search;
 pub mod second_checks;
 pub(crate) mod session;

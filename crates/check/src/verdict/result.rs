@@ -43,6 +43,8 @@ pub struct CheckResult {
     /// Present if the harm of a storage is ruled out whatever the lock does.
     pub without_lock: Option<WithoutLock>,
     pub storage_answer: Option<StorageAnswer>,
+    /// See [`CheckResult::early_table`].
+    early_table: Option<Arc<CheckResult>>,
     /// The result of the check that was asked for, if its verdicts pass and this one stands in for it: that of progress without
     /// faults, or of a row that `only-fault` names.
     replaced: Option<Box<CheckResult>>,
@@ -95,6 +97,7 @@ impl CheckResult {
             fault_table: None,
             without_lock: None,
             storage_answer: None,
+            early_table: None,
             replaced: None,
         }
     }
@@ -147,6 +150,16 @@ impl CheckResult {
     /// The result for the options that the user has given. It is this one, unless a further check stands in for it.
     pub fn as_asked(&self) -> &CheckResult {
         self.replaced.as_deref().map_or(self, CheckResult::as_asked)
+    }
+
+    /// The result of [`table_before_verdicts`](crate::table_before_verdicts), with which the text report begins.
+    pub fn early_table(&self) -> Option<&CheckResult> {
+        self.as_asked().early_table.as_deref()
+    }
+
+    /// Records the table that was known before these verdicts.
+    pub fn follow(&mut self, early_table: Option<Arc<CheckResult>>) {
+        self.early_table = early_table;
     }
 
     /// Adds the results for other properties of the same configuration.

@@ -1,7 +1,7 @@
 // Has the server check a configuration for as long as this page is open.
 
 /**
- * @typedef {{ stage: "checking", name: string, states: number, seconds: number }
+ * @typedef {{ stage: "checking", name: string, states: number, seconds: number, has_preview: boolean }
  *   | { stage: "failed", error: string } | { stage: "ready" }} Progress
  */
 

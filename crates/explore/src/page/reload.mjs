@@ -1,5 +1,5 @@
-// Added to the timeline and to stateright's page: reloads the page when the server has a new version of the model,
-// and shows why a save has not been loaded.
+// Added to the timeline and to stateright's page: reloads the page when the server has a new version of the model
+// or a further result of its check, and shows why a save has not been loaded.
 
 import { check } from "./check.mjs";
 
@@ -8,13 +8,17 @@ import { check } from "./check.mjs";
  * @property {string} version
  * @property {boolean} checking
  * @property {string | null} error
+ * @property {"verdicts" | "advice" | "lock" | null} pending What the check is still searching for.
+ * @property {string} mount The start of the URLs of this result. It is "/preview" while the verdicts are pending.
  * @property {string} configuration Its name.
  * @property {[string, string][]} counterexamples The name and URL fragment of each.
  */
 
 const POLL_MS = 500;
 const START = "#/steps/0";
-const pageVersion = new URL(import.meta.url).searchParams.get("version");
+const { pathname, searchParams } = new URL(import.meta.url);
+const [pageVersion, pagePending] = [searchParams.get("version"), searchParams.get("pending")];
+const pageMount = pathname.slice(0, pathname.lastIndexOf("/"));
 
 const banner = document.createElement("pre");
 banner.id = "reload";
@@ -51,15 +55,25 @@ function pathOf(fragment) {
 }
 
 /**
- * Where to continue in a new version: at the counterexample of the same property, or on the same path.
+ * Where to continue in a new result: at the counterexample of the same property, or on the same path.
  * @param {Status} status
- * @returns {Promise<string>} A URL fragment.
+ * @returns {Promise<string | null>} A URL fragment, or null if the page stays as it is.
  */
 async function destination(status) {
   const path = pathOf(location.hash);
   const properties = shown?.counterexamples.filter(([, fragment]) => pathOf(fragment) === path) ?? [];
+  const current = new Map(status.counterexamples);
+  if (status.mount !== pageMount && !properties.some(([name]) => current.has(name))) {
+    // A preview and the whole result may number the actions differently. So a path in the preview stays there
+    // until the model is saved, and a path in the previous version waits for the new verdicts.
+    const stays = status.version === pageVersion || status.pending === "verdicts";
+    return stays && ![START, ""].includes(path) ? null : START;
+  }
+  if (status.mount === pageMount && status.version === pageVersion) {
+    // Advice changes no path.
+    return location.hash;
+  }
   if (properties.length > 0) {
-    const current = new Map(status.counterexamples);
     const [name, previous] = properties.find(([name]) => current.has(name)) ?? properties[0];
     return current.get(name) === previous ? location.hash : (current.get(name) ?? START);
   }
@@ -76,13 +90,18 @@ async function poll() {
     if (response.ok) {
       /** @type {Status} */
       const status = await response.json();
-      if (status.version !== pageVersion) {
-        history.replaceState(null, "", await destination(status));
-        location.reload();
-        return;
+      if (status.version === pageVersion && status.pending === pagePending) {
+        shown = status;
+      } else {
+        const fragment = await destination(status);
+        if (fragment !== null) {
+          const page = status.mount === pageMount ? "" : status.mount + location.pathname.slice(pageMount.length);
+          history.replaceState(null, "", page + fragment);
+          location.reload();
+          return;
+        }
       }
-      shown = status;
-      showBanner(status);
+      showBanner({ checking: status.checking || status.version !== pageVersion, error: status.error });
     } else {
       // In a new version, a variant or a fix is only checked on request.
       const progress = await check();

@@ -27,6 +27,9 @@ async function poll() {
     showError(progress.error);
   } else if (progress.stage === "ready") {
     location.reload();
+  } else if (progress.has_preview && ["", "#/steps/0"].includes(location.hash)) {
+    // A link to any other step waits, because the preview may number the actions differently.
+    location.replace(`/preview${location.pathname}#/steps/0`);
   } else {
     find("h1").textContent = `Checking ${progress.name}`;
     find("#progress").textContent = `${progress.seconds} s; ${progress.states.toLocaleString("en")} states`;

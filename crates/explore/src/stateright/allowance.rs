@@ -58,6 +58,11 @@ impl Allowance {
         self.0.store(0, Ordering::Relaxed);
     }
 
+    /// Whether the user has asked for the whole search, and has not paused it.
+    pub(super) fn is_lifted(&self) -> bool {
+        self.0.load(Ordering::Relaxed) > STATES
+    }
+
     pub(super) fn is_spent(&self) -> bool {
         self.0.load(Ordering::Relaxed) == 0
     }

@@ -18,6 +18,7 @@ use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
 use super::side_bar::{Row, Searched};
 use super::subject::Subject;
+use crate::Pending;
 use crate::content::Content;
 use crate::http::{self, Response};
 use crate::jobs::JobPages;
@@ -31,6 +32,8 @@ pub(crate) const PAUSE: &str = "/.pause";
 pub struct Stateright {
     pub(crate) listing: Arc<Listing>,
     pub(crate) subject: Arc<dyn Subject>,
+    /// `None` if the check has ended.
+    pub(crate) pending: Option<Pending>,
     page: &'static Page,
     allowance: Allowance,
     failure: Failure,
@@ -88,10 +91,17 @@ impl Stateright {
         Ok(Stateright {
             listing: Arc::new(listing),
             subject,
+            pending: None,
             page,
             allowance,
             failure,
         })
+    }
+
+    /// Marks a result whose check is still running.
+    #[must_use]
+    pub fn with_pending(self, pending: Option<Pending>) -> Stateright {
+        Stateright { pending, ..self }
     }
 
     /// The name and path of each counterexample and example.
@@ -102,6 +112,19 @@ impl Stateright {
             .iter()
             .filter_map(|it| Some((it.property, it.path.as_ref()?)))
             .collect()
+    }
+
+    /// Ends the search of an earlier result of the same check, and runs this search instead if the user has asked for that one.
+    pub(crate) fn take_over_from(&self, earlier: &Stateright) {
+        if earlier.allowance.is_lifted() {
+            self.run_to_completion();
+        }
+        earlier.stop();
+    }
+
+    fn run_to_completion(&self) {
+        self.allowance.lift();
+        self.subject.run_to_completion();
     }
 
     /// Ends stateright's search.
@@ -124,8 +147,7 @@ impl Stateright {
         }
         Some(match route {
             RUN_TO_COMPLETION => {
-                self.allowance.lift();
-                self.subject.run_to_completion();
+                self.run_to_completion();
                 http::ok(http::TEXT, String::new())
             }
             PAUSE => {

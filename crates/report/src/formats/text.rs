@@ -65,12 +65,27 @@ pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) ->
             && next.plan.checks_expectations()
     });
     let reports = models.map(|it| {
-        verdicts(it, it.len() == checks.len(), options, verbose) + &advice(it, options, verbose)
+        it[0].early_table().map(early_table).unwrap_or_default()
+            + &verdicts(it, it.len() == checks.len(), options, verbose)
+            + &advice(it, options, verbose)
     });
     reports.collect::<Vec<_>>().join("\n")
 }
 
-/// The first part of a model's report, with its counterexamples. That of a single configuration does not
+/// The table of a storage that is known before the verdicts. It claims no pass, because the work may still get stuck.
+pub fn early_table(early: &CheckResult) -> String {
+    let heading = format!("{}: what each single fault does to the data", title(early));
+    let table = storage::table::of(early).map(|table| table.text());
+    let outlook = "The table is not the whole result. The configured faults are checked next, and the check can still fail if the work gets stuck.";
+    format!(
+        "{}\n\n{}{}\n\n",
+        wrapped(&heading, "", "  "),
+        table.unwrap_or_default(),
+        wrapped(outlook, "", "")
+    )
+}
+
+/// The main part of a model's report, with its counterexamples. That of a single configuration does not
 /// depend on the search for a fix.
 pub fn verdicts(
     model: &[CheckResult],
@@ -92,7 +107,10 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
-    tables.extend(storage::table::of(&model[0]).map(|table| table.text()));
+    let table_of = |check| storage::table::of(check).map(|table| table.text());
+    // The early table is printed again only if a harm with the configured faults has added to it.
+    let printed = model[0].early_table().and_then(table_of);
+    tables.extend(table_of(&model[0]).filter(|table| printed.as_ref() != Some(table)));
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan.checks_expectations() {
         return tables;

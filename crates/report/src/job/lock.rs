@@ -26,6 +26,7 @@ pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     let mut text = job.unwrap_or_default();
     text += &match conditions(|cell| matches!(cell, Cell::Violates(_))) {
         Some(conditions) => format!("{name} is lost {conditions}."),
+        None if lost.awaits_rows() => format!("it is not yet known which faults lose {name}."),
         None => format!("no fault that was decided loses {name}."),
     };
     // The later sentences of the cause are about the row of `--storage`, which the job may not have.

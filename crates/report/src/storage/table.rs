@@ -73,9 +73,9 @@ fn cell(check: &CheckResult, cell: Cell) -> &'static str {
     }
 }
 
-/// `None` without a storage.
+/// `None` without a storage, and until the table is filled.
 pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
-    let answer = check.storage_answer.as_ref()?;
+    let answer = (check.storage_answer.as_ref()).filter(|answer| !answer.rows.is_empty())?;
     let with = |rule| format!("With {}", rule_in_words(rule));
     let own = own_rule(check).map_or(AS_IT_IS.to_owned(), with);
     let worded = |result| HarmCell {

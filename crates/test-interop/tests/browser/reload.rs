@@ -1,8 +1,9 @@
-//! Open pages follow the saves of a model.
+//! Open pages follow the saves of a model, and the results of its check.
 
 use super::chrome::Chrome;
 use crate::saves::{LOCK_CODE, project, save, unsafe_lock_code, with_code_file};
 use crate::server::{Server, command};
+use crate::staged::Staged;
 
 const BANNER: &str = "document.querySelector('#reload')";
 
@@ -37,5 +38,34 @@ fn an_open_counterexample_follows_the_saves() {
         chrome.wait_for(&format!(
             "location.hash === '#/steps/0' && {BANNER}?.hidden && !{violation}"
         ));
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn an_open_page_follows_the_check_from_its_preview_to_its_advice() {
+    let chrome = Chrome::start();
+    let shows = |text: &str| format!("document.body?.innerText.includes('{text}')");
+    for page in ["/", "/stateright/"] {
+        let mut staged = Staged::start();
+        let link = format!("http://{}{page}#/steps/0", staged.addr);
+        chrome.visit(&link, &shows("Checking lease"));
+
+        staged.show_next();
+        chrome.wait_for(&format!("{} && {BANNER}", shows("This preview")));
+        assert_eq!(chrome.text("location.pathname"), format!("/preview{page}"));
+        chrome.click("a.bug");
+        let violation = shows("violates lost-update");
+        chrome.wait_for(&violation);
+        chrome.picture("preview");
+
+        staged.show_next();
+        chrome.wait_for(&format!("{} && {violation}", shows("still searching")));
+        assert_eq!(chrome.text("location.pathname"), page);
+        let path = chrome.text("location.hash");
+
+        staged.show_next();
+        chrome.wait_for(&format!("{} && {violation}", shows("Open the fix")));
+        assert_eq!(chrome.text("location.hash"), path);
     }
 }

@@ -41,7 +41,7 @@ impl StorageAnswer {
     }
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct StorageRow {
     /// `None` for the configured faults together.
     pub fault: Option<SingleFault>,

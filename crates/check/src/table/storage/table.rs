@@ -10,25 +10,45 @@ use super::cells::{self, Cells, Column};
 use super::configured;
 use crate::derived::Task;
 use crate::plan::check_plan::{CheckPlan, Extent};
+use crate::run::search::is_progress;
 use crate::run::session::{Backend, Session};
 use crate::verdict::assessment::Assessment;
 use crate::verdict::result::CheckResult;
 use crate::verdict::status::Conclusion;
 
-/// Under a timeout, proves the configured rule before the only check can use up the time. The proof is cheap,
-/// and decides the whole table.
-pub fn prove_rule_first(plans: &[Arc<CheckPlan>], session: &mut Session) {
+/// The table of a check whose rule is safe without the lock, before any search of the lock. One cheap proof decides every row,
+/// whereas the verdicts wait for the search for progress. The result has no verdicts, so it does not pass.
+///
+/// Under a timeout, that proof comes first even if the table is not shown, because the verdicts can use up the time.
+pub fn table_before_verdicts(
+    plan: &Arc<CheckPlan>,
+    session: &mut Session,
+) -> Option<Arc<CheckResult>> {
     // The processes of a cluster need not have the same timeout.
     let is_alone = !matches!(session.backend, Backend::Cluster(..));
-    if let [plan] = plans
-        && plan.has_storage_table()
-        && is_alone
-        && session.budget.limits_time()
-    {
-        with_half(session, |session| {
-            Cells::without_fault(session, plan).needs_no_lock(&[])
-        });
+    let budget = &session.budget;
+    // A report begins with the errors in the model, and a check of only safety has no slow search to wait for.
+    let is_shown = plan.model.omissions.is_empty()
+        && (!plan.asked_by_name || plan.properties.iter().any(|id| is_progress(*id)));
+    // A limit on states is spent on the verdicts first.
+    let is_proved_first = budget.limits_time() || is_shown && !budget.limits_states();
+    if !(plan.has_storage_table() && is_alone && is_proved_first) {
+        return None;
     }
+    let kind = Column {
+        needs_no_lock: with_half(session, |session| {
+            Cells::without_fault(session, plan).needs_no_lock(&[])
+        }),
+        ..Column::default()
+    };
+    (kind.needs_no_lock && is_shown).then(|| {
+        let mut early = CheckResult::new(plan, Vec::new());
+        early.storage_answer = Some(StorageAnswer {
+            rows: column(session, plan, &[], kind, &|_| Vec::new(), None),
+            ..StorageAnswer::default()
+        });
+        Arc::new(early)
+    })
 }
 
 /// Gives a configuration with a storage its table. That of a check which has failed stays empty for now, so that
@@ -87,6 +107,24 @@ fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T
 }
 
 fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session) -> StorageAnswer {
+    let early = check.early_table();
+    let mut rows = match early.and_then(|early| early.storage_answer.as_ref()) {
+        Some(table) => table.rows.clone(),
+        None => rows_of_single_faults(check, max_states, session),
+    };
+    rows.extend(configured::row(check, &rows));
+    StorageAnswer {
+        rows,
+        cut_off: session.budget.end(),
+        ..StorageAnswer::default()
+    }
+}
+
+fn rows_of_single_faults(
+    check: &CheckResult,
+    max_states: Option<usize>,
+    session: &mut Session,
+) -> Vec<StorageRow> {
     let base = &*check.plan;
     let mut cells = Cells::without_fault(session, base);
     let needs_no_lock = cells.needs_no_lock(&[]);
@@ -136,12 +174,7 @@ fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session)
     for row in &mut rows {
         row.repeats_token = kind.needs_only_tokens && matches!(row.as_it_is, Cell::Violates(_));
     }
-    rows.extend(configured::row(check, &rows));
-    StorageAnswer {
-        rows,
-        cut_off: session.budget.end(),
-        ..StorageAnswer::default()
-    }
+    rows
 }
 
 fn required_harm(row: &StorageRow) -> Option<PropertyId> {

@@ -1,0 +1,35 @@
+//! A short search for a counterexample that a page can show while the whole check is still running.
+
+use fencepost_search::meter::Meter;
+
+use crate::plan::check_plan::{CheckPlan, EarlyEnd};
+use crate::run::session::Session;
+use crate::verdict::result::CheckResult;
+use crate::verdict::status::Conclusion;
+
+/// The whole check waits for this search, so it is limited to about a second.
+const MAX_ZONES: usize = 20_000;
+
+/// The verdicts on the required safety properties, if a short search finds a violation that fails the check.
+///
+/// Only a timed model gets this search. Its whole check takes seconds, because of the properties that decide nothing and
+/// those of progress. An error is left to the whole check.
+pub fn preview(plan: &CheckPlan, session: &mut Session) -> Option<CheckResult> {
+    let program = &plan.model.program;
+    let mut decisive = plan.properties.clone();
+    decisive.retain(|id| plan.fails_by_violation(*id) && !id.is_liveness(program));
+    if program.timing.is_none() || decisive.is_empty() || plan.properties.len() == 1 {
+        return None;
+    }
+    let short = CheckPlan {
+        properties: decisive.clone(),
+        early_end: Some(EarlyEnd {
+            decisive,
+            states: 0,
+        }),
+        meter: Meter::default(),
+        ..plan.clone()
+    };
+    let check = session.check_one(short, Some(MAX_ZONES)).ok()?;
+    (check.conclusion_without_warnings() == Conclusion::Fails).then_some(check)
+}
