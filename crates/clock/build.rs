@@ -20,8 +20,15 @@ fn main() {
     let status = compiler
         .to_command()
         .args(
-            ["bypass", "clock", "frequency", "random", "sockets"]
-                .map(|it| format!("preload/{it}.c")),
+            [
+                "bypass",
+                "clock",
+                "container",
+                "frequency",
+                "random",
+                "sockets",
+            ]
+            .map(|it| format!("preload/{it}.c")),
         )
         // `dlopen` needs a tail call, whatever CFLAGS says.
         .args(["-O2", "-foptimize-sibling-calls", "-shared", "-o"])

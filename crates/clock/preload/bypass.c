@@ -60,6 +60,12 @@ long syscall(long number, ...) {
         return nanosleep((const struct timespec *)arguments[0], (struct timespec *)arguments[1]);
     case SYS_getrandom:
         return getrandom((void *)arguments[0], (size_t)arguments[1], (unsigned)arguments[2]);
+    case SYS_getpid:
+        return getpid();
+    case SYS_kill:
+    case SYS_tgkill:
+        arguments[0] = real_process_id((pid_t)arguments[0]);
+        break;
     case SYS_connect:
         return connect((int)arguments[0], (const struct sockaddr *)arguments[1], (socklen_t)arguments[2]);
     case SYS_futex: {

@@ -108,7 +108,7 @@ static void die_with_parent(void) {
 static pid_t forking_process;
 
 static void before_fork(void) {
-    forking_process = getpid();
+    forking_process = (pid_t)KERNEL(SYS_getpid, 0);
 }
 
 /* The parent may have ended before the child first runs. */
@@ -116,7 +116,7 @@ static void after_fork_in_child(void) {
     zero_waits = (struct zero_waits){0};
     die_with_parent();
     if (getppid() != forking_process) {
-        kill(getpid(), (int)page()->death_signal);
+        raise((int)page()->death_signal);
     }
 }
 
@@ -512,7 +512,7 @@ int setitimer(__itimer_which_t which, const struct itimerval *restrict value, st
         return real(which, value, previous);
     }
     int result = real(which, &(struct itimerval){{0, 0}, {0, 0}}, previous);
-    int64_t process = getpid();
+    int64_t process = KERNEL(SYS_getpid, 0);
     for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
         if (timer->thread == process && timer->signal == SIGALRM) {
             if (previous != nullptr && timer->deadline > page()->now) {

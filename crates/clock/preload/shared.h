@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #define PORTS 64
+#define PROCESSES 64
 #define SOCKETS 32
 #define TIMERS 128
 
@@ -38,6 +39,8 @@ struct page {
     int64_t real_timer;   /* the system call that has set a timer of the kernel, or 0 */
     unsigned char refused_host[16]; /* as an address of IPv6 */
     _Atomic uint64_t calls;         /* a bit for each call since the harness cleared them */
+    int64_t container;              /* its number, or 0 if the process ids and the host name are real */
+    _Atomic int64_t processes[PROCESSES]; /* the real ids of the container's processes */
     int64_t ports[PORTS];
     int64_t closed_ports[PORTS]; /* given ports that refuse connections for now */
     uint64_t timed_sockets[2][SOCKETS]; /* inodes with a timeout for receiving and for sending, by descriptor */
@@ -52,6 +55,7 @@ void note_call(enum call call);
 long call_kernel(long number, const long arguments[6]);
 long wait_for_futex(const long arguments[6], bool is_absolute);
 bool is_seeded_device(int file);
+pid_t real_process_id(pid_t id);
 #pragma GCC visibility pop
 
 /* A system call that this library does not intercept. */

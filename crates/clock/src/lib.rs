@@ -9,6 +9,7 @@
 
 mod busy_wait;
 mod choice;
+mod container;
 mod file_use;
 mod filter;
 mod linking;
@@ -35,6 +36,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 pub use self::busy_wait::BusyWait;
+pub use self::container::host_name;
 pub use self::file_use::FileUse;
 pub use self::mechanism::Mechanism;
 pub use self::process::Process;
@@ -73,10 +75,15 @@ const REAL_TIMER: usize = 8;
 const REFUSED_HOST: usize = 9;
 /// A bit for each call that a busy wait may repeat.
 const CALLS: usize = 11;
-const FIRST_PORT: usize = 12;
+/// The number of a simulated container, or zero.
+const CONTAINER: usize = 12;
+/// The real ids of the container's processes.
+const FIRST_PROCESS: usize = 13;
+const FIRST_PORT: usize = FIRST_PROCESS + PROCESSES;
 const FIRST_CLOSED_PORT: usize = FIRST_PORT + PORTS;
 const FIRST_TIMED_SOCKET: usize = FIRST_CLOSED_PORT + PORTS;
 const FIRST_TIMER: usize = FIRST_TIMED_SOCKET + 2 * SOCKETS;
+const PROCESSES: usize = 64;
 const SOCKETS: usize = 32;
 const PORTS: usize = 64;
 const TIMERS: usize = 128;

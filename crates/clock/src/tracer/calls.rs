@@ -11,7 +11,7 @@ use super::page::SECOND;
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
 use super::waits::{TIMED_CALLS, is_processor_clock};
-use super::{files, frequency};
+use super::{container, files, frequency};
 use crate::filter;
 
 /// `/dev/random` and `/dev/urandom`.
@@ -21,7 +21,7 @@ const MOST_RANDOM_BYTES: u64 = 32 << 20;
 /// Where `itimerval` and `itimerspec` have the first expiry, after the interval.
 const VALUE: u64 = 16;
 
-pub(super) fn filter(is_server: bool, logs_files: bool) -> BpfProgram {
+pub(super) fn filter(is_server: bool, logs_files: bool, is_in_container: bool) -> BpfProgram {
     let always = [
         libc::SYS_clock_gettime,
         libc::SYS_gettimeofday,
@@ -61,6 +61,7 @@ pub(super) fn filter(is_server: bool, logs_files: bool) -> BpfProgram {
         .chain(input)
         .chain(files::calls().filter(|_| logs_files))
         .map(|it| (it, None))
+        .chain(container::rules().into_iter().filter(|_| is_in_container))
         .chain(timed)
         .chain(zero_waits);
     filter::compile(rules.collect(), SeccompAction::Trace(0))
@@ -101,6 +102,11 @@ impl State {
                 Ok(Action::Run)
             }
             libc::SYS_getrandom => self.fill_randomly(tracee, first, second),
+            libc::SYS_getpid => self.on_getpid(tracee),
+            libc::SYS_uname => Ok(Action::Replace(call)),
+            libc::SYS_kill | libc::SYS_tgkill if self.clock.container()?.is_some() => {
+                self.on_signal(call)
+            }
             libc::SYS_connect => self.on_connect(tracee, call),
             libc::SYS_setsockopt | libc::SYS_getsockopt => self.on_socket_option(tracee, call),
             libc::SYS_read | libc::SYS_readv | libc::SYS_recvfrom | libc::SYS_recvmsg => {

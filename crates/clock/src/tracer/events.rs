@@ -124,6 +124,10 @@ impl State {
                 frequency::fill(tracee, result);
                 Some(result)
             }
+            None if call.number == libc::SYS_uname && result == 0 => {
+                self.rename_host(tracee, call.arguments[0])?;
+                Some(result)
+            }
             None => Some(result),
         };
         tracee.set_registers(match result {

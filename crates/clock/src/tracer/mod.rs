@@ -5,6 +5,7 @@
 //! rest of the harness cannot tell them apart.
 
 mod calls;
+mod container;
 mod events;
 mod files;
 mod frequency;
@@ -37,9 +38,12 @@ const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
 pub(super) fn obstacle() -> Option<&'static str> {
     static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
         // A child that gets as far as looking for this program has been traced and filtered.
-        let error = confined(Command::new("/dev/null/none"), calls::filter(false, false))
-            .status()
-            .err()?;
+        let error = confined(
+            Command::new("/dev/null/none"),
+            calls::filter(false, false, false),
+        )
+        .status()
+        .err()?;
         (error.kind() != io::ErrorKind::NotADirectory).then(|| {
             format!(
                 "tracing is forbidden here: {error}. It needs `ptrace` and `seccomp`, \
@@ -67,7 +71,12 @@ pub struct Tracer {
 impl Tracer {
     pub(super) fn spawn(command: Command, clock: &Clock) -> Result<Tracer> {
         let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
-        let calls = calls::filter(clock.is_server()?, clock.file_log.is_some());
+        let is_in_container = clock.container()?.is_some();
+        let calls = calls::filter(
+            clock.is_server()?,
+            clock.file_log.is_some(),
+            is_in_container,
+        );
         let (sender, receiver) = mpsc::channel();
         let shared = Arc::clone(&state);
         let thread = std::thread::Builder::new().spawn(move || {

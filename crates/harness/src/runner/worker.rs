@@ -9,6 +9,7 @@ mod tests;
 use std::borrow::Cow;
 use std::fs;
 use std::io::{self, PipeReader, Read, Write};
+use std::num::NonZeroU8;
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
@@ -72,6 +73,8 @@ pub(crate) struct Worker {
     pub(crate) commands: Commands,
     /// Whether its next start reads the same nanoseconds as that of other workers.
     pub(crate) has_common_clock: bool,
+    /// The number of the simulated container for its next start.
+    pub(crate) container: Option<NonZeroU8>,
     process: Option<Running>,
     thread_files: ThreadFiles,
     variables: Vec<(&'static str, String)>,
@@ -112,6 +115,7 @@ impl Worker {
             directory: directory.to_owned(),
             clock,
             has_common_clock: false,
+            container: None,
             commands: Commands::create(directory.join(format!("{}.commands", program.id)))?,
             program,
             process: None,
@@ -132,6 +136,7 @@ impl Worker {
 
     fn seed_clock(&self, seed: u32) -> Result<()> {
         self.clock.seed(seed)?;
+        self.clock.set_container(self.container)?;
         if self.has_common_clock {
             self.clock.remove_lead()?;
         }
@@ -166,8 +171,12 @@ impl Worker {
     }
 
     /// Starts a run, with `variables` added to the environment. The clock must be set first.
-    pub(crate) fn start(&mut self, variables: Vec<(&'static str, String)>) -> Result<()> {
-        // A fork server's imports may have read the environment.
+    pub(crate) fn start(&mut self, mut variables: Vec<(&'static str, String)>) -> Result<()> {
+        variables.extend(
+            self.container
+                .map(|number| ("HOSTNAME", clock::host_name(number))),
+        );
+        // A fork server's imports may have read the environment, the host name or the process id.
         if self.variables != variables {
             (self.process, self.variables) = (None, variables);
         }

@@ -221,6 +221,22 @@ static long connect_by(const char *name, int file, uint16_t port) {
     abort();
 }
 
+/* Prints the host name and the ids of a child and its parent, if a process can signal itself. */
+static void print_identity(void) {
+    char host[256];
+    int process = getpid(), status = 0;
+    signal(SIGUSR1, SIG_IGN);
+    if (gethostname(host, sizeof host) != 0 || kill(process, SIGUSR1) != 0 || raise(SIGUSR1) != 0) {
+        abort();
+    }
+    if (fork() == 0) {
+        printf("%s %d ", host, getpid());
+        return;
+    }
+    wait(&status);
+    printf("%d", process);
+}
+
 int main(int count, char **words) {
     if (count == 3 && strcmp(words[1], "wait") == 0) {
         long start = now(CLOCK_MONOTONIC);
@@ -238,6 +254,8 @@ int main(int count, char **words) {
         repeat(words[2], atol(words[3]));
     } else if (count == 3 && strcmp(words[1], "open") == 0) {
         printf("%s", open(words[2], O_RDONLY) >= 0 && open64(words[2], O_RDONLY) >= 0 ? "opened" : strerror(errno));
+    } else if (count == 2 && strcmp(words[1], "identity") == 0) {
+        print_identity();
     } else if (count == 4) {
         int file = socket(AF_INET, SOCK_STREAM, 0), has_no_delay = 0;
         long result = connect_by(words[2], file, (uint16_t)atoi(words[3]));

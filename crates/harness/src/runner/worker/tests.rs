@@ -4,7 +4,6 @@ use std::net::TcpListener;
 use std::process::Command;
 use std::sync::Arc;
 
-use fencepost_clock::Clock;
 use fencepost_clock::Mechanism::{self, Library, Tracer};
 use tempfile::TempDir;
 
@@ -62,7 +61,7 @@ impl Programs {
         index: usize,
         mechanism: Mechanism,
         words: &[&str],
-        prepare: impl Fn(&Clock) -> std::io::Result<()>,
+        prepare: impl Fn(&mut Worker) -> std::io::Result<()>,
     ) -> Result<(String, Option<u64>)> {
         let program = Program {
             title: "the program".into(),
@@ -80,7 +79,7 @@ impl Programs {
         };
         let mut worker = Worker::new(program, self.0.path(), &Arc::default())?;
         worker.is_examined = true;
-        prepare(&worker.clock)?;
+        prepare(&mut worker)?;
         worker.start(Vec::new())?;
         worker.settle()?;
         while let Some(timer) = worker.next_timer {
@@ -99,7 +98,9 @@ impl Programs {
 
     /// The output, or the error. The wall clock is 1,000 s behind.
     fn run(&self, mechanism: Mechanism, words: &[&str]) -> String {
-        let result = self.run_as(0, mechanism, words, |it| it.set_wall_offset(-1_000_000));
+        let result = self.run_as(0, mechanism, words, |it| {
+            it.clock.set_wall_offset(-1_000_000)
+        });
         result.map_or_else(|it| it.to_string(), |it| it.0)
     }
 
@@ -135,6 +136,28 @@ const WAITS: &[(&str, [&str; 2])] = &[
     ("timerfd", ["`timerfd_settime`"; 2]),
     ("timer", ["`timer_settime`"; 2]),
 ];
+
+#[test]
+#[ignore = "slow"]
+fn containers_have_the_same_process_ids_and_different_host_names() {
+    let programs = Programs::probe();
+    for &mechanism in MECHANISMS {
+        let [real, first, second] = [0, 1, 2].map(|number| {
+            let prepare = |worker: &mut Worker| {
+                worker.container = std::num::NonZeroU8::new(number);
+                Ok(())
+            };
+            let result = programs.run_as(0, mechanism, &["./probe", "identity"], prepare);
+            result.unwrap().0
+        });
+        assert_eq!(first, "0x7f000002 4194305 4194304", "{mechanism:?}");
+        assert_eq!(second, "0x7f000003 4194305 4194304", "{mechanism:?}");
+        assert!(
+            !real.contains("0x7f") && !real.contains("4194304"),
+            "{real}"
+        );
+    }
+}
 
 #[test]
 #[ignore = "slow"]
@@ -207,7 +230,11 @@ fn only_given_ports_that_are_open_can_be_reached() {
                     _ => expected,
                 };
                 let words = ["./probe", "connect", name, &port.to_string()];
-                let prepare = |it: &Clock| it.allow_ports(given).and(it.refuse_ports(closed));
+                let prepare = |it: &mut Worker| {
+                    it.clock
+                        .allow_ports(given)
+                        .and(it.clock.refuse_ports(closed))
+                };
                 let (output, forbidden) = programs.run_as(0, mechanism, &words, prepare).unwrap();
                 assert_eq!((&*output, forbidden), expected, "{name}, {mechanism:?}");
             };
