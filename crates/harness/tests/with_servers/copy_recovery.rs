@@ -84,14 +84,26 @@ fn a_stalled_copy_fails_in_any_format_unless_it_is_accepted() {
 fn a_copy_may_back_off_lose_to_its_rival_or_run_out_of_work() {
     for (options, program) in [
         ("--schedule A:1:refuse", "backs-off"),
-        (
-            "--kinds pause,crash --accept unexpected-exit",
-            "exits-if-taken",
-        ),
+        ("--kinds pause,crash", "exits-if-taken"),
         ("--schedule A:1:lose-reply --recovery 1m", "drains-backlog"),
     ] {
         let report = test(options, "", program);
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_job_may_exit_with_an_error_if_the_lock_is_taken_but_must_not_crash() {
+    for (program, start) in [
+        ("exits-if-taken", "Passed"),
+        ("names-owner-if-taken", "Passed"),
+        ("raises-if-taken", "Passed"),
+        ("crashes-if-taken", "Failed: unexpected-exit."),
+        ("aborts-if-taken", "Failed: unexpected-exit."),
+        ("works-if-taken", "Failed: unexpected-exit."),
+    ] {
+        assert_first_line(&test("--faults 0", "", program), start, "");
     }
 }
 

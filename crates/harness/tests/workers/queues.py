@@ -85,11 +85,21 @@ def serve_queues(after_error):
             time.sleep(1)
 
 
-def exit_if_taken():
+def exit_if_taken(on_taken=lambda _: sys.exit("the lock is taken"), key="lock"):
     redis = Redis()
-    if not redis("SET lock 1 NX EX 5"):
-        sys.exit("the lock is taken")
+    if not redis(f"SET {key} 1 NX EX 5"):
+        on_taken(redis)
     redis("SMOVE todo done 1")
+
+
+def raise_if_taken(_):
+    raise RuntimeError("another instance is running")
+
+
+def work_and_exit(redis):
+    redis("SADD done 2")
+    redis("SREM done 2")
+    sys.exit(1)
 
 
 def create_group(on_conflict):
@@ -157,6 +167,11 @@ def raise_alarm():
     "drops-a-queue": lambda: serve_queues("high"),
     "reorders-queues": lambda: serve_queues("low high"),
     "exits-if-taken": exit_if_taken,
+    "names-owner-if-taken": lambda: exit_if_taken(lambda redis: sys.exit(redis("GET nightly")), "nightly"),
+    "raises-if-taken": lambda: exit_if_taken(raise_if_taken),
+    "crashes-if-taken": lambda: exit_if_taken(lambda redis: redis.owner),
+    "aborts-if-taken": lambda: exit_if_taken(lambda _: os.kill(os.getpid(), 15)),
+    "works-if-taken": lambda: exit_if_taken(work_and_exit),
     "exits-at-conflict": lambda: create_group(lambda: sys.exit("the group exists")),
     "dies-at-conflict": lambda: create_group(lambda: os.kill(os.getpid(), 9)),
     "accepts-conflict": lambda: create_group(lambda: None),

@@ -13,7 +13,7 @@ use super::fact::Fact;
 use super::writes::{Targets, Write, WriteKind, writes};
 use super::{leases, origin, premise};
 use crate::findings::{Comparison, Premise};
-use crate::runner::record::Record;
+use crate::runner::record::{Exchange, Record};
 use crate::server::codec::text::without_identifiers;
 use crate::time::Millis;
 
@@ -97,6 +97,11 @@ impl PassingRuns {
                 .map(|it| without_identifiers(&it.key))
                 .into_set(),
         }
+    }
+
+    /// Whether a lone copy sends this request too, and gets the same reply.
+    pub(super) fn is_usual(&self, exchange: &Exchange) -> bool {
+        self.patterns.contains(&exchange.pattern)
     }
 
     /// A check may read a view or a pattern of keys. Then all work on its servers counts.

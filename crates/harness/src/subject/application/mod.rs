@@ -27,6 +27,7 @@ mod recovery;
 mod runs;
 mod second_copy;
 mod setup;
+mod taken_lock;
 mod usual;
 mod writes;
 

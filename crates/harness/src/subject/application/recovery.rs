@@ -117,7 +117,8 @@ impl ApplicationTest {
 
     /// The first exit without a fault that no lone copy has.
     fn unexpected_exit(&self, schedule: &Schedule, record: &Record) -> Option<Violation> {
-        let exit = record.exits.iter().find(|it| !self.usual.has_exit(it))?;
+        let mut unusual = record.exits.iter().filter(|it| !self.usual.has_exit(it));
+        let exit = unusual.find(|it| !self.has_found_lock_taken(record, it))?;
         let error = exit.error.as_ref().map(|it| format!(": {it}"));
         obstacle(Property::CopyExit, schedule)
             .is_none()
