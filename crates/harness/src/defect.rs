@@ -7,6 +7,7 @@ use std::fmt;
 
 use clap::ValueEnum;
 
+use crate::clue::Clue;
 use crate::names::{name_of, worker_name};
 use crate::time::Millis;
 
@@ -211,7 +212,7 @@ impl Defect {
             ),
             Defect::FailedReuse => (
                 "fails only when the lock is used a second time",
-                "Let a release reset the lock object, and return its connection without an open transaction. \
+                "Let a release clear what the worker remembers about its lock, and leave no transaction open. \
                  If the worker is written for one round, use --rounds 1.",
             ),
             Defect::UnretriedError => (
@@ -273,6 +274,22 @@ impl Defect {
                 | Defect::UnretriedRelease
                 | Defect::SkippedRelease
                 | Defect::NoRelease
+        )
+    }
+
+    /// Whether it only makes a worker go on after it has lost the lock, which a fence at the data makes harmless.
+    pub(crate) fn is_unnoticed_loss(self) -> bool {
+        matches!(
+            self,
+            Defect::LateGrant
+                | Defect::LateRenewal
+                | Defect::RefusedRenewal
+                | Defect::FailedRenewal
+                | Defect::HungRenewal
+                | Defect::MissedRenewal
+                | Defect::UnwatchedSession
+                | Defect::UnwatchedKey
+                | Defect::WallClock
         )
     }
 
@@ -348,6 +365,17 @@ impl Excuse {
 pub(crate) enum Reason {
     Defect(Defect),
     Excuse(Excuse),
+    Clue(Clue),
+}
+
+impl Reason {
+    pub(crate) fn name(self) -> String {
+        match self {
+            Reason::Defect(defect) => name_of(&defect),
+            Reason::Excuse(excuse) => name_of(&excuse),
+            Reason::Clue(clue) => clue.name().to_owned(),
+        }
+    }
 }
 
 /// A reason for a violation, and the place in the run that shows it.
@@ -364,7 +392,14 @@ impl Evidence {
     pub(crate) fn defect(&self) -> Option<Defect> {
         match self.reason {
             Reason::Defect(defect) => Some(defect),
-            Reason::Excuse(_) => None,
+            Reason::Excuse(_) | Reason::Clue(_) => None,
+        }
+    }
+
+    pub(crate) fn clue(&self) -> Option<Clue> {
+        match self.reason {
+            Reason::Clue(clue) => Some(clue),
+            Reason::Defect(_) | Reason::Excuse(_) => None,
         }
     }
 }
@@ -374,6 +409,7 @@ impl fmt::Display for Evidence {
         let predicate = match self.reason {
             Reason::Defect(defect) => defect.sentences().0,
             Reason::Excuse(excuse) => excuse.predicate(),
+            Reason::Clue(clue) => &clue.predicate(),
         };
         write!(out, "{} {predicate}", worker_name(self.worker))
     }

@@ -89,7 +89,7 @@ pub enum Action {
 pub(crate) struct Violation {
     pub(crate) property: Property,
     pub(crate) cause: Cause,
-    /// Its excuse, or all of its defects. Empty if the run shows neither.
+    /// Its excuse, or all of its defects, and then any clues to its cause.
     pub(crate) evidence: Vec<Evidence>,
     pub(crate) message: String,
     /// The number of steps up to it.
@@ -283,6 +283,8 @@ pub(crate) struct Traits {
     /// Whether a worker releases the lock before it prints `drop`.
     pub(crate) drops_late: bool,
     pub(crate) has_tokens: bool,
+    /// Whether an experiment has shown that no data is lost if a holder loses its lock just before its write.
+    pub(crate) has_fence: bool,
     /// Whether the lock tells its holders apart by a value that they send.
     pub(crate) compares_owner: bool,
     /// That value, if the first two workers send the same one when each is alone.

@@ -9,6 +9,7 @@
 )]
 
 mod application;
+mod clue;
 mod defect;
 mod error;
 mod expectations;

@@ -123,7 +123,7 @@ impl Schedule {
         })
     }
 
-    /// The schedules without faults that start later. A server that counts whole seconds then ends a lease earlier.
+    /// The schedules without faults that start within a second. A lease that is rounded to whole seconds then ends early.
     pub(crate) fn with_later_starts(workload: &Workload) -> [Schedule; 3] {
         [300, 600, 900].map(|start| Schedule {
             start,

@@ -15,7 +15,7 @@ use crate::time::{Millis, duration_literal, shown_duration};
 const SHOWN_VALUES: usize = 4;
 
 impl Premise {
-    fn repair(self) -> &'static str {
+    pub(super) fn repair(self) -> &'static str {
         match self {
             Premise::LostUpdate => {
                 "Read and write in one atomic step: compute the new value in the write, or make the write conditional on \
@@ -54,14 +54,6 @@ impl Premise {
 }
 
 impl Example {
-    /// For one of its defects, or for its check. An application gets one only if its run shows the premise.
-    pub(super) fn repair(&self, defect: Option<Defect>) -> Option<&'static str> {
-        match &self.comparison {
-            Some(comparison) => comparison.premise.map(Premise::repair),
-            None => defect.map(Defect::repair),
-        }
-    }
-
     /// How it differs from a passing run, in further sentences.
     pub(super) fn differences(&self) -> &str {
         self.comparison.as_ref().map_or("", |it| &it.sentences)
@@ -126,7 +118,7 @@ impl Failure {
                 "If that is soon enough, set {}.",
                 recovery_setting(recovery)
             ),
-            _ => example.repair(None).unwrap_or_default().to_owned(),
+            _ => example.repair(None).unwrap_or_default(),
         }
     }
 }

@@ -5,13 +5,10 @@ use super::wording::{count, joined};
 use super::{Case, Report, Status, text};
 use crate::defect::Defect;
 use crate::findings::Example;
-use crate::property::{Cause, Property};
+use crate::property::Cause;
 
 /// The block has room for so many failures. The others keep their repairs beside their timelines.
 const MOST_DIAGNOSES: usize = 2;
-/// The same code works without the fault, so the usual repair of its defect does not apply.
-const RESET: &str = "Reset the lock object after a failed request too, and set up again what the \
-    server may have lost: a connection, a session or a script.";
 
 /// One finding, in sentences.
 #[derive(Clone, Debug)]
@@ -107,6 +104,24 @@ impl Report {
         self.findings.has_timed_out
     }
 
+    /// A further sentence for the cause, if the defect has also damaged the data. It prefers the schedule that is shown.
+    fn loss_of_data(&self, defect: Defect, shown: &Example) -> Option<String> {
+        let losses = self
+            .rules()
+            .examples(|class| class.property.is_effect() && class.defects.contains(&defect));
+        let loss = losses
+            .into_iter()
+            .min_by_key(|it| it.schedule != shown.schedule)?;
+        let message = &loss.violation.message;
+        Some(if loss.violation.property == shown.violation.property {
+            " Data is lost.".to_owned()
+        } else if loss.schedule == shown.schedule {
+            format!(" Data is lost: {message}.")
+        } else {
+            format!(" Data is lost in {}: {message}.", loss.schedule)
+        })
+    }
+
     /// About one defect of the example, or about all.
     fn diagnosis(&self, example: &Example, defect: Option<Defect>) -> Diagnosis {
         let violation = &example.violation;
@@ -123,7 +138,7 @@ impl Report {
                 let evidence = violation
                     .evidence
                     .iter()
-                    .filter(|it| defect.is_none() || it.defect() == defect);
+                    .filter(|it| defect.is_none() || it.defect() == defect || it.clue().is_some());
                 let facts = evidence
                     .map(ToString::to_string)
                     .chain([violation.message.clone()]);
@@ -134,19 +149,17 @@ impl Report {
                     {
                         self.lease_advice().to_owned()
                     }
-                    _ if violation.property == Property::UseAfterFault
-                        && !defects.contains(&Defect::SkippedCleanup) =>
-                    {
-                        RESET.to_owned()
+                    _ if defects.is_empty() => example.repair(None).unwrap_or_default(),
+                    _ => {
+                        let repairs = defects.iter().filter_map(|it| example.repair(Some(*it)));
+                        let mut repairs = Vec::from_iter(repairs);
+                        repairs.dedup();
+                        repairs.join(" ")
                     }
-                    _ => joined(
-                        defects
-                            .into_iter()
-                            .filter_map(|it| example.repair(Some(it))),
-                        " ",
-                    ),
                 };
-                (joined(facts, "; ") + "." + example.differences(), repair)
+                let loss = defect.and_then(|defect| self.loss_of_data(defect, example));
+                let sentences = example.differences().to_owned() + &loss.unwrap_or_default();
+                (joined(facts, "; ") + "." + &sentences, repair)
             }
         };
         Diagnosis {

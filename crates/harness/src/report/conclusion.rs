@@ -71,7 +71,7 @@ impl Report {
     pub(super) fn conclusion(&self, is_brief: bool) -> String {
         let rest = match self.options.expect {
             Some(_) => self.differences(),
-            None => self.advice(is_brief) + &self.design_advice(),
+            None => self.advice(is_brief) + &self.design_advice() + &self.fence_remark(),
         };
         format!("{}\n{rest}", self.first_line())
     }
@@ -103,6 +103,10 @@ impl Report {
                     "The data is not safe without a fence"
                 };
                 format!("Passed, with --accept lease. {data}.")
+            }
+            (Status::Passed, None) if self.relies_on_fence() => {
+                "Passed: a worker can believe that it holds a lock which it has lost, but the data stayed safe."
+                    .to_owned()
             }
             (Status::Passed, None) if rules.defects_with(Standing::Accepted).is_empty() => {
                 "Passed: nothing was found but notes.".to_owned()
@@ -137,6 +141,17 @@ impl Report {
                 )
             }
         }
+    }
+
+    fn relies_on_fence(&self) -> bool {
+        let mut classes = self.findings.examples.keys();
+        classes.any(|class| self.rules().is_fenced_off(class))
+    }
+
+    fn fence_remark(&self) -> String {
+        let remark = "The data has a fence: when the test took the lock from a holder just before its write, no data was lost. \
+                      That fence does not protect anything else that a holder does, such as a call to another service.";
+        joined(self.relies_on_fence().then(|| paragraph(remark)), "")
     }
 
     pub(super) fn changed_defects(&self) -> String {

@@ -35,7 +35,7 @@ impl Report {
             examples.order_by(|it| {
                 (
                     !rules.fails(it),
-                    it.violation.evidence.len(),
+                    it.violation.defects().len(),
                     it.schedule.complexity(),
                     it.steps.len(),
                 )

@@ -32,13 +32,14 @@ fn names(defects: impl IntoIterator<Item = Defect>) -> Vec<String> {
 }
 
 fn evidence(evidence: &Evidence) -> Value {
-    let (kind, name) = match evidence.reason {
-        Reason::Defect(it) => ("defect", name_of(&it)),
-        Reason::Excuse(it) => ("excuse", name_of(&it)),
+    let kind = match evidence.reason {
+        Reason::Defect(_) => "defect",
+        Reason::Excuse(_) => "excuse",
+        Reason::Clue(_) => "clue",
     };
     json!({
         "kind": kind,
-        "name": name,
+        "name": evidence.reason.name(),
         "worker": worker_name(evidence.worker),
         "ms": evidence.time,
         "text": evidence.to_string(),
@@ -84,6 +85,7 @@ impl Report {
                 "digest": format!("{:016x}", findings.digest),
             },
             "lock_key": findings.traits.lock_key.as_deref().map(String::from_utf8_lossy),
+            "has_fence": findings.traits.has_fence,
             "measured": self.measurements_json(),
             "warnings": self.warnings(),
             "untested": self.untested().iter().map(|it| name_of(&it.0)).collect::<Vec<_>>(),
@@ -127,7 +129,7 @@ impl Report {
             "name": found.defect.to_string(),
             "status": found.standing.name(),
             "summary": found.defect.summary(),
-            "repair": found.defect.repair(),
+            "repair": example.repair(Some(found.defect)).unwrap_or_else(|| found.defect.repair().to_owned()),
             "properties": found.properties,
             "faults": found.kinds,
             "schedule": example.schedule.to_string(),

@@ -8,6 +8,7 @@ mod defects;
 mod json;
 mod observations;
 mod omitted;
+mod repair;
 pub(crate) mod rows;
 pub(crate) mod rules;
 mod scope;

@@ -68,13 +68,30 @@ impl<'a> Rules<'a> {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);
         match (property, class.cause) {
             (_, Cause::Lease) => self.is_harm_of_lease(class) && !options.accepts_lease(),
-            _ if self.is_accepted(class) => false,
+            _ if self.is_accepted(class) || self.is_fenced_off(class) => false,
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
                 !traits.has_tokens || traits.writers.is_empty()
             }
             _ => true,
         }
+    }
+
+    /// Whether a worker only believes that it still holds the lock, and a fence has kept the data safe from such workers.
+    pub(super) fn is_fenced_off(self, class: &Class) -> bool {
+        let is_wrong_belief = matches!(
+            class.property,
+            Property::BeliefWithoutEnd
+                | Property::Audited(
+                    Audited::BeliefOverlap | Audited::HoldAfterExpiry | Audited::UnlockedWrite
+                )
+        );
+        let mut found = self.findings.examples.keys();
+        is_wrong_belief
+            && !class.defects.is_empty()
+            && self.unaccepted(class).all(Defect::is_unnoticed_loss)
+            && self.findings.traits.has_fence
+            && !found.any(|other| other.property.is_effect())
     }
 
     /// Whether any lock that expires allows it, and it damages the data, or may do so unseen.

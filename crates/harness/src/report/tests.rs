@@ -66,6 +66,50 @@ fn expecting(file: &str, examples: &[&str]) -> Report {
 }
 
 #[test]
+fn a_fence_excuses_only_an_unnoticed_loss_and_only_while_no_data_is_lost() {
+    let fenced = |examples: &[&str]| {
+        let mut report = report("", examples);
+        report.findings.traits.has_fence = true;
+        report
+    };
+    assert_eq!(fenced(&["delay late-grant"]).status(), Status::Passed);
+    for other in [
+        "delay",
+        "delay shared-grant",
+        "delay late-grant assumed-grant",
+    ] {
+        assert_eq!(fenced(&[other]).status(), Status::Failed, "{other}");
+    }
+
+    let (mut report, mut loss) = (fenced(&["delay late-grant"]), example("pause"));
+    loss.violation.property = fencepost_audit::Property::LostUpdate.into();
+    loss.violation.cause = Cause::Lease;
+    let examples = &mut report.findings.examples;
+    examples.insert(loss.violation.class(), [("pause".to_owned(), loss)].into());
+    assert_eq!(
+        report.rules().failing_names(),
+        ["late-grant", "lost-update"]
+    );
+}
+
+#[test]
+fn a_round_after_a_fault_blames_stale_state_only_in_a_worker_that_the_fault_has_struck() {
+    for (text, worker, is_stale_state) in [
+        ("lose-reply failed-release", 0, true),
+        ("restart failed-release", 1, true),
+        ("lose-reply failed-release", 1, false),
+        ("restart early-takeover", 0, false),
+    ] {
+        let mut example = example(text);
+        example.violation.property = Property::UseAfterFault;
+        example.violation.evidence[0].worker = worker;
+        let defect = example.violation.evidence[0].defect().unwrap();
+        let repair = example.repair(Some(defect)).unwrap();
+        assert_eq!(repair != defect.repair(), is_stale_state, "{text}");
+    }
+}
+
+#[test]
 fn a_finding_is_accepted_only_with_all_of_its_defects() {
     let both = "delay hung-renewal refused-renewal";
     for (accept, examples, line) in [

@@ -165,7 +165,7 @@ impl Report {
             );
         }
         if let Some(repair) = first.repair(Some(defect)).filter(|_| !is_in_block) {
-            text += &field("Repair:", repair);
+            text += &field("Repair:", &repair);
         }
         if is_search {
             text += &self.repeat_line(first, omitted);

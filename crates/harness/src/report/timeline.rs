@@ -3,6 +3,7 @@
 use fencepost_document::collections::OrderBy;
 
 use super::wording::count;
+use crate::defect::Reason;
 use crate::findings::{Example, Step};
 use crate::names::worker_name;
 use crate::time::Millis;
@@ -51,9 +52,10 @@ pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String
     let mut remarks: Vec<(usize, String, &Example)> = Vec::new();
     for example in examples {
         for evidence in &example.violation.evidence {
-            let name = evidence
-                .defect()
-                .map_or("unavoidable with a lease".to_owned(), |it| it.to_string());
+            let name = match evidence.reason {
+                Reason::Excuse(_) => "unavoidable with a lease".to_owned(),
+                reason => reason.name(),
+            };
             let text = format!("{name}: {evidence}");
             if remarks.iter().all(|it| it.1 != text) {
                 remarks.push((evidence.steps, text, example));

@@ -450,6 +450,8 @@ pub(crate) struct Record {
     pub(crate) collected_keys: BTreeSet<Vec<u8>>,
     /// When a key last vanished from a lock server.
     pub(crate) last_deletion: Option<Moment>,
+    /// The last request that has made an existing key expire later, with its worker.
+    pub(crate) last_extension: Option<(usize, Moment)>,
     pub(crate) points: Vec<FaultPoint>,
     /// The requests of the last release, at which a fault matters only if another round follows.
     pub(crate) last_points: Vec<FaultPoint>,
@@ -613,6 +615,14 @@ impl Record {
             from: self.moment(),
             until: self.now.saturating_add(duration),
         });
+    }
+
+    /// How many numbered requests of a worker the servers have executed by then.
+    pub(crate) fn requests_by(&self, worker: usize, by: Moment) -> u32 {
+        let requests = self.steps[..by.step].iter().filter(|step| {
+            step.worker == Some(worker) && matches!(step.action, Action::Call | Action::Request)
+        });
+        requests.fold(0, |count, _| count + 1)
     }
 
     pub(crate) fn holds_of(&self, worker: usize) -> impl DoubleEndedIterator<Item = &Hold> {

@@ -28,6 +28,7 @@ pub(crate) enum Priority {
     Stop,
     /// Those at an application's reads.
     StopAtRead,
+    /// One wrong clock of each kind, and the starts within a second.
     FirstWrongClock,
     Other,
     /// A fault at a request that precedes the acquisition.

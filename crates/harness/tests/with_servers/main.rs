@@ -11,6 +11,7 @@ mod with_servers {
     mod added_worker;
     mod after_fault;
     mod applications;
+    mod causes;
     mod cleanup;
     mod compiled;
     mod confirmed;
@@ -20,6 +21,7 @@ mod with_servers {
     mod example_applications;
     mod explanations;
     mod features;
+    mod fences;
     mod forking;
     mod keyless;
     mod libraries;

@@ -15,6 +15,10 @@ fn an_owner_value_must_differ_between_workers() {
         ("counting setting", "--faults 0", true),
         ("reads-back wall", "--faults 0", true),
         ("plain wall", "--kinds pause", true),
+        ("plain pid", "--kinds pause", true),
+        ("reentrant pid-and-time", "--faults 0", true),
+        ("reentrant host-and-time", "--faults 0", true),
+        ("reentrant host-and-pid", "--faults 0", false),
         ("reentrant random", "--faults 0", false),
         ("counting random", "--faults 0", false),
     ] {

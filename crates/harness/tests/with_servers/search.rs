@@ -82,7 +82,7 @@ fn a_violation_that_does_not_recur_is_unknown() {
         &worker("seeded.py"),
     ];
     let report = run(
-        "--workload short --faults 0 --yields 0 --threads 1",
+        "--accept lease --workload short --faults 0 --yields 0 --threads 1",
         &command,
     )
     .unwrap();

@@ -87,7 +87,7 @@ impl<D: Driver> Run<'_, D> {
             Kind::Reset if !impact.is_total => {
                 self.close(|it| it.worker == worker && it.id != id, broken)
             }
-            Kind::Reset => self.close(|it| it.worker == worker && it.node != STORE, broken),
+            Kind::Reset => self.reset_lock_connections(worker, |_| false),
             Kind::Refuse | Kind::Outage => {
                 self.update_refusals()?;
                 let is_struck = |it: &Connection| kind == Kind::Outage || it.worker == worker;
@@ -125,6 +125,16 @@ impl<D: Driver> Run<'_, D> {
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
+    }
+
+    /// Breaks a worker's connections to the lock servers, except those that are spared.
+    pub(crate) fn reset_lock_connections(
+        &mut self,
+        worker: usize,
+        is_spared: impl Fn(&Connection) -> bool,
+    ) -> Result<()> {
+        let is_broken = |it: &Connection| it.worker == worker && it.node != STORE && !is_spared(it);
+        self.close(is_broken, Origin::Disconnection)
     }
 
     /// Returns false if the server answers all the same.

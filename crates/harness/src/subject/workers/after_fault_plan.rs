@@ -63,7 +63,7 @@ impl Plan {
             if end_of_faults(record).is_some() && precedes_round(only.from) {
                 self.pending.push(trial(only.fault, only.prefix));
             }
-        } else if record.applied.is_empty() && options.faults > 0 {
+        } else if record.applied.is_empty() && options.faults > 0 && schedule.start == 0 {
             // Until the last release, a rival's first use can restore what a server forgets.
             for point in record
                 .last_points

@@ -11,7 +11,7 @@ use super::ledger::shortest_lease;
 use super::owner_value::releases_with_owner_value;
 use super::renewals::renewals;
 use super::setup::Setup;
-use super::{Workers, probes};
+use super::{Workers, data_port, probes};
 use crate::error::{Error, Result};
 use crate::fault_kind::Kind;
 use crate::findings::{Action, Lifetime, Pattern, Renewal, Step, Traits};
@@ -30,6 +30,7 @@ struct SoloRun {
     candidates: Vec<Vec<u8>>,
     key_creations: BTreeMap<Vec<u8>, Moment>,
     writes: bool,
+    locks_through_data_port: bool,
     lingers: bool,
     consents: BTreeSet<Kind>,
     has_fixed_lease: bool,
@@ -63,9 +64,10 @@ struct Fit {
 }
 
 /// Returns the traits, and the version of the lock server.
-pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Traits, String)> {
+pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(Traits, String)> {
+    let solos = run_each_alone(workers, pool)?;
+    let workers = &*workers;
     let (options, all) = (&workers.options, 0..workers.options.most_workers());
-    let solos = pool.map(workers, all.clone().collect(), run_alone)?;
     let candidates = candidates(options, &solos)?;
     let with_creation = |key: &Vec<u8>| (key.clone(), solos[0].key_creations.get(key).copied());
     let fits = pool.map(workers, candidates.iter().map(with_creation).collect(), fit)?;
@@ -147,6 +149,7 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         is_semaphore: options.permits() > 1,
         has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
         lingers,
+        has_fence: false,
         has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
         consents: solos
             .iter()
@@ -155,6 +158,21 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         writers: all.filter(|it| solos[*it].writes).into_set(),
     };
     Ok((traits, solos[0].server.clone()))
+}
+
+/// Also chooses the port that the workers get for the data.
+fn run_each_alone(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<Vec<SoloRun>> {
+    let all = Vec::from_iter(0..workers.options.most_workers());
+    let solos = pool.map(workers, all.clone(), run_alone)?;
+    if !solos.iter().all(|solo| solo.locks_through_data_port) {
+        Ok(solos)
+    } else if workers.options.shares_store() {
+        workers.has_one_port = true;
+        pool.map(workers, all, run_alone)
+    } else {
+        pool.run(workers, data_port::reject_lock_on_store)?;
+        Ok(solos)
+    }
 }
 
 fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
@@ -273,6 +291,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
         setup_requests: setup_requests(&short, &hold),
+        locks_through_data_port: data_port::is_used_for_lock(&short),
         hold,
         candidates,
         key_creations: short.key_creations,

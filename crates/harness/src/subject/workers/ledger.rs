@@ -210,6 +210,13 @@ impl Ledger {
                 at: now,
                 is_of_lock,
             });
+            let is_extended = |(name, key): (&Vec<u8>, &Key)| {
+                let before = old.get(name).and_then(|it| it.expires);
+                before.is_some() && before < key.expires
+            };
+            if keys.iter().any(is_extended) {
+                record.last_extension = Some((worker, now));
+            }
         }
         for name in keys.keys().filter(|it| !old.contains_key(*it)) {
             record.key_creations.entry(name.clone()).or_insert(now);

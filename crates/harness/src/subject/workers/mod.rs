@@ -8,8 +8,11 @@ mod added_worker;
 mod after_fault;
 mod after_fault_plan;
 mod calibration;
+mod containers;
 mod contract;
+mod data_port;
 mod driver;
+mod fence;
 mod file_checks;
 mod judge;
 mod ledger;
@@ -18,6 +21,7 @@ mod owner_value;
 mod plan;
 mod probes;
 mod renewals;
+mod rounding;
 mod setup;
 mod waiting_rival;
 
@@ -47,6 +51,8 @@ pub(super) struct Workers {
     /// The entries of the lock server's file that do not match the acquisition.
     ignored: IgnoredRequests,
     after_fault: after_fault_plan::Plan,
+    /// Whether the workers get the lock's port for the data too. See [`data_port`].
+    has_one_port: bool,
 }
 
 impl Workers {
@@ -57,6 +63,7 @@ impl Workers {
             traits: Traits::default(),
             ignored: ignored.unwrap_or_default(),
             after_fault: after_fault_plan::Plan::default(),
+            has_one_port: false,
         }
     }
 
@@ -69,10 +76,30 @@ impl Workers {
         }
     }
 
+    /// Examines a schedule by the rules for its number of rounds.
+    fn examine_rounds(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
+        let schedule = &trial.schedule;
+        if schedule.adds_round_after_faults() && schedule.fault_count() > 0 {
+            self.examine_again(lane, trial)
+        } else if schedule.adds_round() {
+            added_round::judge(self, lane, trial)
+        } else {
+            self.examine(lane, trial)
+        }
+    }
+
     /// Runs a schedule, and the control runs that its violations need.
     fn examine(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
+        let setup = self.setup(&trial.schedule);
+        let outcome = self.examine_with(lane, trial, setup)?;
+        if outcome.trial.schedule.has_same_clock {
+            return self.try_containers(lane, outcome);
+        }
+        Ok(outcome)
+    }
+
+    fn examine_with(&self, lane: &mut Lane, trial: Trial, setup: Setup<'_>) -> Result<Outcome> {
         let (options, traits, schedule) = (&self.options, &self.traits, &trial.schedule);
-        let setup = self.setup(schedule);
         let record = self.run(lane, schedule, setup);
         let record = record.map_err(|it| options.with_repeat_command(it, schedule))?;
         let judge = Judge {
@@ -140,6 +167,11 @@ impl Subject for Workers {
             self.ignored = pool.run(self, file_checks::without_acquisition)?;
         }
         (self.traits, findings.server) = calibration::calibrate(self, pool)?;
+        // The data does not show what a reader has seen, and with `--accept lease` only the library is judged.
+        let is_judged_by_data = self.traits.judges_data()
+            && self.traits.writers.len() == self.options.most_workers()
+            && !self.options.accepts_lease();
+        self.traits.has_fence = is_judged_by_data && pool.run(self, Workers::has_fence)?;
         findings.traits = self.traits.clone();
         findings.ignored_requests = self.ignored.names();
         Ok(())
@@ -236,14 +268,9 @@ impl Subject for Workers {
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        let schedule = &trial.schedule;
-        if schedule.adds_round_after_faults() && schedule.fault_count() > 0 {
-            self.examine_again(lane, trial)
-        } else if schedule.adds_round() {
-            added_round::judge(self, lane, trial)
-        } else {
-            self.examine(lane, trial)
-        }
+        let mut outcome = self.examine_rounds(lane, trial)?;
+        self.note_rounding(lane, &mut outcome)?;
+        Ok(outcome)
     }
 
     fn failures(&self, findings: &Findings) -> Vec<(String, Schedule)> {

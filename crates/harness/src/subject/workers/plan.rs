@@ -19,10 +19,7 @@ impl Workers {
             .iter()
             .filter(|_| varies_rest)
             .flat_map(Schedule::with_varied_rests);
-        let starts = workloads
-            .iter()
-            .filter(|_| self.options.server.file().is_some())
-            .flat_map(Schedule::with_later_starts);
+        let starts = workloads.iter().flat_map(Schedule::with_later_starts);
         let same_clock = workloads.first().map(|workload| Schedule {
             has_same_clock: true,
             ..Schedule::without_faults(workload.clone())
@@ -32,11 +29,14 @@ impl Workers {
             .cloned()
             .map(Schedule::without_faults)
             .chain(rests)
-            .chain(starts)
             .chain(same_clock)
             .chain(self.thread_schedules())
             .chain(added_round::schedule(&self.options));
-        roots.map(Trial::of).collect()
+        let starts = starts.map(|schedule| Trial {
+            priority: Priority::FirstWrongClock,
+            ..Trial::of(schedule)
+        });
+        roots.map(Trial::of).chain(starts).collect()
     }
 
     /// The first thread must finish, and within its lease, for the second to have a turn.

@@ -188,12 +188,9 @@ pub(super) fn ending(
         let is_request = |step: &&Step| {
             step.worker == Some(worker) && matches!(step.action, Action::Call | Action::Request)
         };
-        let (before, after) = record.steps.split_at(hold.from.step);
-        let requests = before.iter().filter(is_request);
-        probe
-            .targets
-            .push((worker, requests.fold(1, |number, _| number + 1)));
-        let struck = after.iter().find(is_request);
+        let request = record.requests_by(worker, hold.from) + 1;
+        probe.targets.push((worker, request));
+        let struck = record.steps[hold.from.step..].iter().find(is_request);
         start = start.max(struck.map_or(hold.from.time, |step| step.time) + 1);
     }
 

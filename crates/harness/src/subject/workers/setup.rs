@@ -20,6 +20,13 @@ pub(super) enum Silence {
     },
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reset {
+    /// All except the connection of the fault's request.
+    Others,
+    All,
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Setup<'a> {
     pub(super) lock_key: Option<&'a [u8]>,
@@ -35,6 +42,10 @@ pub(super) struct Setup<'a> {
     pub(super) rivals_start: Option<Millis>,
     /// What each worker adds to the schedule's rest between its rounds.
     pub(super) extra_rests: [Millis; MOST_WORKERS],
+    /// Whether the workers have the same process id and different host names.
+    pub(super) is_in_containers: bool,
+    /// The connections to the lock servers that a fault of their worker also breaks.
+    pub(super) reset_at_fault: Option<Reset>,
 }
 
 impl Setup<'_> {
@@ -47,6 +58,8 @@ impl Setup<'_> {
         is_checking_reset: false,
         rivals_start: None,
         extra_rests: [0; MOST_WORKERS],
+        is_in_containers: false,
+        reset_at_fault: None,
     };
 
     pub(super) fn alone(worker: usize) -> Self {

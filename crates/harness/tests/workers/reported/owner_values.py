@@ -1,5 +1,7 @@
 """The arguments name the kind of lock and its owner value, which each worker chooses once."""
 
+import os
+import socket
 import sys
 import time
 import uuid
@@ -13,7 +15,19 @@ redis.call('HINCRBY', KEYS[1], ARGV[1], 1) return redis.call('PEXPIRE', KEYS[1],
 COUNT_DOWN = """if redis.call('HEXISTS', KEYS[1], ARGV[1]) == 1 and redis.call('HINCRBY', KEYS[1], ARGV[1], -1) == 0
 then redis.call('DEL', KEYS[1]) end"""
 lock, source = sys.argv[1:]
-owner = {"setting": "app-1", "wall": time.time_ns(), "monotonic": time.monotonic_ns(), "random": uuid.uuid4()}[source]
+owner = {
+    "setting": "app-1",
+    "wall": time.time_ns(),
+    "monotonic": time.monotonic_ns(),
+    "random": uuid.uuid4(),
+    "pid": os.getpid(),
+    "pid-and-time": f"{os.getpid()}-{time.time_ns()}",
+    "host-and-time": f"{socket.gethostname()}-{time.time_ns()}",
+    "host-and-pid": f"{socket.gethostname()}-{os.getpid()}",
+}[source]
+if source == "random":
+    # This fails for a simulated process id, which must not fail the test.
+    os.stat(f"/proc/{os.getpid()}")
 
 
 def acquire():

@@ -6,6 +6,7 @@ mod points;
 
 use std::collections::HashMap;
 use std::ffi::OsString;
+use std::num::NonZeroU8;
 
 use fencepost_audit::Op;
 use fencepost_clock::Mechanism;
@@ -13,7 +14,7 @@ use fencepost_clock::Mechanism;
 use super::Workers;
 use super::contract::{is_first_write, names_data};
 use super::ledger::Ledger;
-use super::setup::{BURST, Setup};
+use super::setup::{BURST, Reset, Setup};
 use crate::error::Result;
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
@@ -42,6 +43,8 @@ struct Rounds<'a> {
     options: &'a Options,
     ignored: &'a IgnoredRequests,
     setup: Setup<'a>,
+    /// The node whose port the workers get for the data.
+    data_node: usize,
     ledger: Ledger,
     /// The worker whose request the server with the data has received last.
     store_user: usize,
@@ -68,6 +71,7 @@ impl Workers {
             options,
             ignored: &self.ignored,
             setup,
+            data_node: if self.has_one_port { PRIMARY } else { STORE },
             ledger: Ledger::new(setup.lock_key.map(Vec::from), options.nodes.into(), lease),
             store_user: 0,
             store_holds: Default::default(),
@@ -85,6 +89,15 @@ impl Workers {
     ) -> Result<Record> {
         let workload = Workload(vec![work; self.options.most_workers()]);
         self.run(lane, &Schedule::without_faults(workload), setup)
+    }
+
+    /// Returns `None` if an experiment ends with an error of a worker, which need not be written for that experiment.
+    pub(super) fn unless_worker_fails<T>(lane: &mut Lane, result: Result<T>) -> Result<Option<T>> {
+        if result.is_err() && lane.workers.iter().any(|worker| worker.breach.is_some()) {
+            lane.keep_workers(0);
+            return Ok(None);
+        }
+        result.map(Some)
     }
 
     /// With short work.
@@ -129,6 +142,11 @@ impl Driver for Rounds<'_> {
     const BURST: usize = BURST;
 
     fn start(run: &mut Run<'_, Self>) -> Result<()> {
+        if run.driver.setup.is_in_containers {
+            let text =
+                "the workers have the same process id and different host names, as in containers";
+            run.record.note(None, text);
+        }
         let mut workers = run.workers.clone();
         if let Some(start) = run.driver.setup.rivals_start {
             let options = run.driver.options;
@@ -153,10 +171,13 @@ impl Driver for Rounds<'_> {
         let ports = Vec::from_iter(run.lane.ports(worker)?.iter().map(u16::to_string));
         let commands = run.lane.workers[worker].commands.path.display().to_string();
         run.lane.workers[worker].has_common_clock = run.schedule.has_same_clock;
+        let container = u8::try_from(worker + 1).ok().and_then(NonZeroU8::new);
+        run.lane.workers[worker].container =
+            container.filter(|_| run.driver.setup.is_in_containers);
         run.lane.workers[worker].start(vec![
             ("FENCEPOST_NAME", worker_name(worker).to_owned()),
             ("FENCEPOST_PORTS", ports[PRIMARY..].join(",")),
-            ("FENCEPOST_DATA_PORT", ports[STORE].clone()),
+            ("FENCEPOST_DATA_PORT", ports[run.driver.data_node].clone()),
             ("FENCEPOST_COMMANDS", commands),
             ("FENCEPOST_LEASE_MS", lease.to_string()),
             ("FENCEPOST_SECOND_THREAD_MS", second),
@@ -251,8 +272,14 @@ impl Driver for Rounds<'_> {
         }
     }
 
-    fn inject(run: &mut Run<'_, Self>, Fault { worker, kind, .. }: Fault) -> Result<()> {
-        if kind.is_command() {
+    fn inject(run: &mut Run<'_, Self>, fault: Fault) -> Result<()> {
+        let Fault { worker, kind, .. } = fault;
+        if let Some(reset) = run.driver.setup.reset_at_fault {
+            run.reset_lock_connections(worker, |connection| {
+                let number = connection.requests.front().and_then(|it| it.number);
+                reset == Reset::Others && number == Some(fault.request)
+            })?;
+        } else if kind.is_command() {
             run.extend_horizon(run.time_to_added_round());
             run.record.workers[worker].is_cancellable = false;
             run.lane.workers[worker].commands.send(kind)?;

@@ -96,7 +96,7 @@ impl Judge<'_> {
         })
     }
 
-    fn tries_to_release(&self, hold: &Hold) -> bool {
+    pub(super) fn tries_to_release(&self, hold: &Hold) -> bool {
         let mut later = self.contacts(hold.worker, self.end(hold), self.record.moment());
         matches!(self.record.end_of_grant(hold), Some((_, End::Released)))
             || self.closes_session(hold)

@@ -8,6 +8,7 @@ mod excuses;
 mod handover;
 mod holder;
 mod last_round;
+mod leftover;
 mod progress;
 mod recovery;
 mod release;

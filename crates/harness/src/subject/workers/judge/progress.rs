@@ -93,10 +93,15 @@ impl Judge<'_> {
             |it: &usize| record.is_waiting(*it, self.settings.rounds) && !self.is_isolated(*it);
         let waiter = self.workers().find(is_waiting);
         let message = match waiter.map(worker_name) {
-            Some(name) => format!(
-                "{name} still waits after {} leases without a fault, and {free}",
-                self.settings.horizon
-            ),
+            Some(name) => {
+                let leases = self.settings.horizon;
+                match record.faults().next() {
+                    Some(_) => {
+                        format!("{name} still waits {leases} leases after the fault, and {free}")
+                    }
+                    None => format!("{name} still waits after {leases} leases, and {free}"),
+                }
+            }
             None => self
                 .leaked_grant()
                 .or_else(|| self.workers().find_map(|it| self.futile_wait(it)))?,
@@ -108,7 +113,12 @@ impl Judge<'_> {
         } else {
             Cause::Library
         };
-        let evidence = Vec::from_iter(self.defect_of_stuck_lock(waiter));
+        let evidence = match (self.defect_of_stuck_lock(waiter), waiter) {
+            (None, Some(waiter)) if !self.sees_grants() && !is_guess => {
+                self.clues_to_stuck_lock(waiter)
+            }
+            (defect, _) => Vec::from_iter(defect),
+        };
         Some(Violation::new(
             Property::StuckLock,
             (cause, evidence),

@@ -13,7 +13,7 @@ use clap::Parser;
 use super::*;
 use crate::fault::Fault;
 use crate::findings::{Action, Lifetime, Renewal};
-use crate::names::{name_of, named};
+use crate::names::named;
 use crate::options::Options;
 use crate::runner::record::{Failover, Origin, ReportedError};
 use crate::server::node::STORE;
@@ -219,10 +219,7 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
 /// Compares the defects or the excuse of each violation of a property. `?` stands for neither.
 #[track_caller]
 fn assert_names(setup: &str, steps: &str, property: &str, expected: &str) {
-    let name = |it: &Evidence| match it.reason {
-        Reason::Defect(defect) => name_of(&defect),
-        Reason::Excuse(excuse) => name_of(&excuse),
-    };
+    let name = |it: &Evidence| it.reason.name();
     let found = violations(setup, steps)
         .into_iter()
         .filter(|it| it.property.name() == property);

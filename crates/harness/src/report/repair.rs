@@ -1,0 +1,53 @@
+//! Chooses the repair for a finding. A repair may only rely on what the finding's run has shown.
+
+use super::wording::joined;
+use crate::clue::Clue;
+use crate::defect::{Defect, Evidence};
+use crate::findings::{Example, Premise};
+use crate::property::Property;
+
+/// The same code works without the fault, so the usual repair of its defect does not apply.
+const AFTER_FAULT: &str = "The same round works without the earlier fault. Clear what the worker remembers about its lock \
+    after a fault too, and set up again what the server may have lost: a connection, a session or a script.";
+
+impl Example {
+    /// The repair for one of its defects, or for its check. An application gets a repair only if its run shows the premise.
+    pub(super) fn repair(&self, defect: Option<Defect>) -> Option<String> {
+        if let Some(comparison) = &self.comparison {
+            return comparison.premise.map(Premise::repair).map(str::to_owned);
+        }
+        let clues = self.violation.evidence.iter().filter_map(Evidence::clue);
+        let repairs = joined(clues.map(Clue::repair), " ");
+        if !repairs.is_empty() {
+            return Some(repairs);
+        }
+        let defect = defect?;
+        let repair = if self.suggests_stale_state(defect) {
+            AFTER_FAULT
+        } else {
+            defect.repair()
+        };
+        Some(repair.to_owned())
+    }
+
+    /// Whether a worker has the defect only in a round after a fault that has struck this worker or its server.
+    fn suggests_stale_state(&self, defect: Defect) -> bool {
+        // These defects concern what the server stores or decides, or have a more exact repair.
+        let has_other_cause = matches!(
+            defect,
+            Defect::SharedOwner
+                | Defect::EarlyTakeover
+                | Defect::ShortLease
+                | Defect::NoExpiry
+                | Defect::SkippedCleanup
+        );
+        let is_struck = |evidence: &Evidence| {
+            let mut faults = self.schedule.faults.iter();
+            faults.any(|fault| fault.worker == evidence.worker || fault.kind.strikes_server())
+        };
+        let mut evidence = self.violation.evidence.iter();
+        self.violation.property == Property::UseAfterFault
+            && !has_other_cause
+            && evidence.any(|it| it.defect() == Some(defect) && is_struck(it))
+    }
+}

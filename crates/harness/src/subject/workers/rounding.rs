@@ -1,0 +1,83 @@
+//! Finds out whether a holder has lost its lock early because a time is rounded to whole seconds.
+//!
+//! No request shows how a library or a server rounds. The evidence is a second run of the schedule, which starts at another
+//! fraction of a second and does not have the violation.
+
+use std::collections::BTreeSet;
+
+use super::Workers;
+use crate::clue::Clue;
+use crate::defect::{Defect, Evidence, Reason};
+use crate::error::Result;
+use crate::findings::Violation;
+use crate::property::{Cause, Property};
+use crate::runner::lane::{Lane, SECOND};
+use crate::runner::record::{Hold, Record};
+use crate::runner::trial::{Outcome, Trial};
+use crate::schedule::Schedule;
+use crate::time::Millis;
+
+/// Whether a lease that ends too early would explain the violation. A second round begins at another time than the first.
+fn may_follow_from_rounding(violation: &Violation) -> bool {
+    use Defect::{EarlyTakeover, FailedReuse, ShortLease};
+    let defects = violation.defects();
+    violation.cause == Cause::Library
+        && defects.is_subset(&[EarlyTakeover, ShortLease, FailedReuse].into())
+        && (!defects.is_empty() || matches!(violation.property, Property::Audited(_)))
+}
+
+/// The worker matters, because a start that suits one hold can shorten the lease of another hold.
+fn is_same_finding(one: &Violation, other: &Violation) -> bool {
+    let worker = |violation: &Violation| violation.evidence.first().map(|it| it.worker);
+    one.class() == other.class() && worker(one) == worker(other)
+}
+
+/// The oldest hold that lasts at the first violation which rounding may explain, and how long it has lasted by then.
+fn shortened_hold<'a>(record: &'a Record, violations: &[Violation]) -> Option<(&'a Hold, Millis)> {
+    let suspects = violations.iter().filter(|it| may_follow_from_rounding(it));
+    let step = suspects.map(|violation| violation.steps).min()?;
+    let mut holds = record.holds.iter();
+    let hold = holds
+        .find(|hold| hold.from.step <= step && hold.until.is_none_or(|end| step < end.step))?;
+    Some((hold, record.steps[step - 1].time - hold.from.time))
+}
+
+impl Workers {
+    /// Adds a clue to the violations that disappear if the hold, or the whole run, begins on a whole second.
+    pub(super) fn note_rounding(&self, lane: &mut Lane, outcome: &mut Outcome) -> Result<()> {
+        let schedule = &outcome.trial.schedule;
+        let Some((hold, held)) = shortened_hold(&outcome.record, &outcome.violations) else {
+            return Ok(());
+        };
+        let clue = Evidence {
+            reason: Reason::Clue(Clue::RoundedTime { held }),
+            worker: hold.worker,
+            time: hold.from.time,
+            steps: hold.from.step,
+        };
+        let mut suspects = Vec::from_iter(outcome.violations.iter_mut());
+        suspects.retain(|violation| may_follow_from_rounding(violation));
+        let aligned = (schedule.start + SECOND - hold.from.time % SECOND) % SECOND;
+        for start in BTreeSet::from([0, aligned]) {
+            if start == schedule.start {
+                continue;
+            }
+            let shifted = Schedule {
+                start,
+                ..schedule.clone()
+            };
+            let control = self.examine_rounds(lane, Trial::of(shifted))?;
+            let recurs = |violation: &Violation| {
+                let mut others = control.violations.iter();
+                others.any(|other| is_same_finding(other, violation))
+            };
+            if !control.has_diverged() && !suspects.iter().any(|violation| recurs(violation)) {
+                for violation in suspects {
+                    violation.evidence.push(clue);
+                }
+                break;
+            }
+        }
+        Ok(())
+    }
+}
