@@ -4,7 +4,8 @@
 //! command's own code; only the dependency analysis uses what is fixed.
 //!
 //! Invariant: in every state, the transitions of the parts, one part after the other, are those of the command. Choices are
-//! enumerated depth first, and only one value of a slot applies.
+//! enumerated depth first, and only one value of a slot applies. If a part [omits the invariant](Part::without_invariant),
+//! that holds once the caller has evaluated the invariant in the targets.
 
 use std::sync::Arc;
 
@@ -30,6 +31,8 @@ pub struct Part {
     compiled: Arc<Compiled>,
     command: usize,
     restriction: Restriction,
+    /// How many of the command's updates it considers. It omits the last one if that evaluates the invariant.
+    updates: usize,
     /// The command's body, without the updates that this part does not need.
     body: Arc<Procedure>,
     footprint: Footprint,
@@ -41,22 +44,39 @@ impl Part {
     /// All transitions of a group.
     #[must_use]
     pub fn whole(compiled: &Arc<Compiled>, group: usize) -> Part {
-        let slots = compiled.system().groups[group].needs.clone();
-        Part::new(
-            compiled,
-            group,
-            Restriction {
-                slots,
-                choices: Vec::new(),
-            },
-            MAX_PARTS,
-        )
+        Part::with_updates(compiled, group, compiled.system().commands[group].updates)
+    }
+
+    /// All transitions of a group, without the evaluation of the [invariant](crate::ir::System::invariant) in their
+    /// targets, which the caller must add. `None` if the group does not evaluate the invariant.
+    #[must_use]
+    pub fn without_invariant(compiled: &Arc<Compiled>, group: usize) -> Option<Part> {
+        let system = compiled.system();
+        let command = &system.commands[group];
+        let evaluates = matches!(command.body.blocks[0].last(),
+            Some(Stmt::Call { procedure, .. }) if Some(*procedure) == system.invariant);
+        evaluates.then(|| Part::with_updates(compiled, group, command.updates - 1))
+    }
+
+    fn with_updates(compiled: &Arc<Compiled>, group: usize, updates: usize) -> Part {
+        let restriction = Restriction {
+            slots: compiled.system().groups[group].needs.clone(),
+            choices: Vec::new(),
+        };
+        Part::new(compiled, group, restriction, updates, MAX_PARTS)
+    }
+
+    /// Whether it is, or was split from, a part [without the invariant](Part::without_invariant).
+    #[must_use]
+    pub fn omits_invariant(&self) -> bool {
+        self.updates < self.compiled.system().commands[self.command].updates
     }
 
     fn new(
         compiled: &Arc<Compiled>,
         index: usize,
         restriction: Restriction,
+        updates: usize,
         allowance: usize,
     ) -> Part {
         let system = compiled.system();
@@ -70,11 +90,11 @@ impl Part {
             ..Procedure::default()
         };
         let all = &command.body.blocks[0];
-        let (own, updates) = all.split_at(all.len() - command.updates);
+        let (own, calls) = all.split_at(all.len() - command.updates);
         let mut body = procedure(own);
         let mut footprint =
             Analysis::restricted(system, &restriction).footprint(Some(&command.guard), Some(&body));
-        for update in updates.chunks(1) {
+        for update in calls[..updates].chunks(1) {
             let used =
                 Analysis::new(system, &system.derived).footprint(None, Some(&procedure(update)));
             if footprint
@@ -92,6 +112,7 @@ impl Part {
             compiled: Arc::clone(compiled),
             command: index,
             restriction,
+            updates,
             body: Arc::new(body),
             footprint,
             allowance,
@@ -187,7 +208,13 @@ impl Part {
         let child = |value| {
             let mut restriction = self.restriction.clone();
             fix(&mut restriction, value);
-            Part::new(&self.compiled, self.command, restriction, allowance)
+            Part::new(
+                &self.compiled,
+                self.command,
+                restriction,
+                self.updates,
+                allowance,
+            )
         };
         // A prelude can fail or record coverage, even if the guard is false.
         let has_prelude = !self.compiled.system().commands[self.command]

@@ -15,6 +15,7 @@
 )]
 
 mod analysis;
+mod circuit;
 mod code;
 mod coverage;
 mod domain;
@@ -36,6 +37,7 @@ use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
 pub use self::analysis::{Analysis, Exit, Footprint, Restriction, unite};
+pub use self::circuit::{Circuit, Effects, LANES, Lanes};
 pub use self::code::Code;
 pub use self::coverage::Coverage;
 pub use self::eval::{Evaluator, Findings};
@@ -99,6 +101,9 @@ pub struct System {
     pub asked: CheckSet,
     /// For each instance of the selected response property, a slot that is not 0 while it is pending.
     pub pending: Vec<u16>,
+    /// The procedure that evaluates the selected invariant or reachability goal in a new state. It is the last
+    /// [update](Command::updates) of every command that can change the condition.
+    pub invariant: Option<usize>,
 }
 
 /// A guarded command. It has one transition for each path through its choices, in depth-first order.
@@ -298,7 +303,7 @@ pub enum Expr {
 }
 
 /// A binary operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BinOp {
     /// `a + b`
     Add,

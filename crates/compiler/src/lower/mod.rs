@@ -104,6 +104,7 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
         monitor_slots: layout.monitors,
         asked,
         pending: layout.statuses,
+        invariant: status_update.filter(|_| !property::is_response(&program)),
         violated: layout.violated.map(|slot| (slot, safety)),
         monitors,
         program,

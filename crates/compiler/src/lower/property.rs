@@ -8,7 +8,7 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::properties::{
     Condition, Ghost, NamedProperty, Probe, PropertyKind,
 };
-use fencepost_language::program::{Pc, ThreadId};
+use fencepost_language::program::{Pc, Program, ThreadId};
 use fencepost_semantics::property::{CheckId, belief_change};
 
 use super::builder::{Builder, Key};
@@ -134,7 +134,7 @@ impl Builder<'_> {
             });
             FALSE
         };
-        if !self.query(guard).prelude.is_empty() {
+        if has_effect(&self.query(guard).prelude) {
             self.command(
                 format!("property.{}", property.name),
                 Priority::Initial,
@@ -192,6 +192,20 @@ impl Builder<'_> {
             Builder::violate,
         );
     }
+}
+
+pub(super) fn is_response(program: &Program) -> bool {
+    let kind = program.selected_property().map(|it| it.kind);
+    matches!(kind, Some(PropertyKind::Response(_)))
+}
+
+/// Whether the prelude of a guard does more than compute its locals.
+fn has_effect(prelude: &[Stmt]) -> bool {
+    prelude.iter().any(|stmt| match stmt {
+        Stmt::Assign(..) => false,
+        Stmt::If(_, then, otherwise) => has_effect(then) || has_effect(otherwise),
+        _ => true,
+    })
 }
 
 /// Appends the status update to the commands, and to the tick, where they can change a condition.

@@ -65,8 +65,8 @@ fn checked_parts(program: &Arc<Program>, depth: usize) -> Result<Vec<Vec<Part>>,
     (0..system.groups().len()).map(check).collect()
 }
 
-/// The parts of an action with this body, in a model whose invariant reads all of `y`.
-fn parts_of(body: &str, depth: usize) -> Vec<Part> {
+/// A model whose last action has this body, and whose invariant reads all of `y`.
+fn program_with(body: &str) -> Arc<Program> {
     let text = format!(
         "name = 'test'\nproperty.p.always = 'some k in 1..3: s.y[k] is 0'\n[service.s]\ncode = '''
 state
@@ -81,8 +81,15 @@ action act
   {}\n'''",
         body.replace('\n', "\n  ")
     );
-    let program = Arc::new(load(&text).unwrap().select(Selection::Named(0)));
-    checked_parts(&program, depth).unwrap().pop().unwrap()
+    Arc::new(load(&text).unwrap().select(Selection::Named(0)))
+}
+
+/// The parts of an action with this body.
+fn parts_of(body: &str, depth: usize) -> Vec<Part> {
+    checked_parts(&program_with(body), depth)
+        .unwrap()
+        .pop()
+        .unwrap()
 }
 
 /// How many slots each part reads, after one split.
@@ -119,6 +126,18 @@ fn a_command_is_split_at_an_index() {
 fn only_a_part_that_can_change_the_invariant_evaluates_it() {
     // The second reads `y` and the invariant's status.
     assert_eq!(reads("either\n  x[1] = x[2]\nor\n  y[1] = 1"), [1, 4]);
+}
+
+#[test]
+fn the_parts_of_a_command_without_the_invariant_do_not_read_its_slots() {
+    let program = program_with("either\n  x[1] = x[2]\nor\n  y[1] = 1");
+    let asked = CheckSet::from_iter(CheckId::selected_in(&program));
+    let system = Arc::new(Compiled::new(&program, asked, whole()).unwrap());
+    let parts = Part::without_invariant(&system, system.groups().len() - 1).unwrap();
+    let parts = split(parts, 1);
+    assert!(parts.iter().all(Part::omits_invariant));
+    let reads = parts.iter().map(|it| it.group().reads.len());
+    assert_eq!(reads.sum::<usize>(), 1);
 }
 
 #[test]

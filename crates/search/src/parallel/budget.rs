@@ -61,6 +61,11 @@ impl Budget {
         probed.inspect_err(|_| self.release(bytes))
     }
 
+    /// Counts memory that is already allocated. If it exceeds the limit, the next claim fails.
+    pub(super) fn record(&self, bytes: usize) {
+        self.used.fetch_add(bytes, Ordering::Relaxed);
+    }
+
     #[cold]
     fn probe(&self, used: usize, bytes: usize) -> Result<(), Limit> {
         let max = self.limits.memory.unwrap_or(usize::MAX);

@@ -20,12 +20,12 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use prefetch_index::prefetch_index;
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph, narrow};
+use super::encoding::Scratch;
 use super::expand::Expander;
 use super::goal::LivenessMode;
 use super::paths::{Goal, Path, to_goals};
 use super::recurrent::Recurrent;
 use super::space::Space;
-use super::tree::Scratch;
 use crate::Limit;
 use crate::counterexample::Counterexample;
 use crate::family::Family;

@@ -9,6 +9,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::Job;
 use super::budget::Claim;
 use super::columns::{BATCH, Column, Columns};
+use super::conversion::Translator;
 use super::expand::Expander;
 use super::goal::LivenessMode;
 use super::queue::PackedRoots;
@@ -109,6 +110,27 @@ impl Recorder {
         }
         self.from.truncate(end);
         self.targets.truncate(end);
+    }
+
+    /// Takes the self-loops that were set aside, with the roots of the batch.
+    pub(super) fn add_self_loops(&mut self, transitions: &Transitions, batch: &[Root]) {
+        for &(source, kind) in &transitions.set_aside {
+            if self.filter.allows(self.facts[usize::from(source)], kind) {
+                self.from.push(source);
+                self.targets.push(batch[usize::from(source)]);
+            }
+        }
+    }
+
+    /// Replaces the recorded roots, after the store has changed its encoding.
+    pub(super) fn translate(&mut self, translator: &mut Translator) {
+        for block in &mut self.blocks {
+            for roots in [&mut block.sources, &mut block.targets] {
+                self.bytes -= roots.bytes();
+                roots.translate(translator);
+                self.bytes += roots.bytes();
+            }
+        }
     }
 
     /// Ends the batch. `None` if the log is too large.

@@ -8,7 +8,7 @@ use super::columns::{BATCH, Columns};
 use super::pack::ExpandError;
 use super::successors::Successors;
 use super::symmetry::Symmetry;
-use super::transitions::Transitions;
+use super::transitions::{SelfLoops, Transitions};
 use crate::plain_search::Cost;
 
 #[derive(Debug)]
@@ -42,6 +42,7 @@ impl Expander {
         &mut self,
         states: &Columns,
         selection: &[u8],
+        self_loops: SelfLoops,
         keeps: impl Fn(u8, TransitionLabel) -> bool,
         mut visit: impl FnMut(&Transitions),
     ) -> Vec<(u8, ExpandError)> {
@@ -51,6 +52,11 @@ impl Expander {
             transitions,
             ..
         } = self;
+        // If an orbit has several representatives, the representative of a self-loop's target may be a new state.
+        transitions.self_loops = match symmetry.has_unique_representatives() {
+            true => self_loops,
+            false => SelfLoops::Listed,
+        };
         let mut reduce_and_visit = |transitions: &mut Transitions| {
             symmetry.canonicalise(&mut transitions.targets);
             visit(transitions);
@@ -70,7 +76,7 @@ impl Expander {
         errors
     }
 
-    /// The transitions of one state, without symmetry reduction.
+    /// The transitions of one state, including its self-loops, without symmetry reduction.
     pub(super) fn concrete(&mut self, state: &[u64]) -> Result<&Transitions, ExpandError> {
         let Expander {
             successors,
@@ -79,6 +85,7 @@ impl Expander {
             ..
         } = self;
         single.load([state]);
+        transitions.self_loops = SelfLoops::Listed;
         match successors
             .expand(single, &[0], &|_, _| true, transitions)
             .pop()

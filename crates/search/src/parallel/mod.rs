@@ -1,9 +1,10 @@
 //! Parallel explicit-state search over the [`NextState`] interface, on threads or a cluster.
 //!
 //! - Exploration: the threads of `explore` expand states in cost order. A `cluster` partitions them by `locality`.
-//! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a shared `store`, without loss.
+//! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a shared `store`, without loss. If they
+//!   compress badly, `conversion` moves them to a `flat` table until the search is large.
 //! - Successors: `successors` expands batches of states (`columns`) through the `transition_cache`, following a `plan`.
-//!   `normalise` and `symmetry` then choose representatives.
+//!   An `invariant` over many slots is evaluated separately. `normalise` and `symmetry` then choose representatives.
 //! - Counterexamples: `paths` (safety), `graph`, `recurrent` and `cycles` (liveness, from the `edge_log`) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
@@ -16,16 +17,20 @@ mod compact_set;
 mod components;
 mod conclude;
 mod conjuncts;
+mod conversion;
 mod cross_check;
 mod cycles;
 mod edge_log;
 mod edges;
+mod encoding;
 mod expand;
 mod explore;
+mod flat;
 mod goal;
 mod graph;
 mod huge_pages;
 mod intern;
+mod invariant;
 mod job;
 mod key;
 mod key_table;

@@ -224,6 +224,19 @@ impl Field {
         (word >> self.shift & ((1 << self.bits) - 1)) as u16
     }
 
+    /// As [`Field::in_word`], in a loop that the optimiser vectorises.
+    #[inline(never)]
+    #[allow(
+        clippy::cast_possible_truncation,
+        reason = "no slot has more than sixteen bits"
+    )]
+    pub(super) fn in_each<const N: usize>(self, words: &[u64; N], values: &mut [i32; N]) {
+        let (shift, mask) = (u32::from(self.shift), (1 << self.bits) - 1);
+        for at in 0..N {
+            values[at] = words[at].wrapping_shr(shift) as i32 & mask;
+        }
+    }
+
     #[inline]
     pub(super) fn of(self, packed: &[u64]) -> u16 {
         self.in_word(packed[usize::from(self.word)])

@@ -12,12 +12,12 @@ use fencepost_semantics::choice::path_of;
 use fencepost_semantics::property::CheckId;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::encoding::Scratch;
 use super::expand::{Expander, after};
 use super::explore::FailedState;
 use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
-use super::tree::Scratch;
 use crate::counterexample::Counterexample;
 use crate::plain_search::Cost;
 use crate::{Cause, Failure, cancel, threads};

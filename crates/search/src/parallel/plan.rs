@@ -13,6 +13,7 @@ use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 use super::coarse_timers::{CoarseTimer, CoarseTimers, Reads};
 use super::columns::Columns;
 use super::conjuncts::{Comparisons, Conjuncts};
+use super::invariant::Invariant;
 use super::key::Key;
 use super::key_table::KeyTable;
 use super::normalise::{Normaliser, RankedSlot};
@@ -54,6 +55,8 @@ pub(super) struct Bundle {
     /// The timers of which its key has only the coarse value.
     pub(super) coarse: Vec<CoarseTimer>,
     pub(super) lookup: Lookup,
+    /// Whether the [invariant](Plan::invariant) must be evaluated in the targets of its transitions.
+    pub(super) omits_invariant: bool,
     /// Counters and ids outside the mask.
     pub(super) outside: Vec<RankedField>,
     /// Whether it writes a counter or id, and one outside the mask keeps a value alive.
@@ -117,6 +120,7 @@ struct Builder {
     cache: Arc<TransitionCache>,
     violated: Vec<u64>,
     timers: CoarseTimers,
+    invariant: Option<Invariant>,
 }
 
 impl Plan {
@@ -132,6 +136,7 @@ impl Plan {
             CoarseTimers::of(compiled.system(), packing)
         });
         let builder = Builder {
+            invariant: (compiled.as_ref()).and_then(|it| Invariant::of(it.system(), packing)),
             system: Arc::clone(system),
             compiled,
             timers,
@@ -172,10 +177,7 @@ impl Plan {
                     let compiled = builder.compiled.as_ref()?;
                     let whole = || Part::whole(compiled, only.index);
                     let parts = only.part.clone().unwrap_or_else(whole).split()?;
-                    let member = |part: Part| {
-                        let (group, tested) = (part.group(), part.tested_timers());
-                        builder.member(only.index, Some(part), group, &tested)
-                    };
+                    let member = |part| builder.member_for_part(only.index, part);
                     parts.into_iter().map(member).collect()
                 }
                 all => all.to_vec(),
@@ -197,6 +199,19 @@ impl Plan {
 
     pub(super) fn timers(&self) -> &CoarseTimers {
         &self.builder.timers
+    }
+
+    /// The invariant, if the bundles do not evaluate it themselves.
+    pub(super) fn invariant(&self) -> Option<&Invariant> {
+        self.builder.invariant.as_ref()
+    }
+
+    /// Whether some state of a batch records a violation.
+    pub(super) fn has_violation(&self, states: &Columns) -> bool {
+        let mut words = states.words.iter().zip(&self.violated);
+        words.any(|(column, bits)| {
+            *bits != 0 && column[..states.len].iter().fold(0, |all, it| all | it) & bits != 0
+        })
     }
 
     /// A state of a batch as the source of a transition: without its violations.
@@ -299,14 +314,17 @@ impl Builder {
         // The members, their reads, and the bits of the widest key.
         let mut merged: Vec<(Vec<Member>, Reads, u32)> = Vec::new();
         for (index, group) in self.system.groups().iter().enumerate() {
-            let tested = match &mut analysis {
-                Some((system, analysis)) if self.timers.are_in(&self.reads(&group.reads)) => {
+            let compiled = self.compiled.as_ref().filter(|_| self.invariant.is_some());
+            let part = compiled.and_then(|it| Part::without_invariant(it, index));
+            let member = match (part, &mut analysis) {
+                (Some(part), _) => self.member_for_part(index, part),
+                (None, Some((system, analysis))) if self.reads_timers(group) => {
                     let command = &system.commands[index];
-                    analysis.tested_timers(&command.guard, &command.body)
+                    let tested = analysis.tested_timers(&command.guard, &command.body);
+                    self.member(index, None, group.clone(), &tested)
                 }
-                _ => Vec::new(),
+                (None, _) => self.member(index, None, group.clone(), &[]),
             };
-            let member = self.member(index, None, group.clone(), &tested);
             let (reads, bits) = (member.reads.clone(), self.key_bits(&member.reads));
             match merged.last_mut() {
                 Some((members, together, max))
@@ -326,6 +344,19 @@ impl Builder {
             (conjuncts, self.bundle(reads, members, ranked))
         };
         merged.into_iter().map(bundle).collect()
+    }
+
+    fn reads_timers(&self, group: &Group) -> bool {
+        self.timers.are_in(&self.reads(&group.reads))
+    }
+
+    fn member_for_part(&self, index: usize, part: Part) -> Member {
+        let group = part.group();
+        let tested = match self.reads_timers(&group) {
+            true => part.tested_timers(),
+            false => Vec::new(),
+        };
+        self.member(index, Some(part), group, &tested)
     }
 
     fn member(
@@ -360,7 +391,9 @@ impl Builder {
                 .iter()
                 .any(|member| member.group.writes.contains(&it.slot))
         };
+        let mut parts = members.iter().filter_map(|member| member.part.as_ref());
         Bundle {
+            omits_invariant: parts.any(Part::omits_invariant),
             may_rename: self.names.named.iter().any(is_written)
                 && ranked.fields.iter().filter(is_outside).any(|it| it.keeps),
             lookup: self.lookup(&reads),

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use super::budget::Budget;
 use super::columns::BATCH;
+use super::conversion::Translator;
 use super::tree::{Root, Widths};
 use crate::Limit;
 
@@ -54,6 +55,16 @@ impl Queue {
         !taken.is_empty()
     }
 
+    /// Replaces the roots, after the store has changed its encoding.
+    pub(super) fn translate(&mut self, translator: &mut Translator, budget: &Budget) {
+        for chunk in &mut self.full {
+            budget.release(chunk.bytes());
+            chunk.translate(translator);
+            budget.record(chunk.bytes());
+        }
+        self.last = translator.translate(&self.last);
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = Root> + '_ {
         let full = self.full.iter().flat_map(PackedRoots::roots);
         full.chain(self.last.iter().copied())
@@ -82,6 +93,11 @@ impl PackedRoots {
 
     pub(super) fn bytes(&self) -> usize {
         self.bytes.len()
+    }
+
+    pub(super) fn translate(&mut self, translator: &mut Translator) {
+        let roots: Vec<_> = self.roots().collect();
+        *self = PackedRoots::of(&translator.translate(&roots));
     }
 
     /// Replaces the contents of `to` by the roots.

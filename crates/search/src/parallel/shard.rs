@@ -1,11 +1,13 @@
 //! One part of the set of roots. A hash of a root selects its shard, and replaces the root's lowest bits. So a shard
 //! does not store those bits, and it grows and widens its keys independently of the others.
 
+use std::hint::select_unpredictable;
 use std::sync::Arc;
 
 use super::budget::{Budget, Claim};
-use super::compact_set::{CompactSet, MAX_KEY_BITS, Position, Presence, Query};
+use super::compact_set::{self, CompactSet, MAX_KEY_BITS, Position, Presence};
 use super::tree::{Root, Widths};
+use super::word::split;
 use crate::Limit;
 
 /// The map from roots to shards.
@@ -52,8 +54,22 @@ impl Sharding {
 #[repr(align(128))]
 pub(super) struct Shard {
     keys: Keys,
-    set: CompactSet,
+    set: Set,
     claim: Claim,
+}
+
+#[derive(Debug)]
+enum Set {
+    Compact(CompactSet),
+    /// The roots of a flat table are consecutive numbers, so a key is an index.
+    Dense(Vec<Presence>),
+}
+
+/// A lookup that is prepared.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Query {
+    Compact(compact_set::Query),
+    Found(Position),
 }
 
 /// The bijection between a shard's roots of some widths and its keys.
@@ -87,6 +103,28 @@ impl Keys {
         let high = self.widths.unpack(key << self.sharding.bits);
         high | self.shard ^ self.sharding.hash(high >> self.sharding.bits)
     }
+
+    /// The key of a flat table's root.
+    #[inline]
+    fn index(self, root: Root) -> usize {
+        (split(root).0 >> self.sharding.bits) as usize
+    }
+
+    /// Rebuilds a set for wider roots, and returns the new keys.
+    #[cold]
+    fn widen(self, set: &mut CompactSet, needed: Widths, claim: &mut Claim) -> Result<Keys, Limit> {
+        let wider = |needed: u32, old| (needed + SPARE_BITS).clamp(old, u32::BITS);
+        let widths = Widths(
+            wider(needed.0, self.widths.0),
+            wider(needed.1, self.widths.1),
+        );
+        let keys = Keys { widths, ..self };
+        if keys.bits() > MAX_KEY_BITS {
+            return Err(Limit::States(set.len() << keys.sharding.bits));
+        }
+        set.widen(keys.bits(), |key| keys.key(self.root(key)), claim)?;
+        Ok(keys)
+    }
 }
 
 impl Shard {
@@ -101,7 +139,17 @@ impl Shard {
         let mut claim = Claim::new(budget);
         // If this exceeds the budget, the next claim fails too.
         let _ = claim.add(set.bytes());
+        let set = Set::Compact(set);
         Shard { keys, set, claim }
+    }
+
+    /// A shard for the roots of a flat table.
+    pub(super) fn dense(sharding: Sharding, index: usize, budget: &Arc<Budget>) -> Shard {
+        Shard {
+            keys: Keys::new(sharding, index as u64, Widths(u32::BITS, 0)),
+            set: Set::Dense(Vec::new()),
+            claim: Claim::new(budget),
+        }
     }
 
     /// Inserts roots, each with the faults of its transition, and writes what it knew of each. A fault makes a new state
@@ -112,54 +160,92 @@ impl Shard {
         roots: &[(Root, u8)],
         before: &mut Vec<Presence>,
     ) -> Result<(), Limit> {
+        let Shard { keys, set, claim } = self;
         let all = roots.iter().fold(0, |all, (root, _)| all | root);
-        if !self.keys.widths.holds(all) {
-            self.widen(Widths::of(all))?;
-        }
         before.resize(roots.len(), Presence::Absent);
-        let keys = self.keys;
-        let entry = |(root, faults): &(Root, u8)| (keys.key(*root), *faults > 0);
-        self.set.insert(roots, entry, before, &mut self.claim)
-    }
-
-    #[cold]
-    fn widen(&mut self, needed: Widths) -> Result<(), Limit> {
-        let old = self.keys;
-        let wider = |needed: u32, old| (needed + SPARE_BITS).clamp(old, u32::BITS);
-        let widths = Widths(wider(needed.0, old.widths.0), wider(needed.1, old.widths.1));
-        let keys = Keys { widths, ..old };
-        if keys.bits() > MAX_KEY_BITS {
-            return Err(Limit::States(self.set.len() << keys.sharding.bits));
+        match set {
+            Set::Compact(set) => {
+                if !keys.widths.holds(all) {
+                    *keys = keys.widen(set, Widths::of(all), claim)?;
+                }
+                let keys = *keys;
+                let entry = |(root, faults): &(Root, u8)| (keys.key(*root), *faults > 0);
+                set.insert(roots, entry, before, claim)
+            }
+            Set::Dense(set) => {
+                let end = keys.index(all) + 1;
+                if end > set.len() {
+                    claim.raise_to(end)?;
+                    set.resize(end, Presence::Absent);
+                }
+                for ((root, faults), before) in roots.iter().zip(before) {
+                    let known = &mut set[keys.index(*root)];
+                    let now =
+                        select_unpredictable(*faults > 0, Presence::Pending, Presence::Settled);
+                    (*before, *known) = (*known, now.max(*known));
+                }
+                Ok(())
+            }
         }
-        self.set
-            .widen(keys.bits(), |key| keys.key(old.root(key)), &mut self.claim)?;
-        self.keys = keys;
-        Ok(())
     }
 
-    /// Prepares the lookup of one of this shard's roots. `None` if it is wider than any that is stored.
-    #[inline]
+    /// The number of settled and pending states.
+    pub(super) fn len(&self) -> usize {
+        match &self.set {
+            Set::Compact(set) => set.len(),
+            Set::Dense(set) => set.iter().filter(|it| **it != Presence::Absent).count(),
+        }
+    }
+
+    /// Prepares the lookup of one of this shard's roots. `None` if it is already clear that the root is not stored.
+    #[inline(always)]
     pub(super) fn query(&self, root: Root) -> Option<Query> {
-        let is_narrow = self.keys.widths.holds(root);
-        is_narrow.then(|| self.set.query(self.keys.key(root)))
+        if !self.keys.widths.holds(root) {
+            return None;
+        }
+        match &self.set {
+            Set::Compact(set) => Some(Query::Compact(set.query(self.keys.key(root)))),
+            Set::Dense(set) => {
+                let index = self.keys.index(root);
+                (*set.get(index)? != Presence::Absent).then_some(Query::Found(index))
+            }
+        }
     }
 
     /// The position of a root, which is valid until the next insertion.
-    #[inline]
+    #[inline(always)]
     pub(super) fn find(&self, query: Query) -> Option<Position> {
-        self.set.find(query)
+        match (query, &self.set) {
+            (Query::Found(position), _) => Some(position),
+            (Query::Compact(query), Set::Compact(set)) => set.find(query),
+            (Query::Compact(_), Set::Dense(_)) => unreachable!("another shard has made the query"),
+        }
     }
 
     /// The exclusive upper bound of the positions.
     pub(super) fn positions(&self) -> usize {
-        self.set.positions()
+        match &self.set {
+            Set::Compact(set) => set.positions(),
+            Set::Dense(set) => set.len(),
+        }
+    }
+
+    /// The root at a position, and whether its state is pending.
+    #[inline(always)]
+    pub(super) fn entry(&self, position: Position) -> Option<(Root, bool)> {
+        let (key, is_pending) = match &self.set {
+            Set::Compact(set) => set.key(position)?,
+            Set::Dense(set) if set[position] == Presence::Absent => return None,
+            Set::Dense(set) => (position as u64, set[position] == Presence::Pending),
+        };
+        Some((self.keys.root(key), is_pending))
     }
 
     /// The settled state at a position.
     #[inline]
     pub(super) fn root_at(&self, position: Position) -> Option<Root> {
-        let (key, is_pending) = self.set.key(position)?;
-        (!is_pending).then(|| self.keys.root(key))
+        let (root, is_pending) = self.entry(position)?;
+        (!is_pending).then_some(root)
     }
 }
 

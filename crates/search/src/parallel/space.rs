@@ -3,14 +3,15 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::Job;
+use super::encoding::{Encoding, Scratch};
 use super::shard::{Shard, Sharding};
 use super::store::Store;
-use super::tree::{Root, Scratch, States, Tree};
+use super::tree::{Root, States};
 
 #[derive(Debug)]
 pub(super) struct Space {
     pub(super) job: Arc<Job>,
-    pub(super) tree: Arc<Tree>,
+    pub(super) encoding: Arc<Encoding>,
     sharding: Sharding,
     shards: Vec<Shard>,
     /// The first number of each shard, then the end of the last.
@@ -31,7 +32,7 @@ impl Space {
             .collect();
         Some(Space {
             job: Arc::clone(job),
-            tree: Arc::clone(&store.tree),
+            encoding: Arc::clone(&store.encoding),
             sharding: store.sharding,
             shards,
             bases,
@@ -57,7 +58,7 @@ impl Space {
 
     /// The packed state with this number, if there is one.
     pub(super) fn state(&self, number: u32) -> Option<Vec<u64>> {
-        Some(self.tree.state(self.root(number)?))
+        Some(self.encoding.state(self.root(number)?))
     }
 
     /// Visits the index and the number of each root that is stored, in order.
@@ -79,7 +80,7 @@ impl Space {
     /// The number of a packed representative.
     pub(super) fn find(&self, scratch: &mut Scratch, state: &[u64]) -> Option<u32> {
         let mut found = None;
-        let roots = self.tree.find(States::Concatenated(state), scratch);
+        let roots = self.encoding.find(States::Concatenated(state), scratch);
         self.numbers(roots, |_, number| found = Some(number));
         found
     }

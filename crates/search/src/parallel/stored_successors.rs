@@ -3,9 +3,11 @@
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::columns::{BATCH, Column, Columns};
+use super::encoding::Scratch;
 use super::expand::Expander;
 use super::space::Space;
-use super::tree::{Root, Scratch, States};
+use super::transitions::SelfLoops;
+use super::tree::{Root, States};
 use crate::cancel;
 
 pub(super) struct StoredSuccessors<'a> {
@@ -49,19 +51,30 @@ impl<'a> StoredSuccessors<'a> {
         }
     }
 
-    /// Visits the source, label and target of each transition of these states, in no particular order.
+    /// Visits the source, label and target of each transition of these states, in no particular order. It may omit
+    /// self-loops.
     pub(super) fn steps(
         &mut self,
         numbers: impl IntoIterator<Item = u32>,
         visit: impl FnMut(u32, TransitionLabel, u32),
     ) {
-        self.steps_where(numbers, &|_| true, visit);
+        self.visit(numbers, SelfLoops::Counted, &|_| true, visit);
     }
 
-    /// As [`StoredSuccessors::steps`], for the transitions that a filter allows.
+    /// As [`StoredSuccessors::steps`], for the transitions that a filter allows, including self-loops.
     pub(super) fn steps_where(
         &mut self,
         numbers: impl IntoIterator<Item = u32>,
+        filter: &impl Filter,
+        visit: impl FnMut(u32, TransitionLabel, u32),
+    ) {
+        self.visit(numbers, SelfLoops::Listed, filter, visit);
+    }
+
+    fn visit(
+        &mut self,
+        numbers: impl IntoIterator<Item = u32>,
+        self_loops: SelfLoops,
         filter: &impl Filter,
         mut visit: impl FnMut(u32, TransitionLabel, u32),
     ) {
@@ -70,11 +83,11 @@ impl<'a> StoredSuccessors<'a> {
                 self.numbers.push(number);
                 self.roots.push(root);
                 if self.roots.len() == BATCH {
-                    self.flush(filter, &mut visit);
+                    self.flush(self_loops, filter, &mut visit);
                 }
             }
         }
-        self.flush(filter, &mut visit);
+        self.flush(self_loops, filter, &mut visit);
     }
 
     /// As [`StoredSuccessors::steps_where`], for at most [`BATCH`] stored states. Returns their liveness facts.
@@ -88,12 +101,17 @@ impl<'a> StoredSuccessors<'a> {
         let root = |it: &u32| self.space.root(*it).expect("the state is stored");
         self.roots.extend(numbers.iter().map(root));
         self.numbers.extend(numbers);
-        self.flush(filter, &mut visit);
+        self.flush(SelfLoops::Listed, filter, &mut visit);
         self.expander.successors.facts(&self.batch, &mut self.facts);
         &self.facts[..numbers.len()]
     }
 
-    fn flush(&mut self, filter: &impl Filter, visit: &mut impl FnMut(u32, TransitionLabel, u32)) {
+    fn flush(
+        &mut self,
+        self_loops: SelfLoops,
+        filter: &impl Filter,
+        visit: &mut impl FnMut(u32, TransitionLabel, u32),
+    ) {
         let StoredSuccessors {
             space,
             expander,
@@ -107,15 +125,15 @@ impl<'a> StoredSuccessors<'a> {
             return;
         }
         roots.iter().for_each(|_| cancel::checkpoint());
-        space.tree.unfold(roots, batch, scratch);
+        space.encoding.unfold(roots, batch, scratch);
         match filter.needs_facts() {
             true => expander.successors.facts(batch, facts),
             false => facts[..roots.len()].fill(0),
         }
         let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
         // The exploration has recorded the errors.
-        expander.expand(batch, &batch.all(), keeps, |transitions| {
-            let targets = space.tree.find(States::Targets(transitions), scratch);
+        expander.expand(batch, &batch.all(), self_loops, keeps, |transitions| {
+            let targets = space.encoding.find(States::Targets(transitions), scratch);
             space.numbers(targets, |index, to| {
                 let from = numbers[usize::from(transitions.sources[index])];
                 visit(from, transitions.kinds[index], to);

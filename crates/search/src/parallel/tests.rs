@@ -1,6 +1,8 @@
 //! Differential tests of the parallel search against the sequential one, on random [`NextState`]
 //! implementations that bypass the compiler.
 
+mod compiled;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 

@@ -6,6 +6,7 @@
 //! A transition changes few parts. The others keep the indices that they have in its source, and are not looked up.
 
 use std::ops::Range;
+use std::slice::from_mut;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use super::budget::{Budget, Claim};
@@ -16,7 +17,7 @@ use super::transitions::Transitions;
 use super::word::split;
 use crate::Limit;
 
-/// A compressed state: the indices of its halves, or its only word.
+/// An encoded state. In a tree, it has the indices of the state's halves, or is the state's only word.
 pub(super) type Root = u64;
 
 /// The bits that some roots need for their low and their high 32 bits.
@@ -58,7 +59,7 @@ pub(super) struct Tree {
     shape: Shape,
     root_bits: Widths,
     /// One table per word, then one per inner node. A one-word state needs none.
-    tables: RwLock<(Vec<Interner>, Claim)>,
+    tables: RwLock<(Vec<Interner<1>>, Claim)>,
 }
 
 /// The width that an index is assumed to need at first.
@@ -100,6 +101,16 @@ pub(super) enum States<'a> {
     Concatenated(&'a [u64]),
     /// Successors of the states that were last [unfolded](Tree::unfold) with the same [`Scratch`].
     Targets(&'a Transitions),
+}
+
+impl<'a> States<'a> {
+    /// The states, concatenated.
+    pub(super) fn words(self) -> &'a [u64] {
+        match self {
+            States::Concatenated(words) => words,
+            States::Targets(transitions) => &transitions.targets,
+        }
+    }
 }
 
 impl Changes {
@@ -155,10 +166,7 @@ impl Scratch {
         states: States<'_>,
         mut look_up: impl FnMut(usize, &[u64], &mut [u32], &mut Range<u32>) -> Result<(), Full>,
     ) -> Result<(), usize> {
-        let words = match states {
-            States::Concatenated(words) => words,
-            States::Targets(transitions) => &transitions.targets,
-        };
+        let words = states.words();
         let (count, stride) = (words.len() / shape.words, shape.words);
         self.reserve(shape.parts(), count);
         for part in 0..shape.parts() {
@@ -233,8 +241,13 @@ impl Tree {
         self.root_bits
     }
 
-    fn read(&self) -> RwLockReadGuard<'_, (Vec<Interner>, Claim)> {
+    fn read(&self) -> RwLockReadGuard<'_, (Vec<Interner<1>>, Claim)> {
         self.tables.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The number of values in all of its tables.
+    pub(super) fn entries(&self) -> usize {
+        self.read().0.iter().map(Interner::len).sum()
     }
 
     /// Decompresses at most [`BATCH`] states.
@@ -254,7 +267,7 @@ impl Tree {
                 for (number, pair) in numbers.iter_mut().zip(pairs) {
                     *number = split(pair >> shift).0;
                 }
-                tables[part].get_all(numbers[..len].iter().copied(), values);
+                tables[part].get_all(numbers[..len].iter().copied(), from_mut(values));
             }
         };
         unfold(roots, shape.root, &mut scratch.sources);
@@ -279,14 +292,14 @@ impl Tree {
 
     fn append_pair(
         &self,
-        tables: &[Interner],
+        tables: &[Interner<1>],
         pair: u64,
         children: (usize, usize),
         to: &mut Vec<u64>,
     ) {
         let (left, right) = split(pair);
         for (part, number) in [(children.0, left), (children.1, right)] {
-            let value = tables[part].get(number);
+            let [value] = tables[part].get(number);
             match part.checked_sub(self.shape.words) {
                 None => to.push(value),
                 Some(node) => self.append_pair(tables, value, self.shape.nodes[node], to),

@@ -44,6 +44,9 @@ impl TimeCheck {
     }
 
     /// The expanded states that are in a trap, each with the error.
+    ///
+    /// The transitions only select the suspects, and need not list self-loops: a state without a listed transition stays
+    /// where it is, and so remains a suspect. The search for a trap computes all transitions again.
     pub(super) fn check(
         &mut self,
         job: &Job,

@@ -12,11 +12,13 @@ use foldhash::fast::FixedState;
 use super::channel::Channel;
 use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Columns};
+use crate::parallel::encoding::Scratch;
 use crate::parallel::expand::{Expander, after};
 use crate::parallel::explore::Summary;
 use crate::parallel::queue::Queue;
 use crate::parallel::store::Store;
-use crate::parallel::tree::{Root, Scratch};
+use crate::parallel::transitions::SelfLoops;
+use crate::parallel::tree::Root;
 use crate::parallel::word::hash;
 use crate::plain_search::Cost;
 use crate::{Failure, Limit, cancel, threads};
@@ -69,8 +71,9 @@ pub(super) fn fetch_paths(
             words: states,
         };
         let mut outgoing = Vec::from_iter((process > 0).then_some((0, payload)));
-        let mut add =
-            |_, states: Vec<u64>| limit = limit.or_else(|| store.add(&states, &mut scratch).err());
+        let mut add = |_, states: Vec<u64>| {
+            limit = limit.or_else(|| store.add(&states, &|_| false, &mut scratch).err());
+        };
         while !channel.exchange(std::mem::take(&mut outgoing), true, &mut add)? {}
     }
     Ok(limit)
@@ -104,13 +107,14 @@ impl Marks<'_> {
         for roots in roots.chunks(BATCH) {
             roots.iter().for_each(|_| cancel::checkpoint());
             self.store
-                .tree
+                .encoding
                 .unfold(roots, &mut batch, &mut Scratch::default());
             let (states, mut leads_on) = (&batch, [false; BATCH]);
             if may_lead_on {
                 let has_marks = |_, kind| self.hashes.contains_key(&after(cost, kind));
                 // The exploration has recorded the errors.
-                expander.expand(states, &states.all(), has_marks, |transitions| {
+                let all = states.all();
+                expander.expand(states, &all, SelfLoops::Listed, has_marks, |transitions| {
                     for ((kind, target), source) in transitions.steps().zip(&transitions.sources) {
                         let hashes = &self.hashes[&after(cost, kind)];
                         leads_on[usize::from(*source)] |=

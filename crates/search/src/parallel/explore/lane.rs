@@ -1,7 +1,7 @@
 //! The work that is queued for one thread.
 //!
 //! The search visits states by level: all states of one cost, then those of the next. A queue holds each state in its
-//! compressed form, a [`Root`].
+//! encoded form, a [`Root`].
 
 use crate::parallel::budget::Budget;
 use crate::parallel::queue::Queue;

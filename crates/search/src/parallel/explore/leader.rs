@@ -59,6 +59,18 @@ pub(super) struct Position {
     has_begun: bool,
     /// The cost at which the search has last looked for loops.
     examined_at: Option<Cost>,
+    /// Whether a review has interrupted a round, so that the rest of the level needs a new round.
+    is_interrupted: bool,
+}
+
+/// Why the threads have stopped.
+pub(super) enum Pause {
+    /// The search is over or suspended.
+    End,
+    /// The search waits for a look at its loops, before the first state with more faults.
+    Loops,
+    /// The encoding of the store must be [reviewed](crate::parallel::conversion).
+    Review,
 }
 
 type Workers<'a> = [MutexGuard<'a, Worker>];
@@ -115,8 +127,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         }
     }
 
-    /// Returns whether the search only waits for a look at its loops, before the first state with more faults.
-    pub(super) fn run(mut self) -> Result<bool, Failure> {
+    pub(super) fn run(mut self) -> Result<Pause, Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
         if !mem::replace(&mut self.at.has_begun, true)
@@ -126,12 +137,18 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             received.push((0, job.initial.canonical.clone()));
         }
         loop {
-            threads::lock(shared.worker(0)).take_part(shared);
+            if !mem::take(&mut self.at.is_interrupted) {
+                threads::lock(shared.worker(0)).take_part(shared);
+            }
             let started = shared.workers.iter().filter_map(|it| it.get());
             let mut workers: Vec<_> = started.map(threads::lock).collect();
             if let Some(message) = workers.iter_mut().find_map(|it| it.panic.take()) {
                 let message = format!("a worker died: {message}");
                 return Err(Failure::new(Cause::Start, message));
+            }
+            if !shared.is_halted() && shared.is_review_due() && self.unfinished() > 0 {
+                self.at.is_interrupted = true;
+                return Ok(Pause::Review);
             }
             if self.is_level_over(&mut workers)? {
                 let status = self.status(&workers)?;
@@ -143,7 +160,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                     break;
                 }
                 if self.looks_for_loops(status) {
-                    return Ok(true);
+                    return Ok(Pause::Loops);
                 }
                 if self.is_last(status) || !self.open(status, &mut workers) {
                     break;
@@ -159,7 +176,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             }
             self.begin_round(workers)?;
         }
-        Ok(false)
+        Ok(Pause::End)
     }
 
     /// In a cluster, first sends the states that others own, and hands theirs to the lanes.

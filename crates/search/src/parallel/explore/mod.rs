@@ -20,11 +20,12 @@ use std::sync::{Mutex, OnceLock};
 use std::thread;
 
 use self::lane::Lane;
-use self::leader::{Leader, Position};
+use self::leader::{Leader, Pause, Position};
 pub(super) use self::summary::{FailedState, Summary};
 use self::worker::Worker;
 use super::Job;
 use super::cluster::Channel;
+use super::conversion::Review;
 use super::edge_log::EdgeLog;
 use super::queue::Queue;
 use super::store::Store;
@@ -45,6 +46,7 @@ pub(super) struct Explored {
 struct Shared<'a> {
     job: &'a Job,
     store: Store,
+    review: Review,
     /// This process's position in the cluster, and the number of processes.
     process: (usize, usize),
     /// Each thread's worker, once it has started. The thread locks it while it takes part in a round.
@@ -62,6 +64,25 @@ impl Shared<'_> {
         self.workers[index].get_or_init(|| Mutex::new(Worker::new(self, index)))
     }
 
+    fn is_review_due(&self) -> bool {
+        self.review.is_due(&self.store)
+    }
+
+    /// Reviews the encoding of the store. If that changes, it replaces the roots in the queues and in the edge log.
+    fn hold_review(&mut self) {
+        let job = self.job;
+        let Some(mut translator) = self.review.hold(job, &mut self.store) else {
+            return;
+        };
+        for mut lane in self.lanes.iter().map(threads::lock) {
+            lane.open.translate(&mut translator, &job.budget);
+            lane.pending.translate(&mut translator, &job.budget);
+        }
+        for worker in self.workers.iter().filter_map(OnceLock::get) {
+            threads::lock(worker).translate(job, &mut translator);
+        }
+    }
+
     fn halt(&self) {
         self.is_halted.store(true, Ordering::Relaxed);
     }
@@ -74,6 +95,7 @@ impl Shared<'_> {
 /// The states that a process has found, and how far it has expanded them.
 pub(super) struct Exploration {
     store: Store,
+    review: Review,
     workers: Vec<OnceLock<Mutex<Worker>>>,
     lanes: Vec<Mutex<Lane>>,
     has_multi_faults: AtomicBool,
@@ -84,6 +106,7 @@ impl Exploration {
     pub(super) fn new(job: &Job) -> Exploration {
         Exploration {
             store: Store::new(job),
+            review: Review::first(job),
             workers: Vec::from_fn(job.threads, |_| OnceLock::new()),
             lanes: Vec::from_fn(job.threads, |_| Mutex::default()),
             has_multi_faults: AtomicBool::new(false),
@@ -104,6 +127,8 @@ impl Exploration {
         let mut shared = Shared {
             job,
             store: self.store,
+            // A cluster is for large searches, so it always keeps the tree.
+            review: channel.as_ref().map_or(self.review, |_| Review::NEVER),
             process: channel.as_deref().map_or((0, 1), Channel::process),
             workers: self.workers,
             lanes: self.lanes,
@@ -115,8 +140,13 @@ impl Exploration {
         (position.summary.is_answered, position.summary.is_suspended) = (false, false);
         loop {
             let (team, channel, at) = (&shared, channel.as_deref_mut(), &mut position);
-            if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run())? {
-                break;
+            match thread::scope(|scope| Leader::new(team, scope, channel, last, at).run())? {
+                Pause::End => break,
+                Pause::Review => {
+                    shared.hold_review();
+                    continue;
+                }
+                Pause::Loops => {}
             }
             let workers = shared.workers.iter().filter_map(OnceLock::get);
             let logs = workers
@@ -129,6 +159,7 @@ impl Exploration {
         }
         Ok(Exploration {
             store: shared.store,
+            review: shared.review,
             workers: shared.workers,
             lanes: shared.lanes,
             has_multi_faults: shared.has_multi_faults,

@@ -8,11 +8,14 @@ use super::sink::Sink;
 use super::summary::{FailedState, Summary};
 use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Columns};
+use crate::parallel::conversion::Translator;
 use crate::parallel::edge_log::{EdgeLog, Recorder};
+use crate::parallel::encoding::Scratch;
 use crate::parallel::expand::Expander;
 use crate::parallel::outbox::Outbox;
 use crate::parallel::pack::ExpandError;
-use crate::parallel::tree::{Root, Scratch, States};
+use crate::parallel::transitions::SelfLoops;
+use crate::parallel::tree::{Root, States};
 use crate::parallel::zeno::TimeCheck;
 use crate::plain_search::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
@@ -76,7 +79,7 @@ impl Worker {
         (self.round, self.sink.cost) = (round, round.filled);
     }
 
-    /// Works until no lane has a task for it.
+    /// Works until no lane has a task for it, or the store must be reviewed.
     pub(super) fn take_part(&mut self, shared: &Shared<'_>) {
         match cancel::catch(|| guarded(|| self.work(shared), Vec::new)) {
             Ok(Ok(Ok(()))) => return,
@@ -91,8 +94,9 @@ impl Worker {
         while let Some(task) = self.next_task(shared, &mut roots) {
             match task {
                 Task::Store(faults, states) => {
-                    let tree = &shared.store.tree;
-                    let roots = tree.intern(States::Concatenated(&states), &mut self.scratch)?;
+                    let encoding = &shared.store.encoding;
+                    let roots =
+                        encoding.intern(States::Concatenated(&states), &mut self.scratch)?;
                     self.sink.add(shared, roots, repeat(faults))?;
                 }
                 Task::Settle => self.sink.add(shared, &roots, repeat(0))?,
@@ -108,7 +112,7 @@ impl Worker {
     }
 
     fn next_task(&self, shared: &Shared<'_>, roots: &mut Vec<Root>) -> Option<Task> {
-        if shared.is_halted() {
+        if shared.is_halted() || shared.is_review_due() {
             return None;
         }
         let (before, after) = shared.lanes.split_at(self.index);
@@ -133,11 +137,11 @@ impl Worker {
         }
     }
 
-    /// Decompresses a batch and records its violations.
+    /// Decodes a batch and records its violations.
     pub(super) fn load(&mut self, shared: &Shared<'_>, roots: &[Root], cost: Cost) {
         shared
             .store
-            .tree
+            .encoding
             .unfold(roots, &mut self.batch, &mut self.scratch);
         let violated = shared.job.violations.field.map_or(0, |field| {
             let words = &self.batch.words[usize::from(field.word)][..roots.len()];
@@ -158,24 +162,31 @@ impl Worker {
         }
         let (mut trapped, mut stored) = (Vec::new(), Ok(()));
         let keeps = |_, _| true;
-        let errors = self.expander.expand(states, &states.all(), keeps, |all| {
-            if let Some(time) = &mut self.time_check {
-                trapped.extend(time.check(job, states, all));
-            }
-            self.summary.transitions += all.len() as u64;
-            let own = self.outbox.as_mut().map_or(all, |it| it.route(job, all));
-            stored = stored.and_then(|()| {
-                let roots = shared
-                    .store
-                    .tree
-                    .intern(States::Targets(own), &mut self.scratch)?;
-                if let Some(recorder) = &mut self.recorder {
-                    recorder.add(own, roots);
+        let self_loops = match self.recorder {
+            Some(_) => SelfLoops::Labelled,
+            None => SelfLoops::Counted,
+        };
+        let errors = self
+            .expander
+            .expand(states, &states.all(), self_loops, keeps, |all| {
+                if let Some(time) = &mut self.time_check {
+                    trapped.extend(time.check(job, states, all));
                 }
-                let faults = own.kinds.iter().map(|kind| kind.faults);
-                self.sink.add(shared, roots, faults)
+                self.summary.transitions += all.total() as u64;
+                let own = self.outbox.as_mut().map_or(all, |it| it.route(job, all));
+                stored = stored.and_then(|()| {
+                    let roots = shared
+                        .store
+                        .encoding
+                        .intern(States::Targets(own), &mut self.scratch)?;
+                    if let Some(recorder) = &mut self.recorder {
+                        recorder.add(own, roots);
+                        recorder.add_self_loops(all, sources);
+                    }
+                    let faults = own.kinds.iter().map(|kind| kind.faults);
+                    self.sink.add(shared, roots, faults)
+                });
             });
-        });
         for (index, error) in errors.into_iter().chain(trapped) {
             self.summary.failed_states.push(FailedState {
                 cost: self.round.open,
@@ -187,6 +198,17 @@ impl Worker {
         let recorder = self.recorder.take();
         self.recorder = recorder.and_then(|it| it.end(job, self.round.open, sources));
         stored
+    }
+
+    /// Replaces the worker's roots, after the store has changed its encoding.
+    pub(super) fn translate(&mut self, job: &Job, translator: &mut Translator) {
+        self.scratch = Scratch::default();
+        for queue in self.sink.later.values_mut().chain([&mut self.sink.next]) {
+            queue.translate(translator, &job.budget);
+        }
+        if let Some(recorder) = &mut self.recorder {
+            recorder.translate(translator);
+        }
     }
 
     /// The transitions since the last call. A log that was given up stays so.

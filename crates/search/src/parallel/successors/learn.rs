@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_semantics::next_state::{NextState, Slots, TransitionLabel};
 
-use super::moves::trailer;
+use super::moves::{header, trailer};
 use crate::parallel::Job;
 use crate::parallel::columns::Columns;
 use crate::parallel::normalise::{Normaliser, RankedSlot, Ranks};
@@ -171,7 +171,7 @@ impl Learner {
             }
             self.resolve_blind_writes(member, bundle, &mut list[first..])?;
         }
-        list[0] = total as u64;
+        list[0] = header(&list[1..], &self.plan.violated);
         Ok(Some(renames))
     }
 

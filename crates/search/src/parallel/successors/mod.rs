@@ -1,7 +1,8 @@
 //! Successor generation for batches of packed states, through the transition cache.
 //!
 //! Each state gets the same transitions in the same order as from [`Unpacked`](super::unpacked::Unpacked), which
-//! handles cache misses. Debug builds verify this for the states that [`CrossCheck`] selects.
+//! handles cache misses, except that [self-loops](SelfLoops) may be set aside. Debug builds verify this for the states
+//! that [`CrossCheck`] selects.
 
 mod learn;
 mod lookups;
@@ -18,9 +19,10 @@ use self::usage::Usage;
 use super::Job;
 use super::columns::{BATCH, Column, Columns, Selection, StateSet};
 use super::cross_check::CrossCheck;
-use super::pack::ExpandError;
+use super::invariant::Evaluation;
+use super::pack::{ExpandError, Packing};
 use super::plan::{Bundle, Plan};
-use super::transitions::Transitions;
+use super::transitions::{SelfLoops, Transitions};
 
 /// The misses that a bundle may have before it is split. They take about as long as splitting it.
 const WARM_UP: u64 = 2048;
@@ -29,6 +31,7 @@ const WARM_UP: u64 = 2048;
 #[derive(Debug)]
 pub(super) struct Successors {
     plan: Arc<Plan>,
+    packing: Arc<Packing>,
     lookups: Lookups,
     /// For each bundle, at the number of its table.
     usage: Vec<Usage>,
@@ -40,6 +43,9 @@ pub(super) struct Successors {
     starts: Column<u32>,
     /// The transitions of a bundle that rename counters or ids, each with its renaming.
     renamed: Vec<(usize, usize)>,
+    /// Whether the moves that the cache knows as self-loops are only counted in this batch.
+    skips_self_loops: bool,
+    evaluation: Evaluation,
     tick_kind: TransitionLabel,
     cross_check: CrossCheck,
 }
@@ -51,12 +57,15 @@ impl Successors {
     pub(super) fn new(job: &Job) -> Successors {
         Successors {
             plan: Arc::clone(&job.plan),
+            packing: Arc::clone(&job.packing),
             lookups: Lookups::new(job),
             usage: Vec::new(),
             compared: Vec::new(),
             enabled: Selection::default(),
             starts: [0; BATCH],
             renamed: Vec::new(),
+            skips_self_loops: false,
+            evaluation: Evaluation::default(),
             tick_kind: job.system.tick_kind(),
             cross_check: job.cross_check,
         }
@@ -77,24 +86,32 @@ impl Successors {
         let end = selection.last().map_or(0, |it| usize::from(*it) + 1);
         plan.timers().copy(states, end, &mut self.lookups.coarse);
         plan.comparisons.evaluate(states, end, &mut self.compared);
+        // Every transition clears the violations of its source, so from a violating state it is never a self-loop.
+        self.skips_self_loops = out.self_loops == SelfLoops::Counted && !plan.has_violation(states);
         let selected = StateSet::of(selection);
         for (conjuncts, bundle) in &plan.bundles {
             self.enabled
                 .assign(conjuncts.filter(selected, &self.compared));
             if !self.enabled.is_empty() {
+                let first = out.len();
                 self.fire(bundle, states, keeps, out);
+                if let Some(invariant) = plan.invariant().filter(|_| bundle.omits_invariant) {
+                    invariant.note_changes(states, out, first, &mut self.evaluation);
+                }
             }
+        }
+        if let Some(invariant) = plan.invariant() {
+            // The whole commands then find the first error of such a state.
+            let failed = invariant.evaluate(&self.packing, out, &mut self.evaluation);
+            (self.lookups.exceptions).extend(failed.into_iter().map(|source| (source, None)));
         }
         self.tick(states, selection, keeps, out);
         let failed = std::mem::take(&mut self.lookups.exceptions);
-        out.expanded
-            .select(selection, |it| !failed.contains_key(&it));
+        out.expanded.select(selection, |_| true);
         if !failed.is_empty() {
-            let all = std::mem::replace(out, Transitions::new(out.words));
-            let is_valid = |it: &usize| !failed.contains_key(&all.sources[*it]);
-            out.select(&all, &(0..all.len()).filter(is_valid).collect::<Vec<_>>());
-            out.expanded = all.expanded;
+            out.remove_sources(&|source| failed.contains_key(&source));
         }
+        out.set_self_loops_aside(states);
         if self.cross_check.is_enabled() {
             self.cross_check(states, keeps, out);
         }
@@ -157,7 +174,7 @@ impl Successors {
         }
     }
 
-    /// As [`Successors::expand`], for one state and without the cache.
+    /// As [`Successors::expand`], for one state and without the cache. It lists self-loops too.
     #[cold]
     pub(super) fn expand_uncached(
         &mut self,
@@ -219,10 +236,22 @@ impl Successors {
                 let result = self.expand_uncached(states, index, keeps, &mut uncached);
                 let own = (0..cached.len()).filter(|it| cached.sources[*it] == index);
                 let own = own.map(|it| (cached.kinds[it], cached.target(it)));
+                let (listed, self_loops): (Vec<_>, Vec<_>) = uncached.steps().partition(|it| {
+                    cached.self_loops == SelfLoops::Listed
+                        || !states.state(index).eq(it.1.iter().copied())
+                });
                 assert!(
-                    result.is_ok() && own.eq(uncached.steps()),
+                    result.is_ok() && own.eq(listed),
                     "cached and uncached successors differ"
                 );
+                let set_aside = cached.set_aside.iter().filter(|it| it.0 == index);
+                let are_equal = match cached.skipped_in(index) {
+                    0 => set_aside
+                        .map(|it| it.1)
+                        .eq(self_loops.iter().map(|it| it.0)),
+                    skipped => set_aside.count() + skipped == self_loops.len(),
+                };
+                assert!(are_equal, "cached and uncached self-loops differ");
             }
         }
     }

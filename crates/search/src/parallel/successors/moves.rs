@@ -1,7 +1,9 @@
 //! Fires a bundle in a batch of states, from its cached *moves*.
 //!
 //! A move describes only what a transition changes: a keep mask and a flip mask for each word, then a trailer with the
-//! label and the renaming. A bundle's list in the cache is the number of moves, then the moves.
+//! label and the renaming. A bundle's list in the cache is a header with the number of moves, then the moves.
+
+use std::hint::select_unpredictable;
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -10,9 +12,28 @@ use crate::parallel::columns::{BATCH, Column, Columns, Selection};
 use crate::parallel::plan::Bundle;
 use crate::parallel::shared_lists::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
+use crate::parallel::word::split;
 
-/// Instead of a number of moves: look in [`Bundle::renaming_table`].
-const RENAMES: u64 = u64::MAX;
+/// Instead of a header: look in [`Bundle::renaming_table`].
+const RENAMES: u64 = 1 << 33;
+
+/// Set in a header if none of the moves changes anything.
+const ONLY_SELF_LOOPS: u64 = 1 << 32;
+
+/// The header of a list of moves. `violated` has the bits that every transition clears.
+pub(super) fn header(moves: &[u64], violated: &[u64]) -> u64 {
+    let moves = moves.chunks_exact(2 * violated.len() + 1);
+    let is_self_loop = |one: &[u64]| {
+        let (masks, trailer) = one.as_chunks();
+        let mut words = masks.iter().zip(violated);
+        from_trailer(trailer[0]).1.is_none()
+            && words.all(|([kept, flipped], violated)| kept | violated == !0 && *flipped == 0)
+    };
+    match moves.len() as u64 {
+        count @ 1.. if moves.clone().all(is_self_loop) => count | ONLY_SELF_LOOPS,
+        count => count,
+    }
+}
 
 /// Position of the renaming in a trailer.
 const RENAMING_SHIFT: u32 = 40;
@@ -45,7 +66,7 @@ impl Successors {
         keeps: &impl Fn(u8, TransitionLabel) -> bool,
         out: &mut Transitions,
     ) {
-        self.find_moves(bundle, states);
+        self.find_moves(bundle, states, out);
         // The usual lengths are constants for the optimiser.
         match out.words {
             1 => self.apply(&states.words[..1], keeps, out),
@@ -72,7 +93,7 @@ impl Successors {
         let (lists, words) = (self.lookups.cache.lists(), sources.len());
         for (&source, &start) in self.enabled.iter().zip(&self.starts) {
             let mut at = start as usize + 1;
-            for _ in 0..lists[at - 1] {
+            for _ in 0..split(lists[at - 1]).0 {
                 let (masks, trailer) = lists[at..at + 2 * words + 1].split_at(2 * words);
                 let (kind, renaming) = from_trailer(trailer[0]);
                 at += 2 * words + 1;
@@ -89,13 +110,14 @@ impl Successors {
         }
     }
 
-    /// Narrows `self.enabled` to the states with moves, and finds their lists.
-    fn find_moves(&mut self, bundle: &Bundle, states: &Columns) {
+    /// Narrows `self.enabled` to the states with moves, and finds their lists. It counts the self-loops that it skips.
+    fn find_moves(&mut self, bundle: &Bundle, states: &Columns, out: &mut Transitions) {
         let Successors {
             plan,
             lookups,
             enabled,
             starts,
+            skips_self_loops,
             ..
         } = self;
         lookups.find(&bundle.lookup, states, enabled, starts, &|learner, list| {
@@ -105,14 +127,22 @@ impl Successors {
             }
             Ok(renames.is_some())
         });
-        let mut kept = 0;
-        enabled.retain(|position, _| {
+        let (lists, skipped, mut kept) = (lookups.lists(), &mut *out.skipped, 0);
+        let skipped_flag = if *skips_self_loops {
+            ONLY_SELF_LOOPS
+        } else {
+            0
+        };
+        enabled.retain(|position, index| {
             let start = starts[position];
+            let header = lists[start as usize];
+            let is_skipped = header & skipped_flag != 0;
+            skipped[usize::from(index)] += select_unpredictable(is_skipped, split(header).0, 0);
+            let has_moves = (start > ZERO_LIST) & !is_skipped;
             starts[kept % BATCH] = start;
-            kept += usize::from(start > ZERO_LIST);
-            start > ZERO_LIST
+            kept += usize::from(has_moves);
+            has_moves
         });
-        let lists = lookups.lists();
         if bundle.may_rename
             && starts[..kept]
                 .iter()

@@ -95,6 +95,12 @@ impl Symmetry {
         }
     }
 
+    /// Whether all states of an orbit get the same representative.
+    pub(super) fn has_unique_representatives(&self) -> bool {
+        let factors = self.layout.classes.iter().flat_map(|class| 1..=class.len());
+        factors.fold(1, usize::saturating_mul) <= MAX_ORDERS
+    }
+
     /// Replaces concatenated packed states by their representatives.
     pub(super) fn canonicalise(&mut self, states: &mut [u64]) {
         if self.layout.classes.is_empty() && self.layout.services.is_empty() {
