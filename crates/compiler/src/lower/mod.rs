@@ -69,6 +69,7 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     let tick = builder.tick(monitors.parts().len());
     let mut system = System {
         tick,
+        invariant: status_update.filter(|_| !property::is_response(&program)),
         violated: layout.violated.map(|slot| (slot, safety)),
         ..builder.finish(&program, asked)
     };
@@ -170,6 +171,7 @@ impl<'a> Builder<'a> {
             monitor_slots: layout.monitors.clone(),
             asked,
             pending: layout.statuses.clone(),
+            invariant: None,
             violated: None,
             monitors: self.monitors.clone(),
             program: Arc::clone(program),
