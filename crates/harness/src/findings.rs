@@ -505,6 +505,10 @@ pub(crate) struct Findings {
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
     pub(crate) can_replay_setup: bool,
+    /// Whether runs could leave out the parts that earlier runs had already shown.
+    pub(crate) can_shorten_runs: bool,
+    /// How many runs have done so.
+    pub(crate) shortened_runs: usize,
     /// The first schedule with a commit that could not be delayed.
     pub(crate) undelayed_commit: Option<(UndelayedCommit, Schedule)>,
     /// For each property, how many schedules could not have shown its violation, and why the first could not.

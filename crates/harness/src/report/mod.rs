@@ -217,6 +217,12 @@ impl Report {
         count(self.schedules() - self.findings.gave_up.len(), "schedule")
     }
 
+    /// How many runs have left out a part that an earlier run had already shown. No report prints this number, because it
+    /// depends on the number of threads.
+    pub fn shortened_runs(&self) -> usize {
+        self.findings.shortened_runs
+    }
+
     fn schedules(&self) -> usize {
         self.findings.schedules.iter().sum()
     }

@@ -9,6 +9,10 @@ use crate::findings::Lifetime;
 use crate::names::name_of;
 use crate::server_kind::ServerKind;
 
+const SHORTENED_RUNS: &str = " A run ended early if a passing run had had the same data and files at the same time, and a job \
+    did not start again where it was known to change nothing. This assumes that the program keeps no state elsewhere; \
+    FENCEPOST_TRACE=0 runs everything.";
+
 fn alternatives(texts: &[String]) -> String {
     joined(
         texts.iter().map(|it| format!("`{}`", it.escape_debug())),
@@ -17,7 +21,7 @@ fn alternatives(texts: &[String]) -> String {
 }
 
 impl Report {
-    /// Further sentences about what the servers and `--fork` keep from the search, or nothing.
+    /// Further sentences about what the servers, `--fork` and shortened runs keep from the search, or nothing.
     pub(super) fn server_bounds(&self) -> String {
         let (ignored, mut text) = (&self.findings.ignored_requests, String::new());
         if !ignored.is_empty() {
@@ -29,6 +33,9 @@ impl Report {
             if self.findings.has_late_imports {
                 text += " That includes the packages that the program imports later, except in one schedule of each kind.";
             }
+        }
+        if self.findings.can_shorten_runs && self.status_of_findings() == Status::Passed {
+            text += SHORTENED_RUNS;
         }
         if self.findings.has_ordered_waiters {
             text += " PostgreSQL's waiters were tried in one order, oldest connection first.";

@@ -94,6 +94,36 @@ impl Faults {
         self.active.iter().map(|it| it.ends).min()
     }
 
+    /// The kind, worker, node and end of each fault that is in effect. `None` if an event can end one of them sooner.
+    pub(crate) fn remaining(&self) -> Option<Vec<(Kind, usize, usize, Millis)>> {
+        let describe = |it: &Active| {
+            let has_fixed_end = it.fault.until.is_none() && !it.fault.kind.is_lag();
+            has_fixed_end.then_some((it.fault.kind, it.fault.worker, it.impact.node, it.ends))
+        };
+        self.active.iter().map(describe).collect()
+    }
+
+    pub(crate) fn active_count(&self) -> usize {
+        self.active.len()
+    }
+
+    /// The kind and node of each fault that a new process of this worker can run into.
+    pub(crate) fn obstacles(&self, worker: usize) -> Vec<(Kind, usize)> {
+        let active = self.active.iter();
+        let faults = active.filter(|it| it.fault.worker == worker || it.fault.kind == Kind::Outage);
+        faults.map(|it| (it.fault.kind, it.impact.node)).collect()
+    }
+
+    /// Whether so many further requests of `rival` would end a fault.
+    pub(crate) fn ends_within(&self, rival: usize, count: usize) -> bool {
+        self.active.iter().any(|it| match it.fault.until {
+            Some(Trigger::Request(number)) if it.fault.worker != rival => {
+                number as usize <= it.rival_requests as usize + count
+            }
+            _ => false,
+        })
+    }
+
     /// Ends a lag of the replica whose time is over, or during which a worker has begun to hold.
     pub(crate) fn end_lag(&mut self, record: &mut Record) -> Option<Fault> {
         let index = self.active.iter().position(|it| it.fault.kind.is_lag())?;

@@ -27,7 +27,7 @@ pub(crate) struct Lane {
     pub(crate) listeners: Vec<Vec<TcpListener>>,
     pub(crate) nodes: Nodes,
     /// The time of the wall clocks at the start of the run.
-    wall_start: Millis,
+    pub(crate) wall_start: Millis,
     /// Of an application's `setup`.
     pub(crate) recording: Option<Recording>,
     /// False once a server has answered a replay differently.

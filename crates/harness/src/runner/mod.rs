@@ -18,6 +18,7 @@ pub(crate) mod record;
 pub(crate) mod recording;
 pub(crate) mod run;
 pub(crate) mod search;
+pub(crate) mod segment;
 pub(crate) mod settings;
 pub(crate) mod subject;
 pub(crate) mod trial;

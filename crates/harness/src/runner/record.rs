@@ -1,11 +1,11 @@
 //! Everything that one run shows. The judge sees nothing else.
 
-use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::SocketAddr;
 use std::process::ExitStatus;
+use std::sync::{Arc, LazyLock};
 
 use fencepost_audit::{Event, Nanos, Op};
 
@@ -28,6 +28,26 @@ pub(crate) struct Moment {
     pub(crate) time: Millis,
     /// The number of steps up to it.
     pub(crate) step: usize,
+}
+
+/// The lengths of a record's lists at some point of its run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Mark {
+    pub(super) steps: usize,
+    pub(super) exchanges: usize,
+    pub(super) exits: usize,
+    pub(super) errors: usize,
+    pub(super) facts: usize,
+    /// How many requests of each worker have got a number.
+    pub(crate) requests: [u32; MOST_WORKERS],
+}
+
+/// One addition to the digest of a record.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Fact {
+    /// The digest of the record before this fact.
+    pub(super) prefix: u64,
+    pub(super) digest: u64,
 }
 
 /// A request at which a further fault, or another order, can be tried.
@@ -100,7 +120,7 @@ impl Conditions {
 }
 
 /// A request of an application, and its reply.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Exchange {
     pub(crate) point: FaultPoint,
     /// What it shares with its repetitions.
@@ -109,7 +129,7 @@ pub(crate) struct Exchange {
     /// Empty if it comes later.
     pub(crate) reply: String,
     /// Those of the request, without any that may be there by chance. Most runs never read them.
-    pub(crate) words: LazyCell<Words, Box<dyn FnOnce() -> Words + Send>>,
+    pub(crate) words: Arc<LazyWords>,
     /// False only if it is known to have changed no data.
     pub(crate) is_write: bool,
     pub(crate) has_other_connection: bool,
@@ -136,6 +156,21 @@ pub(crate) struct Access {
 /// The name or the pattern of a message to a node, by which a copy's usual requests are recognised.
 pub(crate) type Operation = (usize, String);
 
+/// How a copy of an application differs from a copy that runs alone.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Deviation {
+    /// The usual requests that are overdue.
+    pub(crate) missing: BTreeSet<Operation>,
+    /// Whether it has lately exited with an unusual error.
+    pub(crate) has_failed: bool,
+}
+
+impl Deviation {
+    pub(crate) fn is_none(&self) -> bool {
+        self.missing.is_empty() && !self.has_failed
+    }
+}
+
 /// A request of an application that is still in effect: a subscription, or one that waits for its reply.
 #[derive(Debug)]
 pub(crate) struct OpenRequest {
@@ -148,6 +183,7 @@ pub(crate) struct OpenRequest {
 }
 
 pub(crate) type Words = BTreeSet<String>;
+pub(crate) type LazyWords = LazyLock<Words, Box<dyn FnOnce() -> Words + Send>>;
 
 impl Exchange {
     /// One without a connection or a reply, whose words are those of its text.
@@ -159,7 +195,7 @@ impl Exchange {
             pattern: pattern.into(),
             request: text.into(),
             reply: String::new(),
-            words: LazyCell::new(Box::new(|| words)),
+            words: Arc::new(LazyWords::new(Box::new(|| words))),
             is_write,
             has_other_connection: false,
             operations: Vec::new(),
@@ -491,7 +527,22 @@ pub(crate) struct Record {
     pub(crate) comparisons: BTreeMap<Class, Comparison>,
     /// The last lines that each copy of an application has printed.
     pub(crate) outputs: [Vec<String>; MOST_WORKERS],
+    /// The digests of the states in which an application had no process.
+    pub(crate) states: Vec<(u64, Mark)>,
+    /// Whether it has a [segment](super::segment) of another run, in place of steps of its own.
+    pub(crate) is_shortened: bool,
+    /// Whether its end is that of a run whose checks have passed.
+    pub(crate) has_known_ending: bool,
+    /// The copies that deviate at the end of the run, and are known to recover if they go on alone.
+    pub(crate) recovering_copies: Vec<(usize, Deviation)>,
+    pub(super) facts: Vec<Fact>,
     hasher: DefaultHasher,
+}
+
+pub(crate) fn digest(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
 }
 
 pub(crate) fn nanos(time: Millis) -> Nanos {
@@ -585,7 +636,13 @@ impl Record {
 
     /// Adds a fact to the digest. It must not depend on tokens, ports or anything else that may be random.
     pub(crate) fn digest_fact(&mut self, fact: impl Hash) {
-        (self.now, fact).hash(&mut self.hasher);
+        self.add_fact(digest((self.now, fact)));
+    }
+
+    pub(super) fn add_fact(&mut self, digest: u64) {
+        let prefix = self.digest();
+        self.facts.push(Fact { prefix, digest });
+        self.hasher.write_u64(digest);
     }
 
     pub(crate) fn digest(&self) -> u64 {

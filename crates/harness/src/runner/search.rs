@@ -4,7 +4,6 @@
 //! length also shows the events that could end that fault early; the schedules for other events would be the same run.
 
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
@@ -14,6 +13,7 @@ use super::confirmation::{attempt, confirm};
 use super::lane::Lane;
 use super::pool::{Pool, with_pool};
 use super::queue::Queue;
+use super::record::digest;
 use super::settings::Settings;
 use super::subject::Subject;
 use super::trial::{Examples, Outcome, Priority, Trial};
@@ -68,12 +68,6 @@ pub(crate) fn search(
         result => result?,
     }
     Ok(findings)
-}
-
-fn digest(value: impl Hash) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
 }
 
 /// Of two examples with the same kinds of fault, the shorter is kept.

@@ -30,6 +30,8 @@ pub(crate) enum Priority {
     StopAtRead,
     FirstWrongClock,
     Other,
+    /// An application's other faults and yields, if an earlier schedule has the same kind at a similar request.
+    Repetition,
     /// A fault at a request that precedes the acquisition.
     Setup,
     /// A schedule that has run, with one more round.

@@ -21,7 +21,9 @@ use nix::unistd::{Pid, geteuid};
 use self::commands::FileState;
 use self::replication::Replica;
 use super::codec::Session;
-use super::service::{self, Answer, Commits, Environment, Keys, Profile, Service, Start};
+use super::service::{
+    self, Answer, Commits, Environment, Keys, Profile, Service, Start, StoredState,
+};
 use super::socket::Peer;
 use super::{Server, free_ports, tail};
 use crate::error::{Error, Result, check_stop};
@@ -332,8 +334,21 @@ impl Node {
     /// Sends the query of a check, once the server has noticed that the last processes have gone.
     pub(crate) fn answer(&mut self, query: &str) -> Result<Answer> {
         self.settle()?;
+        self.service.note_request(query.as_bytes());
         let answer = self.ask(|service, _| service.answer(query))?;
         self.settle().map(|()| answer)
+    }
+
+    /// `None` if the state of the server cannot be observed completely. That includes the state of any replica.
+    pub(crate) fn stored_state(&mut self) -> Result<Option<StoredState>> {
+        if !self.replicas.is_empty() || self.service.has_used_hidden_state() {
+            return Ok(None);
+        }
+        if let Some(state) = self.service.unchanged_state() {
+            return Ok(Some(state));
+        }
+        let state = self.ask(|service, _| service.stored_state())?;
+        self.wait().map(|()| state)
     }
 
     /// Opens the proxy's connection for a client of this user. Any user of the machine can reach the proxy, and a superuser of PostgreSQL

@@ -40,6 +40,7 @@ mod with_servers {
     mod server_files;
     mod services;
     mod setup;
+    mod shortened_runs;
     mod statements;
     mod stores;
     mod support_files;

@@ -146,6 +146,7 @@ impl<D: Driver> Run<'_, D> {
             },
         };
         if !delivery.request.is_empty() {
+            server.service.note_request(&delivery.request);
             server.unblock_in_order(|_| {
                 connection.forward_request(request, &delivery.request);
                 Ok(())

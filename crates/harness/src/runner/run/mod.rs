@@ -8,6 +8,7 @@ mod deliver;
 mod failover;
 mod inject;
 mod observe;
+mod skip;
 mod time;
 
 use super::faults::{Faults, Impact};
@@ -84,6 +85,11 @@ pub(crate) trait Driver: Sized {
 
     /// Takes in the keys of a server that is at rest.
     fn observe_server(run: &mut Run<'_, Self>, host: usize, origin: Origin) -> Result<()>;
+
+    /// Called when nothing is left to do in this instant.
+    fn review_instant(_: &mut Run<'_, Self>) -> Result<()> {
+        Ok(())
+    }
 
     /// Called before the clock moves. Returns the time at which the run ends, unless more happens.
     fn end_instant(run: &mut Run<'_, Self>) -> Millis;

@@ -68,6 +68,7 @@ impl<D: Driver> Run<'_, D> {
     /// Moves the clock to the next deadline. Returns false if the run is over.
     pub(super) fn advance(&mut self) -> Result<bool> {
         let now = self.record.now;
+        D::review_instant(self)?;
         self.horizon = D::end_instant(self);
         if now >= self.horizon {
             return Ok(false);

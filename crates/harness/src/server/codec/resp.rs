@@ -168,20 +168,42 @@ fn message(words: &[Vec<u8>]) -> Message {
 /// The complete commands at the start of `bytes`, each with its own bytes. `None` if the bytes are not RESP.
 fn commands(bytes: &[u8]) -> Option<Vec<(Message, &[u8])>> {
     let (mut commands, mut length) = (Vec::new(), 0);
-    while let Some(first) = bytes.get(length) {
-        let rest = &bytes[length..];
-        let command = match first {
-            b'*' => resp2::decode::decode(rest)
-                .ok()?
-                .map(|(frame, size)| (strings(frame), size)),
-            _ if first.is_ascii_alphabetic() => inline_command(rest),
-            _ => return None,
-        };
-        let Some((words, size)) = command else { break };
-        commands.push((message(&words), &rest[..size]));
+    while let Some((words, size)) = next_command(&bytes[length..]).ok()? {
+        commands.push((message(&words), &bytes[length..length + size]));
         length += size;
     }
     Some(commands)
+}
+
+/// The bytes of a request do not follow the protocol.
+struct NotResp;
+
+/// The words and the length of the first command, unless it is incomplete.
+fn next_command(bytes: &[u8]) -> Result<Option<(Vec<Vec<u8>>, usize)>, NotResp> {
+    match bytes.first() {
+        None => Ok(None),
+        Some(b'*') => match resp2::decode::decode(bytes) {
+            Ok(command) => Ok(command.map(|(frame, size)| (strings(frame), size))),
+            Err(_) => Err(NotResp),
+        },
+        Some(first) if first.is_ascii_alphabetic() => Ok(inline_command(bytes)),
+        Some(_) => Err(NotResp),
+    }
+}
+
+/// The texts of the Lua scripts that a request adds to the server's cache.
+pub(crate) fn loaded_scripts(mut request: &[u8]) -> Vec<Vec<u8>> {
+    let mut scripts = Vec::new();
+    while let Ok(Some((words, size))) = next_command(request) {
+        let name = words.first().map(|it| it.to_ascii_uppercase());
+        scripts.extend(match name.as_deref() {
+            Some(b"EVAL" | b"EVAL_RO") => words.into_iter().nth(1),
+            Some(b"SCRIPT") => words.into_iter().nth(2),
+            _ => None,
+        });
+        request = &request[size..];
+    }
+    scripts
 }
 
 fn inline_command(bytes: &[u8]) -> Option<(Vec<Vec<u8>>, usize)> {

@@ -5,9 +5,11 @@ pub(super) mod etcd_mirror;
 pub(crate) mod file;
 mod kubernetes;
 mod postgres;
+mod postgres_state;
 mod profiles;
 mod recorder;
 mod redis;
+mod redis_state;
 mod s3;
 mod s3_client;
 mod zookeeper;
@@ -81,6 +83,15 @@ pub(crate) struct Answer {
     pub(crate) output: Result<Vec<u8>, String>,
     /// The keys or tables that the query names.
     pub(crate) targets: Vec<String>,
+}
+
+/// Everything on a server that can affect a later client, apart from the state of its open connections.
+#[derive(Clone, Default)]
+pub(crate) struct StoredState {
+    /// If two runs have the same contents at the same time, and neither has changed the schema, they have the same data.
+    pub(crate) contents: Vec<Vec<u8>>,
+    /// Changes whenever the schema does. It can be compared only within one run.
+    pub(crate) schema_version: Vec<u8>,
 }
 
 /// One server, through the harness's own connection.
@@ -178,6 +189,24 @@ pub(crate) trait Service {
     /// A number that changes with each write, if the server has one.
     fn write_count(&mut self) -> Result<Option<u64>> {
         Ok(None)
+    }
+
+    /// `None` if some part of the state cannot be read.
+    fn stored_state(&mut self) -> Result<Option<StoredState>> {
+        Ok(None)
+    }
+
+    /// The last [`Service::stored_state`], if it is known to be the same still.
+    fn unchanged_state(&self) -> Option<StoredState> {
+        None
+    }
+
+    /// Called with each request of a client, and with each query of a check.
+    fn note_request(&mut self, _request: &[u8]) {}
+
+    /// Whether a request since the last reset may have read or changed something that [`Service::stored_state`] leaves out.
+    fn has_used_hidden_state(&self) -> bool {
+        false
     }
 
     /// The file in which it lists its requests.

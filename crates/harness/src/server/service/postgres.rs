@@ -9,9 +9,10 @@ use fencepost_document::collections::IntoTree;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
+use super::postgres_state::{Rows, StateReader};
 use super::{
     Answer, CommitPosition, Commits, Key, Keys, Profile, Replication, Service, SessionWait, Start,
-    connected,
+    StoredState, connected,
 };
 use crate::error::{Error, Result};
 use crate::findings::UndelayedCommit;
@@ -43,6 +44,7 @@ pub(super) const PROFILE: Profile = Profile {
             lists_locks: true,
             clean_state: Rows::new(),
             is_spoiled: false,
+            state: StateReader::default(),
         }))
     },
     codec: || Box::<codec::Postgres>::default(),
@@ -120,8 +122,6 @@ const REPLICATION: [&str; 7] = [
 /// The most that a commit without a logged change adds to the log: its own record, and the header of a page.
 const BARE_COMMIT_BYTES: u32 = 80;
 
-type Rows = Vec<Vec<Vec<u8>>>;
-
 struct Postgres {
     cluster: Cluster,
     stream: Option<TcpStream>,
@@ -132,6 +132,7 @@ struct Postgres {
     /// The [`STATE`] of a new cluster.
     clean_state: Rows,
     is_spoiled: bool,
+    state: StateReader,
 }
 
 impl Postgres {
@@ -230,6 +231,7 @@ impl Replication for Postgres {
             lists_locks: self.lists_locks,
             clean_state: self.clean_state.clone(),
             is_spoiled: false,
+            state: StateReader::default(),
         })
     }
 
@@ -293,6 +295,7 @@ impl Service for Postgres {
 
     fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
         self.stream = Some(connect(port)?);
+        self.state.note_new_session();
         let mut request = BytesMut::new();
         frontend::startup_message(SESSION, &mut request)?;
         self.send(&request.split())?;
@@ -311,6 +314,7 @@ impl Service for Postgres {
     }
 
     fn reset(&mut self) -> Result<()> {
+        self.state.note_reset();
         if self.is_replica()? {
             return Ok(());
         }
@@ -416,6 +420,30 @@ impl Service for Postgres {
         Ok(rows
             .map(|it| format!("the unlogged {} {}", word(&it[0]), word(&it[1])))
             .collect())
+    }
+
+    fn stored_state(&mut self) -> Result<Option<StoredState>> {
+        let stream = connected(&mut self.stream)?;
+        self.state.read(&mut |sql| {
+            let mut request = BytesMut::new();
+            frontend::query(sql, &mut request)?;
+            Ok(exchange(stream, &request).map_err(no_answer)?.ok())
+        })
+    }
+
+    fn unchanged_state(&self) -> Option<StoredState> {
+        self.state.last.clone()
+    }
+
+    fn note_request(&mut self, request: &[u8]) {
+        // Only the state of an application is compared.
+        if !self.lists_locks {
+            self.state.note_request(request);
+        }
+    }
+
+    fn has_used_hidden_state(&self) -> bool {
+        self.state.has_used_hidden_state
     }
 
     fn is_spoiled(&self) -> bool {

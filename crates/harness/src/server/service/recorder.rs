@@ -11,7 +11,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use flate2::read::{MultiGzDecoder, ZlibDecoder};
 use serde_json::json;
 
-use super::{Keys, Profile, Service, Start, connected};
+use super::{Keys, Profile, Service, Start, StoredState, connected};
 use crate::error::{Error, Result};
 use crate::server::codec::generic::HTTP;
 use crate::server::codec::http::{Api, Http, Request};
@@ -162,6 +162,13 @@ impl Service for Recorder {
         }
         self.clients.retain(|(client, _)| !client.has_closed);
         Ok(Keys::new())
+    }
+
+    fn stored_state(&mut self) -> Result<Option<StoredState>> {
+        Ok(Some(StoredState {
+            contents: vec![fs::read(&self.log)?],
+            ..StoredState::default()
+        }))
     }
 
     fn request_log(&self) -> Option<&Path> {

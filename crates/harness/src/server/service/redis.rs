@@ -5,9 +5,11 @@ use std::process::Command;
 
 use fencepost_document::collections::IntoTree;
 
-use super::{Answer, Key, Keys, Profile, Replication, Service, Start, connected};
+use super::{
+    Answer, Key, Keys, Profile, Replication, Service, Start, StoredState, connected, redis_state,
+};
 use crate::error::Result;
-use crate::server::codec::resp::{Client, Resp};
+use crate::server::codec::resp::{Client, Resp, loaded_scripts};
 use crate::server::codec::resp_keys;
 use crate::server::{Server, redis};
 use crate::time::Millis;
@@ -112,6 +114,9 @@ struct Redis {
     ignores_values: bool,
     /// If it ignores values, the keys of the last snapshot.
     expiring: BTreeSet<String>,
+    /// The scripts that clients have loaded since the last start or reset. No command lists them.
+    scripts: BTreeSet<Vec<u8>>,
+    has_used_hidden_state: bool,
 }
 
 impl Redis {
@@ -195,6 +200,7 @@ impl Service for Redis {
     fn connect(&mut self, server: &Server, port: u16) -> Result<()> {
         let _ = std::fs::remove_file(server.directory().join("dump.rdb")); // Only `save` leaves one.
         self.client = Some(Client::connect(port)?);
+        self.scripts.clear();
         // Keeps the snapshot from resetting the idle time of keys. It needs Redis 7.2.
         let _ = self.call(&["CLIENT", "NO-TOUCH", "ON"]);
         self.primary.map_or(Ok(()), |it| self.replicate_from(it))
@@ -205,6 +211,8 @@ impl Service for Redis {
             self.call(&["FLUSHALL"])?;
         }
         self.call(&["SCRIPT", "FLUSH"])?;
+        self.scripts.clear();
+        self.has_used_hidden_state = false;
         self.call(&["CONFIG", "SET", "notify-keyspace-events", ""])?;
         let _ = self.call(&["FUNCTION", "FLUSH"]); // Redis 6 has no functions.
         Ok(())
@@ -241,6 +249,29 @@ impl Service for Redis {
                 .parse()
                 .ok()
         }))
+    }
+
+    fn stored_state(&mut self) -> Result<Option<StoredState>> {
+        let keys = redis_state::keys(connected(&mut self.client)?)?;
+        Ok(keys.map(|mut contents| {
+            contents.extend(self.scripts.iter().cloned());
+            StoredState {
+                contents,
+                ..StoredState::default()
+            }
+        }))
+    }
+
+    fn note_request(&mut self, request: &[u8]) {
+        // Only the state of an application is compared.
+        if self.ignores_values {
+            self.scripts.extend(loaded_scripts(request));
+            self.has_used_hidden_state |= redis_state::uses_hidden_state(request);
+        }
+    }
+
+    fn has_used_hidden_state(&self) -> bool {
+        self.has_used_hidden_state
     }
 
     fn save(&mut self) -> Result<()> {

@@ -8,6 +8,7 @@ use super::checks::{self, CheckResult, refusals};
 use super::comparison::PassingRuns;
 use super::driver::Timing;
 use super::runs::conduct;
+use super::shortcut::Shortcut;
 use super::usual::Usual;
 use super::writes::Targets;
 use super::{ApplicationTest, second_copy};
@@ -162,6 +163,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         .for_each(|it| checked.merge(&it.targets));
     let mut test = ApplicationTest {
         passing: PassingRuns::of(&records, passes_together.then_some(&together), work).into(),
+        shortcut: Shortcut::for_lone_runs(&records),
         checked,
         baseline,
         usual: Usual::of(&records, work),

@@ -48,6 +48,8 @@ pub(super) struct CheckResult {
     pub(super) seen: String,
     /// What it has read.
     pub(super) targets: Targets,
+    /// Empty unless they were logged.
+    pub(super) file_uses: BTreeSet<FileUse>,
     /// A line of its standard error.
     error: Option<String>,
     has_output: bool,
@@ -155,6 +157,7 @@ fn run_query(
         has_passed: output.as_ref().ok() == check.expect.as_ref(),
         seen: shown_output(&output.unwrap_or_else(|it| format!("the error {it}"))),
         targets,
+        file_uses: BTreeSet::new(),
         error: None,
         has_output: true,
         end: now,
@@ -179,6 +182,7 @@ impl CheckResult {
             error,
             at: end,
             targets,
+            file_uses,
             ..
         } = finished;
         // `grep` exits with 1 if it finds nothing, which can be the expected answer.
@@ -195,6 +199,7 @@ impl CheckResult {
             check,
             end,
             targets,
+            file_uses,
             has_output: !stdout.is_empty(),
             has_passed: check
                 .expect

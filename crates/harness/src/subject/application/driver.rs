@@ -4,13 +4,15 @@
 //! keeps running. A set-up command or a check runs as a single copy, once. The runner calls [`Driver`] for each request that
 //! its proxy intercepts, with the `index` of the connection, and the results go into the run's [`Record`].
 
-use std::cell::LazyCell;
+mod repetitions;
+
 use std::collections::BTreeSet;
 use std::os::unix::process::ExitStatusExt;
 use std::sync::Arc;
 
 use nix::libc::SIGKILL;
 
+pub(super) use self::repetitions::Observer;
 use super::ApplicationTest;
 use crate::error::Result;
 use crate::fault::{Fault, Trigger};
@@ -22,7 +24,7 @@ use crate::runner::faults::Impact;
 use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
 use crate::runner::record::{
-    ErrorSource, Exchange, Exit, Expiry, FaultPoint, OpenRequest, Origin, Record, Words,
+    ErrorSource, Exchange, Exit, Expiry, FaultPoint, LazyWords, OpenRequest, Origin, Record, Words,
 };
 use crate::runner::recording::Call;
 use crate::runner::run::{Driver, Run};
@@ -81,6 +83,8 @@ pub(super) struct Copies {
     leases: BTreeSet<(usize, Vec<u8>)>,
     /// The words of the replies that a server has chosen at random. Two runs share them only by chance.
     random_words: Arc<Words>,
+    /// Without an observer, no part of the run is left out.
+    observer: Option<Observer>,
 }
 
 impl Copies {
@@ -91,6 +95,10 @@ impl Copies {
             faults_loose_matches: test.faults_loose_matches,
             ..Copies::default()
         }
+    }
+
+    pub(super) fn with_observer(self, observer: Option<Observer>) -> Copies {
+        Copies { observer, ..self }
     }
 
     /// Whether a request may have changed data. The end of a transaction has, if its connection has written.
@@ -124,6 +132,9 @@ impl Driver for Copies {
     }
 
     fn start_worker(run: &mut Run<'_, Self>, copy: usize) -> Result<()> {
+        if run.skip_start(copy)? {
+            return Ok(());
+        }
         run.driver.due[copy] = None;
         run.record.workers[copy].exit = None;
         run.record.workers[copy].started = run.record.now;
@@ -160,6 +171,10 @@ impl Driver for Copies {
     }
 
     fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()> {
+        if let Some(observer) = &mut run.driver.observer {
+            let connection = &run.connections[index];
+            observer.note_request(connection.id, connection.node, &request);
+        }
         let point = run.fault_point(index, &request);
         let write_count = |lane: &mut Lane| match point {
             Some(point) => lane.nodes[point.node].service.write_count(),
@@ -278,6 +293,10 @@ impl Driver for Copies {
         Ok(())
     }
 
+    fn review_instant(run: &mut Run<'_, Self>) -> Result<()> {
+        run.review_last_process()
+    }
+
     fn end_instant(run: &mut Run<'_, Self>) -> Millis {
         run.forget_closed_requests();
         let timing = run.driver.timing;
@@ -300,6 +319,9 @@ impl Driver for Copies {
             }
         }
         run.record.note(None, "the run ends");
+        if let Some(observer) = run.driver.observer.take() {
+            observer.finish(&mut run.record);
+        }
         Ok(())
     }
 }
@@ -330,13 +352,16 @@ impl Run<'_, Copies> {
                 || self.driver.extension.is_some() && Copies::next_start(self).is_none();
             return if is_over { self.record.now } else { end };
         }
-        let is_job = self.record.exits.iter().any(|it| it.status.success());
         let (quiet_time, longest_overrun) = match timing.every {
             None => return end,
-            Some(_) if is_job => (timing.work, timing.work),
+            Some(_) if self.is_job() => (timing.work, timing.work),
             Some(period) => (period / 2, period),
         };
         (self.driver.last_write + quiet_time).clamp(end, end + longest_overrun)
+    }
+
+    fn is_job(&self) -> bool {
+        self.record.exits.iter().any(|it| it.status.success())
     }
 
     /// Lets a run that has ended go on, for much longer.
@@ -445,7 +470,9 @@ impl Run<'_, Copies> {
             accesses: request.accesses(),
             completion: reply.completion(),
             is_in_transaction: (!reply.text.is_empty()).then_some(reply.is_in_transaction),
-            words: LazyCell::new(self.stable_words(point.node, request, reply)),
+            words: Arc::new(LazyWords::new(
+                self.stable_words(point.node, request, reply),
+            )),
         };
         self.record.exchanges.push(exchange);
         if !is_injected {

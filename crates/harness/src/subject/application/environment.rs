@@ -55,6 +55,14 @@ pub(super) fn share_files(lane: &Lane, owner: &Lane) -> Result<()> {
 }
 
 impl ApplicationTest {
+    /// The same test, whose processes run under the tracer so that their clocks log the files that they use.
+    pub(super) fn traced(&self) -> ApplicationTest {
+        ApplicationTest {
+            logs_files: true,
+            ..self.clone()
+        }
+    }
+
     pub(super) fn copy(&self, lane: &Lane, copy: usize) -> Result<Program> {
         let mut program = self.shell(lane, copy, worker_name(copy), &self.application.run)?;
         if let Some(command) = self.options.forked_command() {
@@ -93,9 +101,12 @@ impl ApplicationTest {
             words: shell_words(script),
             directory: Some(self.application.directory.clone()),
             environment,
-            mechanism: Mechanism::for_script(script, &self.application.directory)?,
+            mechanism: match self.logs_files {
+                true => Mechanism::Tracer,
+                false => Mechanism::for_script(script, &self.application.directory)?,
+            },
             is_forked: false,
-            logs_files: false,
+            logs_files: self.logs_files,
             ports,
             port_advice: PORT_ADVICE,
             _own_port: Some(own_port),

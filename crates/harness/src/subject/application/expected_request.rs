@@ -68,12 +68,12 @@ impl<'a> LoneRuns<'a> {
         let mut expected = ExpectedRequest {
             pattern: request.pattern.clone(),
             text: request.text(),
-            words: &*request.words & shared,
+            words: &**request.words & shared,
             variation: None,
             due: request.point.at.time + work,
         };
         if let Some(twin) = self.twin(request) {
-            expected.words = &expected.words & &*twin.words;
+            expected.words = &expected.words & &**twin.words;
             let words = &pattern_words(&request.pattern) & &pattern_words(&twin.pattern);
             let others = self
                 .steady

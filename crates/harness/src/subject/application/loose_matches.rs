@@ -27,6 +27,7 @@ pub(super) fn search_again(
     subject.faults_loose_matches = true;
     subject.can_lengthen_recovery = false;
     subject.reordered.clear();
+    subject.planned.clear();
     // A check that has failed as expected is not hidden.
     for class in findings.examples.keys() {
         let expected = &mut subject.options.expectations.properties;

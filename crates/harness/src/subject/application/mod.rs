@@ -4,6 +4,8 @@
 //! schedules. Each of their [`runs`] begins with the [`setup`], and ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
 //! conduct. If one fails, [`healing`] lets the run go on, [`comparison`] finds the writes, [`errors`] and
 //! [`leases`] that set it apart from passing runs, and [`premise`] decides whether a repair follows.
+//!
+//! A run that reaches the [`state`] of one of the [`earlier_runs`] can take a [`shortcut`].
 
 mod calibration;
 mod checks;
@@ -11,12 +13,14 @@ mod comparison;
 mod diagnosis;
 mod difference;
 mod driver;
+mod earlier_runs;
 mod environment;
 mod errors;
 mod excerpt;
 mod expected_request;
 mod fact;
 mod healing;
+mod inputs;
 mod late_imports;
 mod leases;
 mod loose_matches;
@@ -27,6 +31,8 @@ mod recovery;
 mod runs;
 mod second_copy;
 mod setup;
+mod shortcut;
+mod state;
 mod usual;
 mod writes;
 
@@ -36,19 +42,21 @@ use std::sync::Arc;
 use fencepost_document::collections::IntoTree;
 
 use self::comparison::PassingRuns;
-use self::setup::Inputs;
-use self::usual::{Deviation, Usual};
+use self::inputs::Inputs;
+use self::shortcut::Shortcut;
+use self::usual::Usual;
 use self::writes::Targets;
 use crate::application::{Application, Baseline};
 use crate::defect::Defect;
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::findings::{Example, Findings, Observations, Sequel};
 use crate::options::Options;
 use crate::property::Property;
 use crate::report::rules::Rules;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
-use crate::runner::record::Record;
+use crate::runner::record::{Deviation, Record};
 use crate::runner::subject::Subject;
 use crate::runner::trial::{Extension, Outcome, Trial};
 use crate::schedule::Schedule;
@@ -64,6 +72,9 @@ pub(super) struct ApplicationTest {
     passing: Arc<PassingRuns>,
     /// `None` unless `setup` can be replayed.
     setup_inputs: Option<Arc<Inputs>>,
+    /// Whether its processes are traced, to find their [`Inputs`].
+    logs_files: bool,
+    shortcut: Shortcut,
     /// What the checks read.
     checked: Targets,
     /// The modules that a fork server imports beforehand, once they are known.
@@ -79,6 +90,8 @@ pub(super) struct ApplicationTest {
     faults_loose_matches: bool,
     /// The instants that were tried in other orders: the kinds of fault before each, and the patterns of its requests.
     reordered: HashSet<(String, Vec<String>)>,
+    /// The kinds of fault and the patterns of requests that a planned schedule combines, and whether its rivals are late.
+    planned: HashSet<(Kind, String, bool)>,
     /// The examples whose runs were extended and whose timelines were shortened.
     reviewed: BTreeSet<(Property, Schedule)>,
     /// What the checks have seen in them.
@@ -99,6 +112,8 @@ impl ApplicationTest {
             usual: Usual::default(),
             passing: Arc::default(),
             setup_inputs: None,
+            logs_files: false,
+            shortcut: Shortcut::Never,
             checked: Targets::default(),
             late_imports: (!can_import_late).then(String::new),
             has_confirmed_failure: false,
@@ -107,6 +122,7 @@ impl ApplicationTest {
             can_lengthen_recovery,
             faults_loose_matches: false,
             reordered: HashSet::new(),
+            planned: HashSet::new(),
             reviewed: BTreeSet::new(),
             reviewed_values: BTreeSet::new(),
         }
@@ -173,6 +189,7 @@ impl Subject for ApplicationTest {
         self.note_unjudged(schedule, &outcome.record, findings);
         let first = findings.first_of_each_kind.entry(schedule.kinds());
         first.or_insert_with(|| (schedule.clone(), outcome.record.digest()));
+        findings.shortened_runs += usize::from(outcome.record.is_shortened);
         findings.planned_schedules += usize::from(outcome.trial.prefix.is_some());
     }
 
@@ -195,6 +212,10 @@ impl Subject for ApplicationTest {
 
     fn plan_extensions(&mut self, outcome: &Outcome, has_room: bool) -> Vec<Extension> {
         let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
+        if outcome.has_diverged() {
+            // The program depends on something that the test does not control.
+            self.shortcut = Shortcut::Never;
+        }
         if !self.has_passing_check(record) || outcome.has_diverged() {
             return Vec::new();
         }
@@ -202,6 +223,7 @@ impl Subject for ApplicationTest {
         if has_room {
             extensions.extend(self.faults(schedule, record));
         }
+        self.put_off_repetitions(schedule, record, &mut extensions);
         extensions
     }
 
@@ -211,16 +233,10 @@ impl Subject for ApplicationTest {
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        let run = |lane: &mut Lane| {
-            let (mut record, mut violations) = self.run_and_check(lane, &trial.schedule, None)?;
-            if violations.is_empty() && record.early_end.is_none() {
-                violations = self.failures_to_recover(lane, &trial, &record)?;
-                self.compare_failed_copy(&mut record, &violations);
-            }
-            Ok((record, violations))
-        };
-        let (mut record, mut violations) =
-            run(lane).map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
+        // A schedule without a prefix starts the search, confirms a failure, or comes from `--schedule`.
+        let (mut record, mut violations) = self
+            .run_trial(lane, &trial, trial.prefix.is_some())
+            .map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
         violations.retain(|violation| trial.is_new(violation));
         if self.has_passing_check(&record) {
             record.triggers = plan::early_ends(&record);
@@ -274,6 +290,7 @@ impl Subject for ApplicationTest {
             }
         }
         end.and(pool.check_stop())?;
-        self.confirm_failure_without_late_imports(pool, findings)
+        self.confirm_failure_without_late_imports(pool, findings)?;
+        self.decide_on_shortcut(pool, findings)
     }
 }

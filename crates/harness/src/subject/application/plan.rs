@@ -215,6 +215,29 @@ impl ApplicationTest {
             orders.flat_map(|kind| overtaken.iter().map(move |it| (it.point, kind, priority)));
         all.filter(|(point, kind, _)| point.admits(*kind)).collect()
     }
+
+    /// A kind of fault is most likely to show something new at the first request with each pattern. Among the extensions
+    /// without a higher priority, the others therefore wait until all of those have run.
+    pub(super) fn put_off_repetitions(
+        &mut self,
+        schedule: &Schedule,
+        record: &Record,
+        extensions: &mut [Extension],
+    ) {
+        for (point, kind, priority) in extensions {
+            let place = (point.worker, point.request);
+            let mut exchanges = record.exchanges.iter();
+            if let Some(exchange) =
+                exchanges.find(|it| (it.point.worker, it.point.request) == place)
+                && !self
+                    .planned
+                    .insert((*kind, exchange.pattern.clone(), schedule.is_late))
+                && *priority == Priority::Other
+            {
+                *priority = Priority::Repetition;
+            }
+        }
+    }
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 use super::ApplicationTest;
 use super::comparison::Harm;
 use super::driver::end_of_faults;
-use super::usual::{Deviation, open_exchanges};
+use super::usual::open_exchanges;
 use super::writes::Targets;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
@@ -15,7 +15,7 @@ use crate::findings::{Findings, Premise, Violation};
 use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::lane::{Lane, SECOND};
-use crate::runner::record::Record;
+use crate::runner::record::{Deviation, Record};
 use crate::runner::trial::Trial;
 use crate::schedule::Schedule;
 use crate::server::codec::text::shortened_request;
@@ -168,7 +168,7 @@ impl ApplicationTest {
         &self,
         lane: &mut Lane,
         trial: &Trial,
-        record: &Record,
+        record: &mut Record,
     ) -> Result<Vec<Violation>> {
         let schedule = &trial.schedule;
         let (mut violations, mut has_known_loop) = (Vec::<Violation>::new(), false);
@@ -184,10 +184,15 @@ impl ApplicationTest {
                     .any(|it| it.defects().contains(&suspected))
                 || !trial.is_new(&violation(suspected, copy, record, String::new()));
             has_known_loop |= is_known && deviation.has_failed;
-            if !is_known
-                && let Some((defect, message)) = self.conduct_alone(lane, schedule, copy)?
-            {
-                violations.push(violation(defect, copy, record, message));
+            let suspect = (copy, deviation);
+            if is_known || record.recovering_copies.contains(&suspect) {
+                continue;
+            }
+            match self.conduct_alone(lane, schedule, copy)? {
+                Some((defect, message)) => {
+                    violations.push(violation(defect, copy, record, message))
+                }
+                None => record.recovering_copies.push(suspect),
             }
         }
         let is_loop = |it: &Violation| it.defects().contains(&Defect::CrashLoop);

@@ -1,6 +1,6 @@
 //! Runs the set-up command, the copies and the checks in turn, all through the proxy.
 
-use super::checks::refusals;
+use super::checks::{CheckResult, refusals};
 use super::comparison::Harm;
 use super::driver::{Copies, Timing};
 use super::{ApplicationTest, checks, diagnosis};
@@ -67,32 +67,34 @@ impl ApplicationTest {
         Ok(run)
     }
 
-    /// Runs a schedule, up to `end` if there is one, and then the checks.
-    pub(super) fn run_and_check(
-        &self,
-        lane: &mut Lane,
-        schedule: &Schedule,
-        end: Option<Millis>,
-    ) -> Result<(Record, Vec<Violation>)> {
-        let baseline = &self.baseline;
-        let mut record = self.run_copies(lane, schedule, self.timing(end), None)?;
-        let mut violations = Vec::new();
+    /// The results of the checks after a run.
+    pub(super) fn run_checks(&self, lane: &mut Lane, record: &Record) -> Result<Vec<CheckResult>> {
         // The copies have had no time to recover. The report counts the run as unknown.
         if record.early_end.is_some() {
-            return Ok((record, violations));
+            return Ok(Vec::new());
         }
-        for result in checks::run_all(self, lane, record.now)? {
-            if result.has_passed {
-                result.require_evidence(baseline)?;
-                continue;
-            }
+        let results = checks::run_all(self, lane, record.now)?;
+        for result in results.iter().filter(|it| it.has_passed) {
+            result.require_evidence(&self.baseline)?;
+        }
+        Ok(results)
+    }
+
+    /// Adds the failures among these results to the record of their run.
+    pub(super) fn failed_checks(
+        &self,
+        results: Vec<CheckResult>,
+        record: &mut Record,
+    ) -> Vec<Violation> {
+        let (baseline, mut violations) = (&self.baseline, Vec::new());
+        for result in results.into_iter().filter(|it| !it.has_passed) {
             let (property, seen) = (Property::Check(result.check), result.seen);
             let violation = Violation {
                 property,
                 cause: Cause::Unknown,
                 evidence: Vec::new(),
                 message: format!("expected {}, but saw {seen}", result.check.expected()),
-                steps: diagnosis::busy_steps(&record, baseline),
+                steps: diagnosis::busy_steps(record, baseline),
             };
             // An exit code is the same for too little work and too much.
             let is_untouched = result.check.expect.is_some()
@@ -104,10 +106,10 @@ impl ApplicationTest {
                 end: violation.steps,
                 result: None,
             };
-            let comparison = self.passing.compare(&record, &harm);
+            let comparison = self.passing.compare(record, &harm);
             record.comparisons.insert(violation.class(), comparison);
             violations.push(violation);
-            let cause = diagnosis::faults(&record);
+            let cause = diagnosis::faults(record);
             record.failures.insert(
                 property,
                 Failure {
@@ -117,7 +119,7 @@ impl ApplicationTest {
                 },
             );
         }
-        Ok((record, violations))
+        violations
     }
 
     /// Drops the end of a timeline, in which the copies seem idle, if a run that stops before it fails in the same way.
@@ -132,7 +134,9 @@ impl ApplicationTest {
         {
             lane.news
                 .begin(format!("shortening the timeline of {}", example.schedule));
-            let (_, early) = self.run_and_check(lane, &example.schedule, Some(last.time))?;
+            let timing = self.timing(Some(last.time));
+            let mut record = self.run_copies(lane, &example.schedule, timing, None)?;
+            let early = self.failed_checks(self.run_checks(lane, &record)?, &mut record);
             if early
                 .iter()
                 .any(|it| (it.property, &it.message) == (violation.property, &violation.message))

@@ -3,97 +3,16 @@
 //! A replay is exact if `setup` would do the same again, and has no effect that the recording lacks. One traced run shows its
 //! effects, and the files that it looks at. The servers' replies are compared in each replay.
 
-use std::collections::BTreeSet;
-use std::os::unix::fs::MetadataExt;
-use std::path::{Component, Path};
-
-use fencepost_clock::{FileUse, Mechanism};
+use fencepost_clock::Mechanism;
 
 use super::ApplicationTest;
 use super::checks::{Finished, run_command, set_privileged};
 use super::environment::{all_files, empty_directories};
+use super::inputs::Inputs;
 use crate::error::{Error, Result};
 use crate::runner::lane::{Lane, SECOND};
 use crate::runner::recording::Recording;
 use crate::runner::worker::program::Program;
-
-/// Changes whenever a path does: for what is there, and for what a link there leads to. `None` for no file.
-type Version = [Option<[i64; 4]>; 2];
-
-/// The files outside the test that `setup` looks at, each as it was then.
-pub(super) struct Inputs(Vec<(FileUse, Version)>);
-
-fn version(file_use: &FileUse) -> Version {
-    let (FileUse::Inspect(path) | FileUse::Read(path) | FileUse::Connect(path)) = file_use else {
-        return Version::default();
-    };
-    [path.symlink_metadata(), path.metadata()].map(|file| {
-        let file = file.ok()?;
-        // The entries of a directory matter only if it is listed.
-        let time = match file.is_dir() && !matches!(file_use, FileUse::Read(_)) {
-            true => [0, 0],
-            false => [file.ctime(), file.ctime_nsec()],
-        };
-        let [inode, mode] = [file.ino().cast_signed(), file.mode().into()];
-        Some([inode, mode, time[0], time[1]])
-    })
-}
-
-fn is_within(path: &Path, directory: &Path) -> bool {
-    path.starts_with(directory) && !path.components().any(|it| it == Component::ParentDir)
-}
-
-/// Whether it names a device, or describes the machine or a process.
-fn is_virtual(path: &Path) -> bool {
-    let is_in = |directory: &str| is_within(path, directory.as_ref());
-    is_in("/proc") || is_in("/sys") || is_in("/dev") && !is_in("/dev/shm")
-}
-
-/// Whether it leads on through a link of a process, such as `/proc/self/cwd/f` or `/dev/fd/3/f`. The trace lacks the target.
-fn is_indirect(path: &Path) -> bool {
-    let is_link = |it: &Path| {
-        it.ends_with("cwd")
-            || it.ends_with("root")
-            || it.parent().is_some_and(|it| it.ends_with("fd"))
-    };
-    is_virtual(path) && path.ancestors().skip(1).any(is_link)
-}
-
-/// Whether what is written there is lost, is the command's output, or only keeps libuuid from repeating an identifier.
-fn is_sink(path: &Path) -> bool {
-    let devices = ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/tty"];
-    // A conda environment has its own libuuid, with the file under its prefix.
-    devices.iter().any(|device| path == Path::new(device))
-        || path.ends_with("var/lib/libuuid/clock.txt")
-}
-
-impl Inputs {
-    /// `None` if the command has an effect outside `own`, whose files are recorded.
-    fn of(uses: BTreeSet<FileUse>, own: &Path, lane: &Path) -> Option<Inputs> {
-        let mut inputs = Vec::new();
-        for file_use in uses {
-            let version = version(&file_use);
-            match &file_use {
-                FileUse::Write(path) if is_within(path, own) || is_sink(path) => {}
-                // The file through which the command shares the virtual clock is in the lane's directory.
-                FileUse::Write(path) if path.parent() == Some(lane) => {}
-                FileUse::Inspect(path) | FileUse::Read(path) if !is_indirect(path) => {
-                    if !is_within(path, lane) && !is_virtual(path) {
-                        inputs.push((file_use, version));
-                    }
-                }
-                // glibc looks for the name service's cache.
-                FileUse::Connect(_) if version == [None; 2] => inputs.push((file_use, version)),
-                _ => return None,
-            }
-        }
-        Some(Inputs(inputs))
-    }
-
-    fn are_unchanged(&self) -> bool {
-        self.0.iter().all(|(it, then)| version(it) == *then)
-    }
-}
 
 impl ApplicationTest {
     /// The time is zero afterwards.
@@ -135,17 +54,9 @@ impl ApplicationTest {
         };
         self.empty_servers(lane)?;
         set_privileged(lane, true)?;
-        let traced = Program {
-            mechanism: Mechanism::Tracer,
-            logs_files: true,
-            ..self.setup_program(lane, script)?
-        };
+        let traced = self.traced().setup_program(lane, script)?;
         match self.run_setup(lane, traced) {
-            Ok(Finished { file_uses, .. }) => Ok(Inputs::of(
-                file_uses,
-                &all_files(lane),
-                lane.directory.path(),
-            )),
+            Ok(Finished { file_uses, .. }) => Ok(Inputs::of(file_uses, lane)),
             Err(Error::Interrupted) => Err(Error::Interrupted),
             // It has run without the tracer before, and will do so again.
             Err(_) => Ok(None),

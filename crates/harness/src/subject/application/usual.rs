@@ -22,20 +22,6 @@ pub(super) struct Usual {
     exit_codes: BTreeSet<Option<i32>>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Deviation {
-    /// The usual requests that are overdue.
-    pub(super) missing: BTreeSet<Operation>,
-    /// Whether it has lately exited with an unusual error.
-    pub(super) has_failed: bool,
-}
-
-impl Deviation {
-    pub(super) fn is_none(&self) -> bool {
-        self.missing.is_empty() && !self.has_failed
-    }
-}
-
 /// The requests of a copy that are in effect.
 pub(super) fn open_exchanges(record: &Record, copy: usize) -> impl Iterator<Item = &Exchange> {
     let open = record
