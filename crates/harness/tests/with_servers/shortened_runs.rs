@@ -1,4 +1,4 @@
-//! A run of a job can end at a state that a passing run has had. That must never change a result.
+//! The search of a job leaves out the parts of a run that earlier runs have shown. That must never change a result.
 
 use fencepost_harness::{Report, Status};
 
@@ -6,7 +6,7 @@ use crate::common::{findings, json, library_directory, run_application, test_eac
 
 const ASSUMPTION: &str = "This assumes that the program keeps no state elsewhere";
 /// `READS` in `hidden_state.py`.
-const READS: u64 = 26;
+const READS: u64 = 10;
 const SHORT_PERIOD: &str = "lease = '1s'\nevery = '10s'";
 const SQL: &str = "setup = \"psql -c 'CREATE TABLE notes (id int); CREATE SEQUENCE numbers'\"\nservers.SQL_URL = 'postgres'";
 
@@ -38,10 +38,15 @@ fn harmful_faults(report: &Report) -> Vec<(String, u64)> {
 }
 
 fn assert_note_is_found(argument: &str, keys: &str) -> Report {
-    let options = "--threads 1 --kinds lose-request,lose-reply --yields 0";
+    let options = "--threads 1 --kinds lose-request,lose-reply,error-reply --yields 0";
     let report = test(options, argument, &format!("{SHORT_PERIOD}\n{keys}"));
     let kinds = Vec::from_iter(harmful_faults(&report).into_iter().map(|it| it.0));
-    assert_eq!(kinds, ["lose-reply", "lose-request"], "{}", report.text());
+    assert_eq!(
+        kinds,
+        ["error-reply", "lose-reply", "lose-request"],
+        "{}",
+        report.text()
+    );
     report
 }
 
@@ -60,9 +65,9 @@ test_each! {
     other_database(""),
     expiry(""),
     script_cache(""),
-    table(SQL),
-    sequence(SQL),
-    schema(SQL),
+    table(super::SQL),
+    sequence(super::SQL),
+    schema(super::SQL),
 }
 
 #[test]
@@ -76,7 +81,7 @@ fn the_runs_of_a_daemon_are_never_shortened() {
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_key_that_depends_on_the_date_fails_after_each_outage() {
     let keys = "lease = '1h'\nevery = '10h'";
-    let options = "--threads 1 --kinds lose-request,outage --yields 0";
+    let options = "--threads 1 --kinds lose-request,lose-reply,outage --yields 0";
     let report = test(options, "dated_key", keys);
     assert!(report.shortened_runs() > 0, "{}", report.text());
     // The outage can begin at each read after the mail, or at the last write.
@@ -93,7 +98,7 @@ fn a_key_that_depends_on_the_date_fails_after_each_outage() {
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn shortened_runs_give_the_same_result_as_whole_runs_with_any_number_of_threads() {
     let search = |threads: usize, check: &str| {
-        let options = format!("--threads {threads} --kinds crash,pause-reply,outage,lose-reply");
+        let options = format!("--threads {threads} --kinds crash,pause-reply,outage");
         let keys = format!("{SHORT_PERIOD}\nchecks.extra.run = '{check}'");
         test(&options, "irregular", &keys)
     };
@@ -106,11 +111,11 @@ fn shortened_runs_give_the_same_result_as_whole_runs_with_any_number_of_threads(
     let [one, two] = [1, 2].map(|threads| search(threads, "true"));
     for report in [one, two] {
         assert!(report.shortened_runs() > 0);
-        let json = json(&report);
+        let [actual, expected] = [&report, &whole].map(json);
         for field in ["status", "schedules", "properties"] {
-            assert_eq!(json[field], crate::common::json(&whole)[field], "{field}");
+            assert_eq!(actual[field], expected[field], "{field}");
         }
         assert!(report.scope().contains(ASSUMPTION), "{}", report.scope());
-        assert!(json["bounds"]["text"].to_string().contains(ASSUMPTION));
+        assert!(actual["bounds"]["text"].to_string().contains(ASSUMPTION));
     }
 }

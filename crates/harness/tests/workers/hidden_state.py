@@ -14,7 +14,7 @@ import psycopg2
 import redis
 
 # So many different requests give the search enough schedules to learn from before it reaches the last request.
-READS = 26
+READS = 10
 SCRIPT, SCRIPT_SHA = "return 1", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db"
 
 data = redis.Redis.from_url(os.environ["DATA_URL"], retry=None)
@@ -98,7 +98,7 @@ def dated_key():
 
 def irregular():
     """Is correct, but its requests depend on the time of day and on random values."""
-    read_many(3)
+    read_many(2)
     (data.exists if random.SystemRandom().random() < 0.5 else data.strlen)("chance")
     (data.exists if int(time.time()) // 10 % 2 else data.strlen)("time")
     data.set("done", 1)

@@ -178,8 +178,11 @@ fn commands(bytes: &[u8]) -> Option<Vec<(Message, &[u8])>> {
 /// The bytes of a request do not follow the protocol.
 struct NotResp;
 
-/// The words and the length of the first command, unless it is incomplete.
-fn next_command(bytes: &[u8]) -> Result<Option<(Vec<Vec<u8>>, usize)>, NotResp> {
+/// The words of a command, and its length in bytes.
+type RawCommand = (Vec<Vec<u8>>, usize);
+
+/// The first command, unless it is incomplete.
+fn next_command(bytes: &[u8]) -> Result<Option<RawCommand>, NotResp> {
     match bytes.first() {
         None => Ok(None),
         Some(b'*') => match resp2::decode::decode(bytes) {
@@ -206,7 +209,7 @@ pub(crate) fn loaded_scripts(mut request: &[u8]) -> Vec<Vec<u8>> {
     scripts
 }
 
-fn inline_command(bytes: &[u8]) -> Option<(Vec<Vec<u8>>, usize)> {
+fn inline_command(bytes: &[u8]) -> Option<RawCommand> {
     let end = bytes.iter().position(|byte| *byte == b'\n')?;
     let words = bytes[..end].split(u8::is_ascii_whitespace);
     Some((

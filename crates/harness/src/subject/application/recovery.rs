@@ -190,7 +190,7 @@ impl ApplicationTest {
             }
             match self.conduct_alone(lane, schedule, copy)? {
                 Some((defect, message)) => {
-                    violations.push(violation(defect, copy, record, message))
+                    violations.push(violation(defect, copy, record, message));
                 }
                 None => record.recovering_copies.push(suspect),
             }

@@ -19,6 +19,7 @@ use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::record::Record;
 use crate::runner::run::Run;
+use crate::runner::subject::Subject;
 use crate::runner::trial::Trial;
 use crate::schedule::Schedule;
 
@@ -43,8 +44,8 @@ impl Shortcut {
     }
 }
 
-/// Whether a program only loads a library. It loads too many files to compare them in each state. Python also tries to write its
-/// compiled modules at each start, if their directory is read-only.
+/// Whether a program only loads a library. Libraries have too many files to compare them in each state. Python also tries to
+/// write its compiled modules at each start, if their directory is read-only.
 fn loads_library(file_use: &FileUse, project: &Path) -> bool {
     let (path, directories): (_, &[_]) = match file_use {
         FileUse::Inspect(path) | FileUse::Read(path) => {
@@ -68,10 +69,11 @@ impl ApplicationTest {
     ) -> Result<()> {
         let Progress { done, planned, .. } = pool.progress;
         let is_worthwhile = done.min(planned.saturating_sub(done)) >= FEWEST_SCHEDULES;
-        if matches!(self.shortcut, Shortcut::Undecided)
-            && is_worthwhile
-            && !findings.must_start_again()
-        {
+        let is_over = || {
+            findings.must_start_again()
+                || self.options.fail_fast && !self.failures(findings).is_empty()
+        };
+        if matches!(self.shortcut, Shortcut::Undecided) && is_worthwhile && !is_over() {
             let inputs = pool.run(self, Self::find_inputs)?;
             findings.can_shorten_runs = inputs.is_some();
             self.shortcut = inputs.map_or(Shortcut::Never, |it| {
@@ -124,10 +126,8 @@ impl ApplicationTest {
         let has_passed = results.iter().all(|it| it.has_passed);
         uses.extend(results.into_iter().flat_map(|it| it.file_uses));
         uses.retain(|it| !loads_library(it, &self.application.directory));
-        Ok(
-            (has_passed && !record.states.is_empty() && !earlier.has_missed_state(lane))
-                .then_some(uses),
-        )
+        let is_observable = !record.states.is_empty() && !earlier.has_missed_state(lane);
+        Ok((has_passed && is_observable).then_some(uses))
     }
 
     fn run_observed(
