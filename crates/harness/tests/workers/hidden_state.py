@@ -1,7 +1,7 @@
 """A job whose runs look alike after most faults, although some of them differ in a way that does harm later.
 
-With the name of a place as its argument, the job leaves a note there if its last request fails. Its next start finds the note,
-and counts that as harm. The other arguments are the names of the functions at the end.
+With the name of a place as its argument, the job leaves a note there if its last request fails. Its next start finds
+the note, and counts that as harm. The other arguments are the names of the functions at the end.
 """
 
 import os
