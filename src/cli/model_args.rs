@@ -43,7 +43,7 @@ pub(super) struct OverrideArgs {
     #[arg(long, value_name = "N|any", value_parser = client_count)]
     clients: Option<String>,
 
-    /// Override a model parameter or key, such as ttl=20, lock.servers=3 or client.A.rounds=2
+    /// Override a model parameter or key, such as lock.ttl=20, lock.servers=3 or client.A.rounds=2
     ///
     /// With --storage or --job, only-fault checks only some rows of the table of faults, as in only-fault=none.
     /// With --storage, work=45s and pause=2s set the longest work and pause, and unlock=before-commit
