@@ -139,6 +139,39 @@ fn a_later_read_replaces_an_earlier_read() {
 }
 
 #[test]
+fn a_refusal_that_the_worker_ignores_is_no_new_read() {
+    let options = ["--property", "stale-decision"];
+    let check = |steps: &[&str], code| {
+        let model = with_work(steps).replace("left:      0..2 = 2", "left: 0..1 = 1");
+        shows(&check_text(&model, &options), code, &["stale-decision"]);
+    };
+    check(&["db.get-a", "db.take-if-left", "bank.pay"], 1);
+    check(&["db.get-a", "db.take-if-left", "db.add-to-b"], 1);
+    let logged = ["if not db.take-if-left", "  log: wait 1", "bank.pay"];
+    check(&[&["db.get-a"], &logged[..]].concat(), 1);
+    check(&["db.get-a", "if db.take-if-left", "  pay: bank.pay"], 0);
+    // A refund of the deposit relies on the refusal, which is current.
+    check(
+        &["db.get-a", "if not db.take-if-left", "  undo: bank.pay"],
+        0,
+    );
+}
+
+#[test]
+fn a_blind_write_relies_on_a_read_whose_answer_is_used() {
+    assert_stale(&["if not db.a-exists", "  insert: db.fenced-replace(token)"]);
+    assert_stale(&[
+        "found = db.a-exists",
+        "if not found",
+        "  db.fenced-replace(token)",
+    ]);
+    assert_safe(&[
+        "if db.fenced-get(token)",
+        "  save: db.fenced-replace(token)",
+    ]);
+}
+
+#[test]
 fn a_read_on_which_nothing_relies_is_safe() {
     assert_safe(&["db.add-to-a", "db.get-a"]);
     assert_safe(&["db.get-b", "db.add-to-a"]);

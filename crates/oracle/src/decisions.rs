@@ -240,14 +240,17 @@ impl<'a> Reads<'a> {
                 state.answers.push(state.call);
             }
             Signal::CallEnds(call) => {
+                let is_ignored = (self.rules(call.thread))
+                    .is_some_and(|it| it.ignored_calls.contains(&(call.service, call.operation)));
                 let state = self.state(call.thread);
                 let answers = std::mem::take(&mut state.answers);
                 if answers.iter().any(|answer| answer.commits) {
                     state.read = None;
                 } else if state.read.is_some() || state.is_under_hold(&program.holding(call.thread))
                 {
-                    state.read =
-                        Self::oldest(answers.iter().map(|answer| answer.read)).or(state.read);
+                    let reads = answers.iter().map(|answer| answer.read);
+                    let kept = state.read.filter(|_| is_ignored);
+                    state.read = Self::oldest(reads.chain([kept])).or(state.read);
                 }
                 state.call = Request::default();
             }

@@ -3,6 +3,7 @@
 //!
 //! The monitor and the oracle share this analysis. A handler counts as the first thread of its client.
 
+mod answers;
 mod operations;
 
 use std::collections::BTreeSet;
@@ -34,6 +35,8 @@ pub struct Decider {
     pub modifies_in_place: bool,
     /// Whether an operation can refuse because of what it has read.
     pub learns_from_refusals: bool,
+    /// The writing operations whose answer the thread can ignore. What they read cannot make a replaced read current again.
+    pub ignored_calls: BTreeSet<OperationId>,
     /// The operations that end the read whatever they answer, because the thread then turns to another value.
     pub ending_calls: BTreeSet<OperationId>,
     /// The values whose accepted write ends the read, because that write commits the decision.
@@ -73,9 +76,12 @@ impl Program {
             let (program, replicas) = (self, self.replicas(data));
             if replicas[0] == data {
                 let value = Value { program, replicas };
-                let relying = self.operations_where(|code| value.is_relied_on(code));
-                let threads = self.threads.keys();
-                all.extend(threads.filter_map(|thread| self.decider(thread, &value, &relying)));
+                let relying = [false, true]
+                    .map(|is_used| self.operations_where(|code| value.is_relied_on(code, is_used)));
+                all.extend(self.threads.keys().filter_map(|thread| {
+                    let is_used = self.uses_read(thread, &value);
+                    self.decider(thread, &value, &relying[usize::from(is_used)], is_used)
+                }));
             }
         }
         all
@@ -205,11 +211,23 @@ impl Program {
         })
     }
 
+    /// Whether the client of a thread uses the answer to a call that reads the value.
+    fn uses_read(&self, thread: ThreadId, value: &Value<'_>) -> bool {
+        self.codes_of(self.client_of(thread)).any(|code| {
+            let lines = &self.codes[code].lines;
+            lines.iter().filter_map(Instruction::request).any(|call| {
+                value.is_read_before(self.callee(call).code, ends) && answers::is_used(lines, call)
+            })
+        })
+    }
+
+    /// `is_used` is the result of [`Program::uses_read`].
     fn decider(
         &self,
         thread: ThreadId,
         value: &Value<'_>,
         relying: &BTreeSet<OperationId>,
+        is_used: bool,
     ) -> Option<Decider> {
         let is_effect = |line: &Instruction| matches!(line, Instruction::Effect(..));
         let is_write = |line: &Instruction| matches!(line, Instruction::Write(..));
@@ -240,8 +258,10 @@ impl Program {
                 && !self.requests(line, &is_action)
         };
         let reads_again = |line: &Instruction| only_reads(line) && calls_read(line, ends);
+        let escapes_lost_update =
+            |line: &Instruction| value.may_read(line) || is_used && value.may_write_blindly(line);
         let modifies = |line: &Instruction| {
-            relies(line) && writes_value(line) && self.requests(line, &|it| value.may_read(it))
+            relies(line) && writes_value(line) && self.requests(line, &escapes_lost_update)
         };
         let has_effect =
             |line: &Instruction| is_effect(line) || relies(line) && self.requests(line, &is_effect);
@@ -264,6 +284,20 @@ impl Program {
             };
             !self.can_follow(thread, &from, &reads_again, &goes_on)
         };
+        let acts = |line: &Instruction| {
+            relies(line) || is_effect(line) || matches!(line, Instruction::StartThread(_))
+        };
+        let decides_again =
+            |line: &Instruction| reads_again(line) || matches!(line, Instruction::Want(_));
+        let ignored_calls = self.codes_run_as(thread).into_iter().flat_map(|code| {
+            let lines = &self.codes[code].lines;
+            let is_ignored = |at: &usize| {
+                self.requests(&lines[*at], &is_action)
+                    && answers::is_ignored_by(lines, *at, &acts, &decides_again)
+            };
+            let ignored = (0..lines.len()).filter(is_ignored);
+            Vec::from_iter(ignored.filter_map(|at| called(&lines[at])))
+        });
         let effects_in = |codes: BTreeSet<CodeId>| -> BTreeSet<u8> {
             let lines = codes.into_iter().flat_map(|code| &self.codes[code].lines);
             let effects = lines.filter_map(|line| match line {
@@ -284,6 +318,7 @@ impl Program {
             modifies_in_place: own().any(modifies),
             learns_from_refusals: own()
                 .any(|line| calls_read(line, |end| *end == Instruction::Refuse)),
+            ignored_calls: ignored_calls.collect(),
             ending_calls: (own().filter(|line| writes_value(line)).filter_map(called))
                 .filter(ends_at_call)
                 .collect(),

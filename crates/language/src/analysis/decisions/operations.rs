@@ -56,6 +56,10 @@ impl Value<'_> {
         matches!(line, Instruction::Write(place, _) if self.may_be(place))
     }
 
+    pub(super) fn may_write_blindly(&self, line: &Instruction) -> bool {
+        matches!(line, Instruction::Write(place, Basis::Blind) if self.may_be(place))
+    }
+
     /// Whether an operation can read the value, and then reach such a line without writing the value.
     pub(super) fn is_read_before(&self, code: CodeId, is_end: fn(&Instruction) -> bool) -> bool {
         let lines = &self.program.codes[code].lines;
@@ -75,7 +79,8 @@ impl Value<'_> {
     ///
     /// A path does not rely on that read if it writes the value without reading it again, because `lost-update` judges
     /// that write. Nor does it if it reads the value again and [tests it](Value::is_tested_at).
-    pub(super) fn is_relied_on(&self, code: CodeId) -> bool {
+    /// A blind write of the value relies on the read only if the caller uses the answer to that read.
+    pub(super) fn is_relied_on(&self, code: CodeId, is_used: bool) -> bool {
         let mut todo = vec![(code, 0, Path::default())];
         let mut visited = BTreeSet::new();
         while let Some((code, at, mut path)) = todo.pop() {
@@ -85,7 +90,9 @@ impl Value<'_> {
             };
             path.has_read |= self.may_read(line);
             match line {
-                Instruction::Write(place, Basis::Blind) if self.must_be(place) => {}
+                Instruction::Write(place, Basis::Blind) if self.must_be(place) => {
+                    path.has_acted |= is_used;
+                }
                 Instruction::Write(place, _) if self.must_be(place) && !path.has_read => continue,
                 Instruction::Send(call) => todo.push((self.program.callee(call).code, 0, path)),
                 _ => {

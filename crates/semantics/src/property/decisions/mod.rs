@@ -228,7 +228,9 @@ impl Thread {
                 (self.values.iter()).for_each(|reads| reads.take_answer(store, self.id));
             }
             Signal::CallEnds(call) if call.thread == self.id => {
-                (self.values.iter()).for_each(|reads| reads.end_call(store, &self.holds));
+                let operation = (call.service, call.operation);
+                (self.values.iter())
+                    .for_each(|reads| reads.end_call(store, operation, &self.holds));
             }
             Signal::Wants(agent, lock) if self.runs(agent) => {
                 self.forget_earlier_hold(store);

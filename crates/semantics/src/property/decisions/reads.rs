@@ -224,10 +224,18 @@ impl Reads {
         }
     }
 
-    pub(super) fn end_call<S: Store + ?Sized>(&self, store: &mut S, holds: &Holds) {
-        let (read, taken) = (store.get(self.own.read), store.get(self.taken));
+    pub(super) fn end_call<S: Store + ?Sized>(
+        &self,
+        store: &mut S,
+        operation: OperationId,
+        holds: &Holds,
+    ) {
+        let (read, mut taken) = (store.get(self.own.read), store.get(self.taken));
         let is_followed = holds.has_any(store).or(read.clone().is(0).is(0));
         let counts = is_followed.and(taken.clone().is(0).is(0));
+        if self.rules.ignored_calls.contains(&operation) {
+            taken = highest(taken, read.clone());
+        }
         let new = taken.clone().is(ENDED).choose(Term::number(0), taken);
         store.set(self.own.read, counts.choose(new, read));
         clear(
