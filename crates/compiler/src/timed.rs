@@ -23,7 +23,7 @@ use crate::{Compiled, lockstep};
 pub const DEADLINES: [Option<Deadline>; 4] = [
     None,
     Some(Deadline::Kept),
-    Some(Deadline::Renewed),
+    Some(Deadline::Restarted),
     Some(Deadline::Immediate),
 ];
 

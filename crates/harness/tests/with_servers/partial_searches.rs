@@ -90,10 +90,10 @@ fn the_parts_of_a_search_have_all_of_its_schedules_and_findings() {
     };
     let whole = seeded(options, "");
     let parts = [1, 2, 3].map(|it| seeded(&format!("{options} --partition {it}/3"), ""));
-    // Each has the two schedules without faults: `short,short` and `short,short/same-clock`.
+    // Each has the five schedules without faults: `short,short`, the same with one clock, and with three later starts.
     assert_eq!(
-        parts.iter().map(|it| schedules(it) - 2).sum::<u64>(),
-        schedules(&whole) - 2
+        parts.iter().map(|it| schedules(it) - 5).sum::<u64>(),
+        schedules(&whole) - 5
     );
     assert_eq!(
         BTreeSet::from_iter(parts.iter().flat_map(findings)),

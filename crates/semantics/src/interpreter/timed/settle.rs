@@ -53,7 +53,7 @@ pub enum Deadline {
     /// A running deadline continues, and otherwise a new deadline starts.
     Kept,
     /// The thread or handler has taken a step, so a new deadline starts.
-    Renewed,
+    Restarted,
     /// The thread is at a label that takes no time.
     Immediate,
 }
@@ -131,7 +131,7 @@ impl<'a> Settlement<'a> {
         let new = |length| Timer::new(site, 0, length, None);
         timers.push(match deadline {
             Deadline::Kept => running().unwrap_or_else(|| new(self.timing.step)),
-            Deadline::Renewed => new(self.timing.step),
+            Deadline::Restarted => new(self.timing.step),
             Deadline::Immediate => new(0),
         });
     }
@@ -184,7 +184,7 @@ impl Run<'_> {
     fn ready(&mut self) -> SmallVec<(Site, Deadline), 8> {
         let program = self.program();
         let after = |has_stepped| match has_stepped {
-            true => Deadline::Renewed,
+            true => Deadline::Restarted,
             false => Deadline::Kept,
         };
         let mut ready = SmallVec::new();
