@@ -14,16 +14,8 @@ pub(crate) const SAFETY: [&str; 8] = [
     "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20 --set client.candidate.copies=3",
 ];
 
-/// Three of those, and two with real durations.
-pub(crate) const THREADS: [&str; 5] = [
-    SAFETY[0],
-    SAFETY[3],
-    SAFETY[4],
-    "chubby --variant defaults --clients 3 --property lost-update \
-     --set network.delay=[\"1ms\",\"50ms\"]",
-    "kubernetes-lease --variant defaults --clients 3 --property lost-update \
-     --set network.delay=[\"1ms\",\"50ms\"]",
-];
+/// Three of those.
+pub(crate) const THREADS: [&str; 3] = [SAFETY[0], SAFETY[3], SAFETY[4]];
 
 /// Algorithms that others have specified, at their published sizes.
 pub(crate) const PUBLISHED: [&str; 3] = [

@@ -14,6 +14,8 @@ pub(crate) fn print(options: &Options) -> Fallible<()> {
             "etcd-mutex --variant defaults --set fence=is-owner {DELAYS} {PAUSE_AND_DRIFT} --property lost-update"
         ),
         format!("consul --storage sql --fencing cas {DELAYS} --property lost-update"),
+        format!("chubby --variant defaults --clients 3 {DELAYS} --property lost-update"),
+        format!("kubernetes-lease --variant defaults --clients 3 {DELAYS} --property lost-update"),
     ];
     let others = [
         "etcd-mutex --variant pauses-is-owner --clients 3",
