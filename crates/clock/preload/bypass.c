@@ -62,8 +62,13 @@ long syscall(long number, ...) {
         return getrandom((void *)arguments[0], (size_t)arguments[1], (unsigned)arguments[2]);
     case SYS_getpid:
         return getpid();
-    case SYS_kill:
+    case SYS_gettid:
+        return gettid();
     case SYS_tgkill:
+        arguments[1] = real_process_id((pid_t)arguments[1]);
+        [[fallthrough]];
+    case SYS_kill:
+    case SYS_tkill:
         arguments[0] = real_process_id((pid_t)arguments[0]);
         break;
     case SYS_connect:

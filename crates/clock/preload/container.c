@@ -4,6 +4,8 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/utsname.h>
 
 #define FIRST_PROCESS_ID (1 << 22)
@@ -22,6 +24,12 @@ pid_t getpid(void) {
         }
     }
     return (pid_t)real;
+}
+
+/* The id of a main thread is that of its process. */
+pid_t gettid(void) {
+    long real = KERNEL(SYS_gettid, 0);
+    return real == KERNEL(SYS_getpid, 0) ? getpid() : (pid_t)real;
 }
 
 pid_t real_process_id(pid_t id) {
@@ -45,6 +53,21 @@ static int write_host_name(char *name, size_t size) {
 int gethostname(char *name, size_t size) {
     REAL(gethostname)
     return is_in_container() ? write_host_name(name, size) : real(name, size);
+}
+
+bool is_simulated_host_file(const char *path) {
+    bool has_host_name = strcmp(path, "/etc/hostname") == 0 || strcmp(path, "/proc/sys/kernel/hostname") == 0;
+    return has_host_name && is_in_container();
+}
+
+/* Returns the descriptor of a new file whose only line is the container's host name. */
+int open_host_file(void) {
+    char line[32];
+    write_host_name(line, sizeof line - 1);
+    strcat(line, "\n");
+    int file = memfd_create("hostname", MFD_CLOEXEC);
+    KERNEL(SYS_pwrite64, file, (long)line, (long)strlen(line), 0);
+    return file;
 }
 
 int uname(struct utsname *names) {

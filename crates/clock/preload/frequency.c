@@ -16,6 +16,9 @@ int open(const char *path, int flags, ...) {
     va_start(arguments, flags);
     mode_t mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE ? va_arg(arguments, mode_t) : 0;
     va_end(arguments);
+    if (is_simulated_host_file(path)) {
+        return open_host_file();
+    }
     /* Allocators open files while they start, so this must not look up a symbol. */
     int file = openat(AT_FDCWD, path, flags, mode);
     if (file < 0 && errno == ENOENT && strcmp(path, FREQUENCY_FILE) == 0 && page() != nullptr) {

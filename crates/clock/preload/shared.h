@@ -56,6 +56,8 @@ long call_kernel(long number, const long arguments[6]);
 long wait_for_futex(const long arguments[6], bool is_absolute);
 bool is_seeded_device(int file);
 pid_t real_process_id(pid_t id);
+bool is_simulated_host_file(const char *path);
+int open_host_file(void);
 #pragma GCC visibility pop
 
 /* A system call that this library does not intercept. */

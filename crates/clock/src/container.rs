@@ -5,7 +5,8 @@
 //!
 //! Each container has its own host name. The name is a loopback address in hexadecimal, so glibc resolves it without DNS.
 //!
-//! `preload/container.c` and `tracer/container.rs` give these answers to the processes.
+//! `preload/container.c` and `tracer/container.rs` give these answers to the processes. Only the former also simulates the id of a
+//! main thread, and the files with the host name.
 
 use std::io::Result;
 use std::net::Ipv4Addr;

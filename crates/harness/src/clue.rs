@@ -1,7 +1,7 @@
 //! What a run shows about the cause of a violation, beyond its defects.
 //!
-//! A clue adds to the `Cause` and chooses the `Fix`. It never changes a verdict or the name of a finding, so it cannot
-//! invalidate an expectations file.
+//! A clue adds to the `Cause` and chooses the `Fix`. It never changes a verdict. Only a rounded time affects the name of a
+//! finding, because it shows that a second use of the lock is not the cause.
 
 use crate::time::{Millis, shown_duration};
 
@@ -15,6 +15,10 @@ pub(crate) enum Clue {
     UnreturnedPermit {
         request: u32,
     },
+    /// Without any fault, a holder sends no release.
+    MissingRelease,
+    /// Without any fault, every holder sends a release, but the lock stays taken.
+    IneffectiveRelease,
     LastingRejection,
     ExtendedExpiry,
 }
@@ -23,7 +27,9 @@ impl Clue {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Clue::RoundedTime { .. } => "rounded-time",
-            Clue::UnreturnedPermit { .. } => "unreturned-permit",
+            Clue::UnreturnedPermit { .. } | Clue::MissingRelease | Clue::IneffectiveRelease => {
+                "unreturned-permit"
+            }
             Clue::LastingRejection => "lasting-rejection",
             Clue::ExtendedExpiry => "extended-expiry",
         }
@@ -35,12 +41,16 @@ impl Clue {
             Clue::RoundedTime { held } => {
                 let when = match held {
                     0 => "early".to_owned(),
-                    _ => format!("after {}", shown_duration(held)),
+                    _ => format!("within {}", shown_duration(held)),
                 };
                 format!("loses its lease {when}, but not if the run starts at another fraction of a second, so a time is rounded")
             }
             Clue::UnreturnedPermit { request } => {
                 format!("takes the lock or a permit with request #{request}, and never gives it back")
+            }
+            Clue::MissingRelease => "never returns the lock or its permit after its work".to_owned(),
+            Clue::IneffectiveRelease => {
+                "tries to release after its work, but that does not return the lock or its permit to the waiters".to_owned()
             }
             Clue::LastingRejection => {
                 "is rejected by the server until the run ends, so something on the server does not expire".to_owned()
@@ -53,10 +63,16 @@ impl Clue {
         match self {
             Clue::RoundedTime { .. } => {
                 "Do not round the lease's deadline, or the time that it is compared with, to whole seconds. \
-                 If the server stores only whole seconds, round the deadline up, or let the holder stop a second earlier."
+                 If the server stores only whole seconds, round the deadline up."
             }
             Clue::UnreturnedPermit { .. } => {
                 "Give each permit an expiry of its own, in the request that takes it."
+            }
+            Clue::MissingRelease => {
+                "Return the lock or the permit after the work, in `finally` or its equivalent."
+            }
+            Clue::IneffectiveRelease => {
+                "Check that the release returns the permit to the key or row that it was taken from, and that a rejected attempt takes nothing."
             }
             Clue::LastingRejection => {
                 "Let everything that an attempt leaves on the server, such as a count or a place in a queue, expire after one lease."

@@ -1,6 +1,7 @@
 //! One fault of a schedule, and its text.
 
 use std::fmt;
+use std::num::NonZeroUsize;
 use std::str::FromStr;
 
 use crate::fault_kind::Kind;
@@ -61,9 +62,12 @@ pub(crate) struct Fault {
     pub(crate) request: u32,
     pub(crate) kind: Kind,
     pub(crate) until: Option<Trigger>,
+    /// The only connection that a reset breaks, among the worker's open connections to the lock servers. The oldest is 1.
+    pub(crate) connection: Option<NonZeroUsize>,
 }
 
 const UNTIL: &str = "-until-";
+const CONNECTION: &str = "-connection-";
 
 impl Fault {
     /// One that no event ends.
@@ -73,6 +77,7 @@ impl Fault {
             request,
             kind,
             until: None,
+            connection: None,
         }
     }
 }
@@ -90,7 +95,19 @@ impl FromStr for Fault {
             Some((kind, until)) => (kind, Some(until.parse()?)),
             None => (kind, None),
         };
+        let (kind, connection) = match kind.split_once(CONNECTION) {
+            Some((kind, number)) => {
+                let error = |_| format!("`{number}` is not the number of a connection, from 1");
+                (kind, Some(number.parse().map_err(error)?))
+            }
+            None => (kind, None),
+        };
         let kind: Kind = named(kind, "a kind of fault")?;
+        if connection.is_some() && kind != Kind::Reset {
+            return Err(format!(
+                "only `reset` can name a connection, as in A:3:reset{CONNECTION}1"
+            ));
+        }
         if until.is_some() && !kind.can_end_at_event() {
             return Err(format!("`{}` cannot end at an event", name_of(&kind)));
         }
@@ -110,6 +127,7 @@ impl FromStr for Fault {
             .ok_or_else(|| format!("`{request}` is not the number of a request, from 1"))?,
             kind,
             until,
+            connection,
         })
     }
 }
@@ -118,6 +136,9 @@ impl fmt::Display for Fault {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (worker, kind) = (worker_name(self.worker), name_of(&self.kind));
         write!(out, "{worker}:{}:{kind}", self.request)?;
+        if let Some(number) = self.connection {
+            write!(out, "{CONNECTION}{number}")?;
+        }
         self.until
             .map_or(Ok(()), |until| write!(out, "{UNTIL}{until}"))
     }

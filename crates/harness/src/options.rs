@@ -298,6 +298,7 @@ impl Options {
             let mut ends = schedule.faults.iter().filter_map(|it| it.until);
             schedule.is_of_application() == is_application
                 && ends.all(|it| matches!(it, Trigger::Request(_)) == is_application)
+                && (!is_application || schedule.faults.iter().all(|it| it.connection.is_none()))
                 && (!is_application || schedule.has_default_times() && !schedule.has_threads)
         };
         let (applies, other): (fn(Kind) -> bool, _) = match is_application {

@@ -91,6 +91,8 @@ fn joined(mut kinds: Vec<Kind>) -> String {
 }
 
 impl Schedule {
+    pub(crate) const LATER_STARTS: [Millis; 3] = [300, 600, 900];
+
     pub(crate) fn without_faults(workload: Workload) -> Schedule {
         Schedule {
             workload,
@@ -125,7 +127,7 @@ impl Schedule {
 
     /// The schedules without faults that start within a second. A lease that is rounded to whole seconds then ends early.
     pub(crate) fn with_later_starts(workload: &Workload) -> [Schedule; 3] {
-        [300, 600, 900].map(|start| Schedule {
+        Schedule::LATER_STARTS.map(|start| Schedule {
             start,
             ..Schedule::without_faults(workload.clone())
         })
@@ -155,6 +157,11 @@ impl Schedule {
 
     pub(crate) fn adds_round_after_faults(&self) -> bool {
         self.added_round == Some(AddedRound::AfterFaults)
+    }
+
+    /// Whether it adds that round, and has a fault for the round to follow.
+    pub(crate) fn has_round_after_fault(&self) -> bool {
+        self.adds_round_after_faults() && self.fault_count() > 0
     }
 
     /// How long a worker sleeps between its rounds.
@@ -194,7 +201,7 @@ impl Schedule {
         let faults: Vec<_> = self
             .faults
             .iter()
-            .map(|it| (it.worker, it.kind, it.until))
+            .map(|it| (it.worker, it.kind, it.until, it.connection))
             .collect();
         (
             self.fault_count(),
@@ -333,6 +340,7 @@ mod tests {
             "short,short/B:0:clock-ahead/A:2:yield",
             "short/threads/A:7:delay-reply-until-hold",
             "short,short/twice",
+            "short,short/A:4:reset-connection-2/again",
             "short,short/same-clock/A:3:pause",
             "long,short/A:2:restart/again",
             "endless,short/B:12:isolate",
@@ -357,6 +365,11 @@ mod tests {
             ("short,short/rest-9", "from rest-0.0 to rest-2.5"),
             ("short,short/C:1:pause", "has no worker C"),
             ("short,short/A:1:pause-until-store-0", "not an event"),
+            ("short,short/A:1:pause-connection-1", "only `reset`"),
+            (
+                "short,short/A:1:reset-connection-0",
+                "number of a connection",
+            ),
             ("short,short/A:1:nap", "not a kind of fault"),
             ("short,short/A:1:crash-until-hold", "cannot end at an event"),
             ("short,short/A:1:pause/A:1:crash", "second fault"),

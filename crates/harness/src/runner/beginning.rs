@@ -34,6 +34,9 @@ impl Beginning {
         use Phrase::{Clause, Possession, Predicate};
         let number = fault.request;
         let phrase = match fault.kind {
+            Kind::Reset if let Some(connection) = fault.connection => Possession(format!(
+                "connection {connection} to the lock servers breaks alone at #{number}"
+            )),
             Kind::Reset if !is_total => Possession(format!("other connections break at #{number}")),
             Kind::Partition if !is_total => {
                 Predicate(format!("is cut off from {server} at #{number}"))

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::SocketAddr;
+use std::num::NonZeroUsize;
 use std::process::ExitStatus;
 use std::sync::{Arc, LazyLock};
 
@@ -506,6 +507,8 @@ pub(crate) struct Record {
     pub(crate) loose_matches: BTreeMap<String, String>,
     /// The events that could have ended the last fault early.
     pub(crate) triggers: BTreeSet<Trigger>,
+    /// If the last fault is a reset, the [connections](Fault::connection) that could have ended the lock by breaking alone.
+    pub(crate) lock_connections: Vec<NonZeroUsize>,
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(crate) undecoded: BTreeSet<&'static str>,
     pub(crate) has_ordered_waiters: bool,

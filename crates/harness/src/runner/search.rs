@@ -266,6 +266,10 @@ impl<S: Subject> Search<'_, '_, S> {
             if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
                 let reason = match fault.kind.requirement() {
                     Some(requirement) => format!("it needs {requirement}"),
+                    None if fault.connection.is_some() => format!(
+                        "{} sends fewer requests, or has fewer connections at that request",
+                        worker_name(fault.worker)
+                    ),
                     None => format!("{} sends fewer requests", worker_name(fault.worker)),
                 };
                 return Err(Error::new(format!(
@@ -313,8 +317,8 @@ impl<S: Subject> Search<'_, '_, S> {
             budget -= outcomes.len();
             let untried = batch.drain(outcomes.len()..);
             untried.rev().for_each(|it| queue.push_front(it));
-            let early = outcomes.iter().flat_map(Outcome::ending_early);
-            early.rev().for_each(|it| queue.push_front(it));
+            let milder = outcomes.iter().flat_map(Outcome::milder_faults);
+            milder.rev().for_each(|it| queue.push_front(it));
             for outcome in &outcomes {
                 let schedule = &outcome.trial.schedule;
                 let has_room = schedule.faults.len() < self.pool.settings.most_faults

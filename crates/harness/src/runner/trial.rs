@@ -19,7 +19,7 @@ pub(crate) enum Priority {
     FirstStop,
     /// One fault of each other kind, except for wrong clocks.
     FirstOfKind,
-    /// The same faults, ending at an event.
+    /// The same faults, ending at an event or breaking only one connection.
     FirstEndingEarly,
     /// All schedules with an added worker, and no others.
     AddedWorker,
@@ -118,13 +118,16 @@ impl Outcome {
         faults.into_iter().map(trial).collect()
     }
 
-    /// The same schedule, with its last fault ending at each event that happened during it.
-    pub(super) fn ending_early(&self) -> impl DoubleEndedIterator<Item = Trial> {
-        self.record.triggers.iter().map(|trigger| {
+    /// The same schedule, with its last fault ending at each event that happened during it, or breaking only the lock's connection.
+    pub(super) fn milder_faults(&self) -> impl DoubleEndedIterator<Item = Trial> {
+        let ends = self.record.triggers.iter().map(|it| (Some(*it), None));
+        let connections = self.record.lock_connections.iter();
+        let variants = ends.chain(connections.map(|it| (None, Some(*it))));
+        variants.map(|variant| {
             let mut trial = self.trial.clone();
             trial.priority = trial.priority.max(Priority::FirstEndingEarly);
             if let Some(fault) = trial.schedule.faults.last_mut() {
-                fault.until = Some(*trigger);
+                (fault.until, fault.connection) = variant;
             }
             trial
         })

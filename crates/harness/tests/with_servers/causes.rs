@@ -2,7 +2,7 @@
 
 use fencepost_harness::{Report, Status};
 
-use super::cleanup::test;
+use super::cleanup::{assert_first_line, test};
 
 /// The cause and the fix of each failure, in one text.
 fn explanations(report: &Report) -> Vec<String> {
@@ -73,5 +73,72 @@ fn a_stuck_semaphore_has_a_cause_and_a_fix() {
         );
         let blames_waiter = text.contains("Do not let a rejected attempt extend");
         assert_eq!(blames_waiter, is_extended, "{text}");
+    }
+}
+
+/// The rival polls every 1.25 s, and so never asks between the end of the lease at 10 s and the `drop` at 10.85 s.
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_hold_that_outlasts_its_lease_between_two_polls_fails() {
+    const OPTIONS: &str = "--accept lease --lease 10s --schedule long,short/start-900ms";
+    // The key of `server` has its deadline in its value, where the test does not see it.
+    for lock in ["client", "server"] {
+        let report = test(OPTIONS, &format!("rounded_lease {lock} 0.995"));
+        assert!(report.text().contains("starts late"), "{}", report.text());
+        for text in explanations(&report) {
+            assert!(text.contains("a time is rounded"), "{lock}: {text}");
+        }
+    }
+    for lock in ["up", "exact"] {
+        let report = test(OPTIONS, &format!("rounded_lease {lock} 0.995"));
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_rounded_lease_is_not_blamed_on_a_second_round_or_on_a_crash() {
+    for schedule in ["short,short/twice", "short,short/A:3:crash"] {
+        let options = format!("--accept lease --schedule {schedule}");
+        let report = test(&options, "rounded_lease nearest 0.9");
+        assert_first_line(&report, "Failed: short-lease.");
+        let text = &explanations(&report)[0];
+        assert!(text.contains("a time is rounded"), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn the_fix_for_rounding_offers_only_a_change_that_passes() {
+    const SEARCH: &str = "--accept lease --workload short --faults 0 --yields 0 --workers 2";
+    // A holder that stops a second earlier still gets a shorter lease than it was told to use.
+    for text in explanations(&test(SEARCH, "rounded_lease client 0.4")) {
+        assert!(text.ends_with("round the deadline up."), "{text}");
+    }
+    let report = test(SEARCH, "rounded_lease up 0.9");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_permit_that_is_not_returned_without_a_fault_is_named_in_the_cause_and_the_fix() {
+    for (design, cause, fix) in [
+        (
+            "counter keeps",
+            "A never returns",
+            "Return the lock or the permit",
+        ),
+        (
+            "list wrong-key",
+            "does not return",
+            "the key or row that it was taken from",
+        ),
+    ] {
+        let report = test(
+            "--accept lease --schedule short,short",
+            &format!("lost_permit {design}"),
+        );
+        let text = explanations(&report).concat();
+        assert!(text.contains(cause) && text.contains(fix), "{text}");
     }
 }

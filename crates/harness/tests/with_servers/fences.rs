@@ -4,7 +4,7 @@ use fencepost_harness::{Report, Status};
 use serde_json::json;
 
 use super::cleanup::test;
-use crate::common::{json, run, worker};
+use crate::common::{findings, json, run, worker};
 
 fn on_postgres(options: &str, design: &str) -> Report {
     let options = format!("--server postgres --store postgres --threads 1 {options}");
@@ -88,4 +88,30 @@ fn a_lock_on_a_separate_store_is_an_error_that_names_the_right_port() {
     let command = ["python3", "-B", &script, "data-port"];
     let error = run("--fork --schedule short,short", &command).unwrap_err();
     assert!(error.to_string().contains("FENCEPOST_PORTS"), "{error}");
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn the_search_breaks_the_connection_of_the_lock_alone_if_the_data_uses_the_same_port() {
+    const SEARCH: &str = "--workload short --kinds reset --yields 0 --workers 2 --rounds 1";
+    for design in ["data-port other", "lock-port other"] {
+        let report = on_postgres(SEARCH, design);
+        let text = report.text();
+        assert_eq!(report.status(), Status::Failed, "{text}");
+        assert!(!findings(&report, "lost-update").is_empty(), "{text}");
+        assert!(text.contains("reset-connection-1"), "{text}");
+    }
+    for design in ["own", "data-port", "data-port other token"] {
+        let report = on_postgres(SEARCH, design);
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_reset_of_a_connection_that_is_not_open_is_an_error() {
+    let script = worker("reported/late_holder.py");
+    let options = "--fork --schedule short,short/A:1:reset-connection-5";
+    let error = run(options, &["python3", "-B", &script, "plain"]).unwrap_err();
+    assert!(error.to_string().contains("fewer connections"), "{error}");
 }

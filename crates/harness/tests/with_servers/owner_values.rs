@@ -18,6 +18,8 @@ fn an_owner_value_must_differ_between_workers() {
         ("plain pid", "--kinds pause", true),
         ("reentrant pid-and-time", "--faults 0", true),
         ("reentrant host-and-time", "--faults 0", true),
+        ("reentrant pid-and-thread", "--faults 0", true),
+        ("reentrant host-file-and-pid", "--faults 0", false),
         ("reentrant host-and-pid", "--faults 0", false),
         ("reentrant random", "--faults 0", false),
         ("counting random", "--faults 0", false),

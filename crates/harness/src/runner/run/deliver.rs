@@ -57,7 +57,9 @@ impl<D: Driver> Run<'_, D> {
         }
         let conditions = self.conditions(index, &requests[0]);
         let fault = self.number_request(index);
-        match fault.filter(|it| conditions.allow(it.kind)) {
+        let has_target =
+            |it: &Fault| it.connection.is_none() || self.named_connection(*it).is_some();
+        match fault.filter(|it| conditions.allow(it.kind) && has_target(it)) {
             Some(fault) => self.inject(fault, index)?,
             None => self.forward(index)?,
         }

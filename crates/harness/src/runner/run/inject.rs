@@ -84,6 +84,9 @@ impl<D: Driver> Run<'_, D> {
         let broken = Origin::Disconnection;
         match kind {
             Kind::LoseRequest | Kind::LoseReply => self.close(|it| it.id == id, broken),
+            Kind::Reset if let Some(only) = self.named_connection(fault) => {
+                self.close(|it| it.id == only, broken)
+            }
             Kind::Reset if !impact.is_total => {
                 self.close(|it| it.worker == worker && it.id != id, broken)
             }
@@ -125,6 +128,21 @@ impl<D: Driver> Run<'_, D> {
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
+    }
+
+    /// A worker's open connections to the lock servers, the oldest first.
+    pub(crate) fn lock_server_connections(
+        &self,
+        worker: usize,
+    ) -> impl Iterator<Item = &Connection> {
+        let all = self.connections.iter();
+        all.filter(move |it| it.worker == worker && it.node != STORE)
+    }
+
+    /// The id of the connection that a fault names, if that connection is open.
+    pub(super) fn named_connection(&self, fault: Fault) -> Option<usize> {
+        let mut open = self.lock_server_connections(fault.worker);
+        Some(open.nth(fault.connection?.get() - 1)?.id)
     }
 
     /// Breaks a worker's connections to the lock servers, except those that are spared.

@@ -9,6 +9,14 @@ const STACK_TRACES: [&str; 5] = ["  File \"", " +0x", " panicked at ", "  at ", 
 const BUSY_WORDS: [&str; 7] = [
     "lock", "locked", "lease", "mutex", "busy", "already", "another",
 ];
+/// How runtimes name `EWOULDBLOCK`, in lower case. `flock` fails with that error if the lock is taken.
+const WOULD_BLOCK: [&str; 5] = [
+    "blockingioerror",
+    "resource temporarily unavailable",
+    "wouldblock",
+    "would block",
+    "eagain",
+];
 /// The words of an error that is a mistake in the program, even if the error names a lock.
 const BUG_WORDS: [&str; 12] = [
     "attribute",
@@ -43,7 +51,10 @@ fn mentions(text: &str, words: &[&str]) -> bool {
 /// Whether a signal has ended the process, or an uncaught error that does not say that the lock is taken.
 fn is_crash(exit: &Exit) -> bool {
     let error = exit.error.as_deref().unwrap_or_default();
-    let says_taken = mentions(error, &BUSY_WORDS) && !mentions(error, &BUG_WORDS);
+    let would_block = WOULD_BLOCK
+        .iter()
+        .any(|name| error.to_lowercase().contains(name));
+    let says_taken = (would_block || mentions(error, &BUSY_WORDS)) && !mentions(error, &BUG_WORDS);
     // A shell reports the signal that has ended its command as a code above 128.
     exit.status
         .code()
@@ -139,6 +150,21 @@ mod tests {
                 false,
             ),
             (1, PYTHON, "RuntimeError: already running", false),
+            (
+                1,
+                PYTHON,
+                "BlockingIOError: [Errno 11] Resource temporarily unavailable",
+                false,
+            ),
+            (1, PYTHON, "BlockingIOError", false),
+            (1, "    at main (job.js:3:9)", "Error: EAGAIN, flock", false),
+            (
+                2,
+                "/job/main.go:9 +0x1d",
+                "panic: resource temporarily unavailable",
+                false,
+            ),
+            (1, PYTHON, "NameError: name 'EAGAIN' is not defined", true),
             (1, PYTHON, "ZeroDivisionError: division by zero", true),
             (1, PYTHON, "NameError: name 'lock' is not defined", true),
             (

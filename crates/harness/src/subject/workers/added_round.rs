@@ -6,6 +6,7 @@
 use fencepost_document::collections::IntoTree;
 
 use super::Workers;
+use crate::clue::Clue;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
 use crate::findings::{Ambiguity, Observations, Violation};
@@ -43,8 +44,8 @@ pub(super) fn was_begun(record: &Record) -> bool {
         })
 }
 
-pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-    let mut outcome = workers.examine(lane, trial.clone())?;
+/// Replaces the violations that a single round does not have by `failed-reuse`.
+pub(super) fn judge(workers: &Workers, lane: &mut Lane, mut outcome: Outcome) -> Result<Outcome> {
     let is_restless = outcome.record.early_end.take().is_some();
     // The measurements are those of one round.
     outcome.observations = Observations {
@@ -58,7 +59,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
         return Ok(outcome);
     }
 
-    let mut once = trial.schedule;
+    let mut once = outcome.trial.schedule.clone();
     once.added_round = None;
     let once = workers.examine(lane, Trial::of(once))?;
     // An error that means "taken" would also have met the waiter of a single round.
@@ -87,12 +88,14 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     Ok(outcome)
 }
 
-/// Whether its rule has shown a cause other than the second use: a fault, or the way in which the holder renews.
+/// Whether its rule has shown a cause other than the second use: a fault, a rounded time, or the way in which the holder renews.
 fn keeps_its_name(violation: &Violation) -> bool {
-    matches!(
-        violation.property,
-        Property::UseAfterFault | Property::GrowingLease | Property::RenewalMargin
-    )
+    let mut clues = violation.evidence.iter().filter_map(Evidence::clue);
+    clues.any(|clue| matches!(clue, Clue::RoundedTime { .. }))
+        || matches!(
+            violation.property,
+            Property::UseAfterFault | Property::GrowingLease | Property::RenewalMargin
+        )
 }
 
 /// A lock that is broken in one round can violate further properties in two, so a new failure needs a new defect.

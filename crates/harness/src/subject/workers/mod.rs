@@ -15,6 +15,7 @@ mod driver;
 mod fence;
 mod file_checks;
 mod judge;
+mod late_rival;
 mod ledger;
 mod order;
 mod owner_value;
@@ -76,13 +77,10 @@ impl Workers {
         }
     }
 
-    /// Examines a schedule by the rules for its number of rounds.
+    /// Examines a schedule, and its round after the faults if it has one.
     fn examine_rounds(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        let schedule = &trial.schedule;
-        if schedule.adds_round_after_faults() && schedule.fault_count() > 0 {
+        if trial.schedule.has_round_after_fault() {
             self.examine_again(lane, trial)
-        } else if schedule.adds_round() {
-            added_round::judge(self, lane, trial)
         } else {
             self.examine(lane, trial)
         }
@@ -95,7 +93,7 @@ impl Workers {
         if outcome.trial.schedule.has_same_clock {
             return self.try_containers(lane, outcome);
         }
-        Ok(outcome)
+        self.try_late_rivals(lane, outcome)
     }
 
     fn examine_with(&self, lane: &mut Lane, trial: Trial, setup: Setup<'_>) -> Result<Outcome> {
@@ -202,7 +200,7 @@ impl Subject for Workers {
         };
         let starts = self.last_rounds(schedule, record, self.options.rounds_in(schedule));
         let has_fault = schedule.fault_count() > 0;
-        let is_again = has_fault && schedule.adds_round_after_faults();
+        let is_again = schedule.has_round_after_fault();
         for property in Property::all() {
             if property == Property::UseAfterFault {
                 if outcome.observations.without_rival.contains(&property) {
@@ -270,6 +268,10 @@ impl Subject for Workers {
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let mut outcome = self.examine_rounds(lane, trial)?;
         self.note_rounding(lane, &mut outcome)?;
+        let schedule = &outcome.trial.schedule;
+        if schedule.adds_round() && !schedule.has_round_after_fault() {
+            return added_round::judge(self, lane, outcome);
+        }
         Ok(outcome)
     }
 

@@ -17,12 +17,12 @@ use crate::runner::trial::{Outcome, Trial};
 use crate::schedule::Schedule;
 use crate::time::Millis;
 
-/// Whether a lease that ends too early would explain the violation. A second round begins at another time than the first.
+/// Whether a lease that ends too early would explain the violation.
 fn may_follow_from_rounding(violation: &Violation) -> bool {
-    use Defect::{EarlyTakeover, FailedReuse, ShortLease};
+    use Defect::{EarlyTakeover, MissedRenewal, ShortLease};
     let defects = violation.defects();
     violation.cause == Cause::Library
-        && defects.is_subset(&[EarlyTakeover, ShortLease, FailedReuse].into())
+        && defects.is_subset(&[EarlyTakeover, ShortLease, MissedRenewal].into())
         && (!defects.is_empty() || matches!(violation.property, Property::Audited(_)))
 }
 
@@ -43,7 +43,7 @@ fn shortened_hold<'a>(record: &'a Record, violations: &[Violation]) -> Option<(&
 }
 
 impl Workers {
-    /// Adds a clue to the violations that disappear if the hold, or the whole run, begins on a whole second.
+    /// Adds a clue to the violations that disappear if the run starts at another fraction of a second.
     pub(super) fn note_rounding(&self, lane: &mut Lane, outcome: &mut Outcome) -> Result<()> {
         let schedule = &outcome.trial.schedule;
         let Some((hold, held)) = shortened_hold(&outcome.record, &outcome.violations) else {
@@ -56,9 +56,25 @@ impl Workers {
             steps: hold.from.step,
         };
         let mut suspects = Vec::from_iter(outcome.violations.iter_mut());
-        suspects.retain(|violation| may_follow_from_rounding(violation));
+        // A holder that has had a whole lease without renewing it has not lost the lease early.
+        suspects.retain(|violation| {
+            may_follow_from_rounding(violation)
+                && (held < self.options.lease
+                    || !violation.defects().contains(&Defect::MissedRenewal))
+        });
+        if suspects.is_empty() {
+            return Ok(());
+        }
         let aligned = (schedule.start + SECOND - hold.from.time % SECOND) % SECOND;
-        for start in BTreeSet::from([0, aligned]) {
+        let mut starts = BTreeSet::from([0, aligned]);
+        // A hold that follows a rounded expiry does not move with the start, so `aligned` may not align it.
+        if suspects
+            .iter()
+            .any(|it| it.defects().contains(&Defect::ShortLease))
+        {
+            starts.extend(Schedule::LATER_STARTS);
+        }
+        for start in starts {
             if start == schedule.start {
                 continue;
             }

@@ -1,4 +1,7 @@
-"""Semaphores that lose a permit after a lost request or reply. The argument names the design."""
+"""Semaphores that lose a permit after a lost request or reply. The first argument names the design.
+
+With `keeps` a holder does not release, and with `wrong-key` it returns its permit to another list.
+"""
 
 import sys
 import time
@@ -22,7 +25,7 @@ def acquire():
 
 
 def release():
-    ask("RPUSH", "permits", 1) if is_list else ask("DECR", "users")
+    ask("RPUSH", "permit" if "wrong-key" in sys.argv else "permits", 1) if is_list else ask("DECR", "users")
 
 
 def use_lock():
@@ -31,7 +34,8 @@ def use_lock():
         try:
             job.run(until=asked + 0.9 * LEASE)
         finally:
-            release()
+            if "keeps" not in sys.argv:
+                release()
 
 
 job.serve(use_lock)

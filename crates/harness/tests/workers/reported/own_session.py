@@ -2,6 +2,7 @@
 
 `other` gives the data a second connection, and `checks` tests the lock's connection just before the write.
 `token` fences the data with a transaction id, and `data-port` takes the lock through the data's port.
+`lock-port` reaches the data through the lock's port.
 """
 
 import socket
@@ -38,7 +39,8 @@ class Session:
 
 
 def work(lock: Session) -> None:
-    data = (lambda sql: Session(job.data_port).query(sql)) if "other" in sys.argv else lock.query
+    port = job.ports[0] if "lock-port" in sys.argv else job.data_port
+    data = (lambda sql: Session(port).query(sql)) if "other" in sys.argv else lock.query
     if "token" in sys.argv:
         token = int(lock.query("SELECT txid_current()"))
         job.read = lambda _: data(f"UPDATE data SET fence = greatest(fence, {token}) RETURNING value")

@@ -3,8 +3,10 @@
 import os
 import socket
 import sys
+import threading
 import time
 import uuid
+from pathlib import Path
 
 from plain_redis import LEASE, ask, if_mine, job
 
@@ -24,6 +26,8 @@ owner = {
     "pid-and-time": f"{os.getpid()}-{time.time_ns()}",
     "host-and-time": f"{socket.gethostname()}-{time.time_ns()}",
     "host-and-pid": f"{socket.gethostname()}-{os.getpid()}",
+    "pid-and-thread": f"{os.getpid()}:{threading.get_native_id()}",
+    "host-file-and-pid": f"{Path('/proc/sys/kernel/hostname').read_text().strip()}:{os.getpid()}",
 }[source]
 if source == "random":
     # This fails for a simulated process id, which must not fail the test.

@@ -45,6 +45,8 @@ struct Rounds<'a> {
     setup: Setup<'a>,
     /// The node whose port the workers get for the data.
     data_node: usize,
+    /// Whether a lock without a key is known to end with its holder's connection.
+    ends_with_connection: bool,
     ledger: Ledger,
     /// The worker whose request the server with the data has received last.
     store_user: usize,
@@ -72,6 +74,7 @@ impl Workers {
             ignored: &self.ignored,
             setup,
             data_node: if self.has_one_port { PRIMARY } else { STORE },
+            ends_with_connection: self.traits.ends_with_connection,
             ledger: Ledger::new(setup.lock_key.map(Vec::from), options.nodes.into(), lease),
             store_user: 0,
             store_holds: Default::default(),
@@ -143,8 +146,7 @@ impl Driver for Rounds<'_> {
 
     fn start(run: &mut Run<'_, Self>) -> Result<()> {
         if run.driver.setup.is_in_containers {
-            let text =
-                "the workers have the same process id and different host names, as in containers";
+            let text = "the workers have the same process id, and `gethostname` gives each its own name, as in containers";
             run.record.note(None, text);
         }
         let mut workers = run.workers.clone();
@@ -189,6 +191,9 @@ impl Driver for Rounds<'_> {
         ])?;
         let is_late = run.driver.late_workers.contains(&worker);
         run.driver.late_workers.retain(|late| *late != worker);
+        if is_late {
+            run.record.note(Some(worker), "starts late");
+        }
         // Workers start side by side, unless that would mix up their connections.
         if is_late || options.server.file().is_some_and(|it| it.has_shared_port) {
             run.observe_worker(worker)?;
@@ -279,6 +284,8 @@ impl Driver for Rounds<'_> {
                 let number = connection.requests.front().and_then(|it| it.number);
                 reset == Reset::Others && number == Some(fault.request)
             })?;
+        } else if kind == Kind::Reset {
+            run.offer_lock_connections(fault);
         } else if kind.is_command() {
             run.extend_horizon(run.time_to_added_round());
             run.record.workers[worker].is_cancellable = false;

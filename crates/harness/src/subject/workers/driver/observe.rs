@@ -64,11 +64,7 @@ impl Run<'_, Rounds<'_>> {
     pub(super) fn count_connections(&mut self) {
         let now = self.record.moment();
         for &worker in &self.workers {
-            let open = self
-                .connections
-                .iter()
-                .filter(|it| it.worker == worker && it.node != STORE)
-                .count();
+            let open = self.lock_server_connections(worker).count();
             let counts = &mut self.record.workers[worker].connections;
             if counts.last().map_or(0, |it| it.1) != open {
                 counts.push((now, open));

@@ -1,7 +1,11 @@
 //! Records the requests at which further faults and other orders can be tried.
 
+use std::num::NonZeroUsize;
+
 use super::Rounds;
+use crate::fault::Fault;
 use crate::findings::Pattern;
+use crate::runner::proxy::Connection;
 use crate::runner::record::FaultPoint;
 use crate::runner::run::Run;
 use crate::server::node::STORE;
@@ -65,6 +69,37 @@ impl Run<'_, Rounds<'_>> {
         if self.count(situation) <= repeats {
             self.record.points.push(point);
         }
+    }
+
+    /// Records the connections that the search also breaks alone, in place of a reset that is about to break them all.
+    ///
+    /// A reset can hide an unfenced write, because it also breaks the connection of that write if both use one port.
+    pub(super) fn offer_lock_connections(&mut self, reset: Fault) {
+        let is_last = self.schedule.faults.last() == Some(&reset);
+        if !is_last || reset.connection.is_some() || self.schedule.adds_round() {
+            return;
+        }
+        let open = Vec::from_iter(self.lock_server_connections(reset.worker));
+        let is_candidate = |connection: &Connection| {
+            // `lose-request` already breaks the request's own connection alone.
+            connection.requests.front().and_then(|it| it.number) != Some(reset.request)
+                && open.iter().filter(|it| it.node == connection.node).count() > 1
+                && self.may_keep_lock(connection)
+        };
+        let candidates = open.iter().enumerate().filter(|(_, it)| is_candidate(it));
+        let numbers = candidates.filter_map(|(index, _)| NonZeroUsize::new(index + 1));
+        self.record.lock_connections = numbers.collect();
+    }
+
+    /// Whether the session of a connection owns a key. If no key shows the lock, any connection of a holder may keep it.
+    fn may_keep_lock(&self, connection: &Connection) -> bool {
+        let keys = self.lane.nodes[connection.node].keys.values();
+        // A session with a term does not end with a connection.
+        let mut owners = keys
+            .filter(|it| it.term.is_none())
+            .filter_map(|it| it.session);
+        owners.any(|owner| connection.codec.sessions().contains(&owner))
+            || self.driver.ends_with_connection && self.record.is_holding(connection.worker)
     }
 
     /// Whether a worker holds, or will ask for the lock.

@@ -1,4 +1,4 @@
-//! Explains why a lock without a key, such as a semaphore or a counter, is stuck.
+//! Explains why a lock, such as a semaphore or a counter, is stuck if no named defect does.
 
 use super::{Judge, evidence};
 use crate::clue::Clue;
@@ -13,6 +13,10 @@ impl Judge<'_> {
             return Vec::new();
         };
         let is_recent = |at: Moment| self.long_since(at).is_none();
+        // The other clues guess at what the server stores, which is not needed if a key shows the lock.
+        if self.sees_grants() {
+            return Vec::from_iter(self.failed_return().filter(|_| is_recent(rejection)));
+        }
         let cause = match self.unreturned_permit(rejection) {
             Some(permit) => permit,
             None if is_recent(rejection) => {
@@ -25,7 +29,21 @@ impl Judge<'_> {
         });
         let extension =
             extension.map(|(worker, at)| evidence(Reason::Clue(Clue::ExtendedExpiry), worker, at));
-        [cause].into_iter().chain(extension).collect()
+        let clues = [cause].into_iter().chain(extension);
+        clues.chain(self.failed_return()).collect()
+    }
+
+    /// In a run without faults, a hold that has no release, or else the last release, which has not let the waiter in.
+    fn failed_return(&self) -> Option<Evidence> {
+        if self.record.faults().next().is_some() {
+            return None;
+        }
+        let mut holds = self.record.holds.iter().filter(|hold| self.outlives(hold));
+        let (clue, hold) = match holds.clone().find(|hold| !self.tries_to_release(hold)) {
+            Some(hold) => (Clue::MissingRelease, hold),
+            None => (Clue::IneffectiveRelease, holds.next_back()?),
+        };
+        Some(evidence(Reason::Clue(clue), hold.worker, self.end(hold)))
     }
 
     /// Whether a lone worker sends this request too, but gets another answer. An error is not a rejection.

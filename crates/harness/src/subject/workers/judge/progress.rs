@@ -114,9 +114,7 @@ impl Judge<'_> {
             Cause::Library
         };
         let evidence = match (self.defect_of_stuck_lock(waiter), waiter) {
-            (None, Some(waiter)) if !self.sees_grants() && !is_guess => {
-                self.clues_to_stuck_lock(waiter)
-            }
+            (None, Some(waiter)) if !is_guess => self.clues_to_stuck_lock(waiter),
             (defect, _) => Vec::from_iter(defect),
         };
         Some(Violation::new(
