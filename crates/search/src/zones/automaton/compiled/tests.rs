@@ -159,7 +159,17 @@ fn compare_with(product: &Product, options: &Options, max_states: usize) -> Resu
         count += 1;
         for (node, state) in pairs {
             match (forward.get(&node), backward.get(&state)) {
-                (Some(known), _) => same("the vectors of one state", known, &state)?,
+                (Some(known), _) => {
+                    same("the vectors of one state", known, &state).map_err(|why| {
+                        let slots = rules
+                            .system()
+                            .slots
+                            .iter()
+                            .zip(known.slots.iter().zip(&state.slots));
+                        let different = slots.filter(|(_, (one, other))| one != other);
+                        format!("{why}\nin {:?} of {node:?}", Vec::from_iter(different))
+                    })?;
+                }
                 (None, Some(known)) => same("the states of one vector", known, &node)?,
                 (None, None) => {
                     forward.insert(node.clone(), state.clone());
