@@ -51,9 +51,8 @@ fn mentions(text: &str, words: &[&str]) -> bool {
 /// Whether a signal has ended the process, or an uncaught error that does not say that the lock is taken.
 fn is_crash(exit: &Exit) -> bool {
     let error = exit.error.as_deref().unwrap_or_default();
-    let would_block = WOULD_BLOCK
-        .iter()
-        .any(|name| error.to_lowercase().contains(name));
+    let lower_case = error.to_lowercase();
+    let would_block = WOULD_BLOCK.iter().any(|name| lower_case.contains(name));
     let says_taken = (would_block || mentions(error, &BUSY_WORDS)) && !mentions(error, &BUG_WORDS);
     // A shell reports the signal that has ended its command as a code above 128.
     exit.status

@@ -433,16 +433,12 @@ impl Automaton {
     fn kept_result(&self, from: LocationId, action: usize) -> Option<Built> {
         let renamed = self.options.shared_with.as_ref()?;
         // Only executing an action records the subjects of the properties.
-        let has_all_subjects = self
-            .product
-            .monitors()
-            .subjects()
-            .absent(renamed)
-            .is_empty();
+        let subjects = self.product.monitors().subjects();
+        if !subjects.absent(renamed).is_empty() {
+            return None;
+        }
         let graph = &lock(&self.store).graph;
-        graph
-            .result(self.state_id(from), action, &self.coverage)
-            .filter(|_| has_all_subjects)
+        graph.result(self.state_id(from), action, &self.coverage)
     }
 
     /// Executes an action, and switches the representation of the states if that is due.
