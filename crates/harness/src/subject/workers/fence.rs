@@ -44,7 +44,7 @@ fn keeps_all_writes(record: &Record, worker: usize) -> bool {
 }
 
 impl Workers {
-    /// Whether a write that leaves its worker just before the lock is lost does no harm.
+    /// Whether the data stays correct if a holder sends a write, and loses its lock before that write arrives.
     pub(super) fn has_fence(&self, lane: &mut Lane) -> Result<bool> {
         let result = self.hold_back_write(lane);
         Ok(Workers::unless_worker_fails(lane, result)? == Some(true))

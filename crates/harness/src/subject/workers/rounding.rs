@@ -32,7 +32,7 @@ fn is_same_finding(one: &Violation, other: &Violation) -> bool {
     one.class() == other.class() && worker(one) == worker(other)
 }
 
-/// The oldest hold that lasts at the first violation which rounding may explain, and how long it has lasted by then.
+/// Finds the first violation that rounding may explain. Returns the oldest hold that is open at that moment, and its age.
 fn shortened_hold<'a>(record: &'a Record, violations: &[Violation]) -> Option<(&'a Hold, Millis)> {
     let suspects = violations.iter().filter(|it| may_follow_from_rounding(it));
     let step = suspects.map(|violation| violation.steps).min()?;

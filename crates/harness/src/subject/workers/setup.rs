@@ -44,7 +44,7 @@ pub(super) struct Setup<'a> {
     pub(super) extra_rests: [Millis; MOST_WORKERS],
     /// Whether the workers have the same process id and different host names.
     pub(super) is_in_containers: bool,
-    /// The connections to the lock servers that a fault of their worker also breaks.
+    /// When a fault strikes a worker, these connections between that worker and the lock servers break too.
     pub(super) reset_at_fault: Option<Reset>,
 }
 

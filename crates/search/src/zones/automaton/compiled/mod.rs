@@ -30,7 +30,8 @@ use crate::zones::timer_tags::tag_timers;
 pub(super) struct Machine {
     rules: Rules,
     vectors: Vectors,
-    /// For a state in the standard order, the permutation that leads to the representative which the interpreter has chosen.
+    /// The interpreter and the compiled commands sort symmetric clients and servers differently. For a state that the
+    /// interpreter had already stored, this has the permutation from the compiled order to the stored order.
     representatives: HashMap<StateId, Permutation, FixedState>,
     /// The state whose action was last executed, and its number.
     source: State,
