@@ -8,10 +8,10 @@ mod added_worker;
 mod after_fault;
 mod after_fault_plan;
 mod calibration;
-mod containers;
 mod contract;
 mod data_port;
 mod driver;
+mod equal_owners;
 mod fence;
 mod file_checks;
 mod judge;
@@ -91,7 +91,7 @@ impl Workers {
         let setup = self.setup(&trial.schedule);
         let outcome = self.examine_with(lane, trial, setup)?;
         if outcome.trial.schedule.has_same_clock {
-            return self.try_containers(lane, outcome);
+            return self.try_equal_owners(lane, outcome);
         }
         self.try_late_rivals(lane, outcome)
     }

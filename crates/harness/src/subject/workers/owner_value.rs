@@ -64,10 +64,10 @@ pub(super) fn releases_with_owner_value(record: &Record) -> bool {
 
 /// Whether two workers have had the lock under one value.
 pub(super) fn is_shared(record: &Record) -> bool {
-    record.grants.array_windows().any(|[first, second]| {
-        first.worker != second.worker
-            && first.owner_value.is_some()
-            && first.owner_value == second.owner_value
+    let grants = || record.grants.iter().filter(|it| it.owner_value.is_some());
+    grants().any(|first| {
+        grants()
+            .any(|second| first.worker != second.worker && first.owner_value == second.owner_value)
     })
 }
 

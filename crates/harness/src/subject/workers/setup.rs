@@ -39,6 +39,7 @@ pub(super) struct Setup<'a> {
     pub(super) is_checking_reset: bool,
     /// When the workers start that find no permit left, if not at once. Such a run waits for their
     /// `hold`, for up to two horizons, which is longer than any schedule lets a holder be silent.
+    /// It ends at that `hold`, unless its schedule has equal clocks.
     pub(super) rivals_start: Option<Millis>,
     /// What each worker adds to the schedule's rest between its rounds.
     pub(super) extra_rests: [Millis; MOST_WORKERS],

@@ -338,7 +338,9 @@ impl Driver for Rounds<'_> {
             return run.horizon;
         }
         if setup.is_checking_reset && !record.holds.is_empty()
-            || setup.rivals_start.is_some() && run.workers.iter().all(has_held)
+            || setup.rivals_start.is_some()
+                && !run.schedule.has_same_clock
+                && run.workers.iter().all(has_held)
             || !run.is_anyone_running() && !run.connections.iter().any(is_in_flight)
         {
             return record.now;
