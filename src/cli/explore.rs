@@ -9,7 +9,7 @@ use std::{path, slice};
 use anstream::adapter::strip_str;
 use clap::Args;
 use fencepost_check::job::LostLock;
-use fencepost_check::{CheckResult, Conclusion, Mode, Options, Plans, Session, preview};
+use fencepost_check::{Conclusion, Mode, Options, Plans, Session, preview};
 use fencepost_explore::{Address, CheckRequest, Checker, Pending, Stateright};
 use fencepost_loader::ModelFile;
 use fencepost_pipeline::{Reports, Stage};
@@ -200,7 +200,7 @@ impl Explore {
             if let Some(plan) = plans.all.first()
                 && let Some(first) = preview(plan, &mut session()?)
             {
-                show(Results::of_model(&first), Some(Pending::Verdicts))?;
+                show(Results::of_model(&first.into()), Some(Pending::Verdicts))?;
             }
             session()
         };
@@ -263,7 +263,7 @@ fn check_one(
     let show = |stage, results: Results<'_>| match results
         .models
         .iter()
-        .find_map(CheckResult::model_error)
+        .find_map(|check| check.model_error())
     {
         Some(error) => Err(CliError::InvalidInput(error.render(false))),
         None => show(stage, results),

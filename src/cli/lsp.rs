@@ -83,7 +83,7 @@ fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<V
         .rows_by_weight()
         .find(|it| matches!(it.verdict, Verdict::Violated(_)));
     Ok(Verdicts {
-        words: check.decided()?,
+        words: check.recordable()?,
         violation: violated.and_then(|row| Some((row.id, explain_row(row, &row.trace()?)))),
     })
 }

@@ -99,7 +99,7 @@ impl Margin {
 
         let mut check = |plan| {
             self.search.check_plan(&plan)?;
-            session.check_and_decide(plan, None).map_err(CliError::from)
+            Ok::<_, CliError>(session.check_and_decide(plan, None)?.into())
         };
         let mut found = plan.bisect(range, |plan| check(plan).map(Some))?;
         if let Some(target) = target {
@@ -107,7 +107,7 @@ impl Margin {
         }
         found
             .explain(self.search.max_states(), &mut |plan, zones| {
-                session.check_and_decide(plan, Some(zones))
+                session.check_and_decide(plan, Some(zones)).map(Into::into)
             })
             .map_err(CliError::from)?;
         self.output.write(

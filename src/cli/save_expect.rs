@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::expectations::{Change, Recording, Update, Verdicts};
 use fencepost_check::job::{JobCheck, JobVerdict};
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_check::{Conclusion, PropertyResult, Status};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
@@ -46,7 +46,7 @@ pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
 /// Saves the verdicts, and returns what a check of them would conclude. After an error, no file has changed.
 pub(super) fn save(recordings: &[Recording], results: Results<'_>) -> Result<Conclusion, CliError> {
     let checks = results.models;
-    if let Some(error) = checks.iter().find_map(CheckResult::model_error) {
+    if let Some(error) = checks.iter().find_map(|check| check.model_error()) {
         let message = error.render(false) + "\n\nNothing was saved.";
         return Err(CliError::InvalidInput(message));
     }
@@ -61,7 +61,8 @@ pub(super) fn save(recordings: &[Recording], results: Results<'_>) -> Result<Con
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
     let of_jobs = results.jobs.iter().filter_map(Verdicts::of_jobs);
-    let verdicts = Vec::from_iter(of_jobs.chain(checks.iter().filter_map(Verdicts::of_model)));
+    let verdicts =
+        Vec::from_iter(of_jobs.chain(checks.iter().filter_map(|check| Verdicts::of_model(check))));
     for model in verdicts.chunk_by(|one, next| one.origin == next.origin) {
         let origin = model[0].origin;
         let Some(recording) = recordings.iter().find(|it| it.file.origin == origin) else {
@@ -151,7 +152,7 @@ fn left_of_jobs(check: &JobCheck) -> Vec<(String, Conclusion, String)> {
 
 fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     let checks = results.models;
-    let rows = || checks.iter().flat_map(CheckResult::rows);
+    let rows = || checks.iter().flat_map(|check| check.rows());
     let is_left = |row: &&PropertyResult| {
         row.status.conclusion() != Conclusion::Holds
             && (row.word_to_expect().is_none() || row.plan.is_beside_variants())
@@ -201,7 +202,7 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     };
     let violation = checks
         .iter()
-        .flat_map(CheckResult::rows_by_weight)
+        .flat_map(|check| check.rows_by_weight())
         .find(is_new_violation);
     let mut of_jobs = results
         .jobs

@@ -41,34 +41,18 @@ fn only_fault(word: &str) -> Purpose {
     Purpose::Fault(format!("only-fault={word}"))
 }
 
-/// A table can decide, so it must be there before the advice. Only its table fails the first check, and only progress the second.
 #[test]
 #[ignore = "slow"]
-fn advice_changes_no_conclusion() {
+fn the_table_and_the_conclusion_of_jobs_are_final_before_their_advice() {
     let job = fencepost_loader::jobs::option(&[
         "on message: lock; read a; write a; call mail; unlock".to_owned(),
     ]);
-    let with_job = Options {
+    let options = Options {
         set: vec![job],
         ..Options::default()
     };
-    let (lease, jobs) = (
-        fencepost_catalogue::get("lease").unwrap(),
-        ModelFile::ideal_lock().unwrap(),
-    );
-    let stuck = ["resource.fencing=issued", "ttl=2s", "only-fault=crash"];
-    for (file, options, states, expected) in [
-        (&lease, with_sql(&["pause=0"]), None, Conclusion::Fails),
-        (&lease, with_sql(&stuck), None, Conclusion::Fails),
-        (
-            &lease,
-            with_sql(&["resource.fencing=cas"]),
-            None,
-            Conclusion::Holds,
-        ),
-        (&jobs, with_job.clone(), None, Conclusion::Fails),
-        (&jobs, with_job, Some(1), Conclusion::Unknown),
-    ] {
+    let file = ModelFile::ideal_lock().unwrap();
+    for (states, expected) in [(None, Conclusion::Fails), (Some(1), Conclusion::Unknown)] {
         let limits = Limits {
             states,
             ..Limits::default()
@@ -76,24 +60,16 @@ fn advice_changes_no_conclusion() {
         let start =
             |_: &fencepost_check::Plans| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
         let mut stages = Vec::new();
-        let result = fencepost_pipeline::check::<()>(&[file], &options, start, |stage, checks| {
-            if stage == Stage::Table {
-                return Ok(());
-            }
-            let has_storage_table = checks
-                .models
-                .iter()
-                .any(|check| check.storage_answer.is_some());
-            let has_job_table = checks
-                .jobs
-                .iter()
-                .any(|check| !check.assessment.rows.is_empty());
-            stages.push((checks.conclusion(), has_storage_table || has_job_table));
+        let result = fencepost_pipeline::check::<()>(&[&file], &options, start, |_, checks| {
+            stages.push((
+                checks.conclusion(),
+                checks.jobs[0].assessment.rows.is_empty(),
+            ));
             Ok(())
         });
         result.unwrap();
         stages.dedup();
-        assert_eq!(stages, [(expected, true)], "{options:?}");
+        assert_eq!(stages, [(expected, false)], "{states:?}");
     }
 }
 
@@ -120,7 +96,13 @@ fn a_failure_is_shown_before_its_table_and_outlasts_an_interruption() {
         });
     let (reports, _) = result.unwrap();
     assert_eq!(reports.conclusion(), Conclusion::Fails);
-    let rows = &reports.checks[0].storage_answer.as_ref().unwrap().rows;
+    let rows = &reports.checks[0]
+        .advice
+        .storage
+        .table
+        .as_ref()
+        .unwrap()
+        .rows;
     assert_eq!(rows[0].as_it_is, Cell::Undecided);
     assert!(parts[0].contains("<-- lost update"), "{}", parts[0]);
     assert!(
@@ -179,7 +161,10 @@ fn the_table_of_a_rule_is_shown_before_progress_is_searched_and_claims_no_pass()
         let start = |_: &_| Ok(crate::runs::session());
         let result =
             fencepost_pipeline::check::<()>(&[&file], &with_sql(settings), start, |stage, all| {
-                let searches = all.models[0].plan.meter.entries();
+                let plan = all
+                    .early_table
+                    .map_or_else(|| &all.models[0].plan, |early| &early.plan);
+                let searches = plan.meter.entries();
                 let mut asked = searches.iter().flat_map(|search| &search.asked);
                 let has_progress = asked.any(|id| fencepost_check::is_progress(*id));
                 let text = stage.text(all, true, &style, false);

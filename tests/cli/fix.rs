@@ -355,8 +355,8 @@ fn the_verdicts_come_before_the_search_for_a_fix_and_outlast_its_interruption() 
         [Stage::Verdicts, Stage::Advice].map(|it| (it, Conclusion::Fails))
     );
     let (reports, _) = result.unwrap();
-    let advice = &reports.checks[0].advice;
-    assert!(advice.fix.is_none() && advice.unchecked.is_some());
+    let advice = &reports.checks[0].advice.fix;
+    assert!(advice.checked.is_none() && advice.unchecked.is_some());
 }
 
 /// The check fails, its schedule is refused with the fix, and the check passes with the options of the fix.

@@ -496,7 +496,11 @@ fn margin_and_sweep_do_not_pass_if_the_shared_write_never_runs() {
     let plan = margin::Plan::new(&file, None, &[], "ttl", &[]).unwrap();
     let range = plan.range(None, None, None).unwrap();
     let mut session = session();
-    let margin = plan.bisect(range, |plan| session.check_and_decide(plan, None).map(Some));
+    let margin = plan.bisect(range, |plan| {
+        session
+            .check_and_decide(plan, None)
+            .map(|check| Some(check.into()))
+    });
     let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()), true);
     assert!(text.contains("no holder ever reaches"), "{text}");
 }

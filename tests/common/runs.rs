@@ -73,7 +73,10 @@ pub(crate) fn hostile() -> CheckResult {
     for client in &mut program.clients {
         client.name = format!("{}{HOSTILE}", client.name);
     }
-    session().check_one(plan, None).expect("no error")
+    session()
+        .check_and_decide(plan, None)
+        .expect("no error")
+        .into()
 }
 
 /// A check of the study guide whose only finding is an arbitrary path of `steps` steps.
@@ -92,7 +95,7 @@ pub(crate) fn long_run(settings: &[&str], steps: usize) -> CheckResult {
     row.search = Arc::new(Search::new(row.search.query.clone(), findings));
     row.verdict = Verdict::Reached(varied_path(&row.search.product(), steps));
     row.status = Status::Note;
-    check
+    session().decide(check, None).expect("no error").into()
 }
 
 /// A deterministic path that takes many different events.

@@ -55,7 +55,7 @@ fn results() -> Vec<Stateright> {
     };
     let served = |check: &_, pending| Stateright::serve(check).unwrap().with_pending(pending);
     let first = preview(&options.plan(&[&file]).unwrap().all[0], &mut session());
-    let mut all = vec![served(&first.unwrap(), Some(Pending::Verdicts))];
+    let mut all = vec![served(&first.unwrap().into(), Some(Pending::Verdicts))];
     let show = |stage, results: Results<'_>| {
         let pending = (stage == Stage::Verdicts).then_some(Pending::Advice);
         all.push(served(&results.models[0], pending));

@@ -62,8 +62,8 @@ fn variants(file: Option<&ModelFile>) -> Vec<(String, String)> {
 
 impl Menu {
     pub(super) fn of(check: &CheckResult) -> Menu {
-        let advice = &check.advice;
-        let checked = (advice.fix.as_ref()).map(|it| (&it.candidate, "Open the fix"));
+        let advice = &check.advice.fix;
+        let checked = (advice.checked.as_ref()).map(|it| (&it.candidate, "Open the fix"));
         let unchecked = (advice.unchecked.as_ref()).map(|it| (it, "Check a possible fix"));
         let of_settings = checked.or(unchecked).map(|(candidate, verb)| {
             (

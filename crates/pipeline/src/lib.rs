@@ -3,21 +3,23 @@
 //!
 //! Nothing here or below needs a terminal, a server or the harness.
 
+mod adviser;
 mod reports;
 
 use std::slice;
 use std::sync::Arc;
 
 use fencepost_check::job::{JobCheck, JobPlan, check_jobs, complete_lock_rows};
+
 use fencepost_check::{
-    CheckPlan, CheckResult, Options, Plans, RequestError, SearchError, Session, WantedFixes,
-    advise, advise_on_storage, check_compared, complete_storage_table, table_before_verdicts,
-    try_faults,
+    CheckPlan, Decided, EarlyTable, Options, Plans, RequestError, SearchError, Session,
+    WantedFixes, table_before_verdicts,
 };
 use fencepost_loader::ModelFile;
 use fencepost_report::formats::text;
-use fencepost_report::{ReportOptions, Results, job};
+use fencepost_report::{ReportOptions, Results};
 
+use adviser::Adviser;
 pub use reports::Reports;
 
 /// Why there are no reports.
@@ -34,7 +36,7 @@ pub enum Error<E> {
 /// What has become final in the results of a model. Every check reaches the last two stages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The rows of the single faults, if the rule of a storage is safe without the lock. The results have no verdicts yet, and do not pass.
+    /// The rows of the single faults, if the rule of a storage is safe without the lock. The results have no checks yet, and do not pass.
     Table,
     /// The verdicts of jobs that have failed, before the search for their fix. The text report waits for the fix, which is part of its table.
     BeforeJobFix,
@@ -53,15 +55,19 @@ impl Stage {
         options: &ReportOptions,
         verbose: bool,
     ) -> String {
-        match (self, results.jobs) {
-            (Stage::Table, _) => text::early_table(&results.models[0]),
-            (Stage::BeforeJobFix, _) => String::new(),
-            (Stage::Verdicts, []) => {
-                text::verdicts(results.models, is_only_model, options, verbose)
-            }
-            (Stage::Advice, []) => text::advice(results.models, options, verbose),
-            (Stage::Verdicts, jobs) => job::text::of_file(jobs, options, verbose).answer,
-            (Stage::Advice, jobs) => job::text::of_file(jobs, options, verbose).rest,
+        let subjects = results.subjects();
+        match self {
+            Stage::Table => results
+                .early_table
+                .map(text::early_table)
+                .unwrap_or_default(),
+            Stage::BeforeJobFix => String::new(),
+            Stage::Verdicts => subjects
+                .map(|subject| text::verdicts(subject, is_only_model, options, verbose))
+                .collect(),
+            Stage::Advice => subjects
+                .map(|subject| text::advice(subject, options, verbose))
+                .collect(),
         }
     }
 }
@@ -81,25 +87,23 @@ pub fn check<E>(
     let (options, mut plans) = agree(files, options, plans, &session).map_err(Error::Search)?;
     let jobs = check_all_jobs(&plans.jobs, options.fixes, &mut session, &mut show)
         .map_err(Error::Caller)?;
-    let mut show = |session: &Session, stage, checks: &[CheckResult]| {
-        session
-            .check_peers(&checks[0].plan)
-            .map_err(Error::Search)?;
+    let mut show = |session: &Session, stage, plan: &CheckPlan, results: Results<'_>| {
+        session.check_peers(plan).map_err(Error::Search)?;
         if session.is_worker() {
             return Ok(());
         }
-        show(stage, Results::of_models(checks)).map_err(Error::Caller)
+        show(stage, results).map_err(Error::Caller)
     };
     session.budget.reserve_for(&plans.all);
 
     let models = Vec::from_iter(plans.all.chunk_by(|plan, next| plan.origin == next.origin));
-    let mut stages = Stages {
+    let mut adviser = Adviser {
         options,
         is_only_model: models.len() == 1 && jobs.is_empty(),
         compared: plans.compared.take(),
     };
     // Tried faults wait for all verdicts, so that they take nothing of the limits that a verdict needs.
-    let batch_size = if stages.options.try_faults {
+    let batch_size = if adviser.options.try_faults {
         models.len()
     } else {
         1
@@ -111,19 +115,34 @@ pub fn check<E>(
             _ => None,
         };
         if let Some(table) = &early_table {
-            show(&session, Stage::Table, slice::from_ref(table))?;
+            let results = Results {
+                early_table: Some(table),
+                ..Results::default()
+            };
+            show(&session, Stage::Table, &table.plan, results)?;
         }
-        let decided =
-            (batch.iter()).map(|model| stages.decide(model, early_table.clone(), &mut session));
-        for mut checks in decided
-            .collect::<Result<Vec<_>, _>>()
-            .map_err(Error::Search)?
-        {
-            show(&session, Stage::Verdicts, &checks)?;
-            stages
-                .advise(&mut checks, &mut session)
+        let mut checked = Vec::new();
+        for plans in batch {
+            let decided =
+                decide(plans, early_table.as_ref(), &mut session).map_err(Error::Search)?;
+            checked.push(adviser.before_verdicts(decided, &mut session));
+        }
+        for mut checks in checked {
+            show(
+                &session,
+                Stage::Verdicts,
+                &checks[0].plan,
+                Results::of_models(&checks),
+            )?;
+            checks = adviser
+                .after_verdicts(checks, &mut session)
                 .map_err(Error::Search)?;
-            show(&session, Stage::Advice, &checks)?;
+            show(
+                &session,
+                Stage::Advice,
+                &checks[0].plan,
+                Results::of_models(&checks),
+            )?;
             all.append(&mut checks);
         }
     }
@@ -161,10 +180,7 @@ fn check_all_jobs<E>(
         });
         let mut checks = checked.collect::<Result<Vec<_>, _>>()?;
         show(Stage::Verdicts, Results::of_jobs(&checks))?;
-        for check in checks
-            .iter_mut()
-            .filter(|check| !check.plan.checks_expectations())
-        {
+        for check in &mut checks {
             complete_lock_rows(check, session);
         }
         show(Stage::Advice, Results::of_jobs(&checks))?;
@@ -191,53 +207,14 @@ fn agree(
     Ok((shared.unwrap_or_else(|| options.clone()), plans))
 }
 
-/// The work on one model before each [`Stage`].
-struct Stages {
-    options: Options,
-    is_only_model: bool,
-    /// The variant of `--compare`, until it is checked.
-    compared: Option<CheckPlan>,
-}
-
-impl Stages {
-    /// Everything that decides the exit code.
-    fn decide(
-        &self,
-        plans: &[Arc<CheckPlan>],
-        early_table: Option<Arc<CheckResult>>,
-        session: &mut Session,
-    ) -> Result<Vec<CheckResult>, SearchError> {
-        let mut checks = session.check(plans)?;
-        checks[0].follow(early_table);
-        for check in &mut checks {
-            session.decide(check, None)?;
-        }
-        // The first part of a report on variants has their fix, for which the search is short.
-        if plans[0].checks_expectations() {
-            advise(&mut checks, self.options.fixes, self.is_only_model, session);
-        }
-        Ok(checks)
-    }
-
-    /// The rest, which changes no exit code.
-    fn advise(
-        &mut self,
-        checks: &mut [CheckResult],
-        session: &mut Session,
-    ) -> Result<(), SearchError> {
-        let (fixes, first) = (self.options.fixes, &mut checks[0]);
-        match first.storage_answer {
-            Some(_) if fixes == WantedFixes::None => complete_storage_table(first, session),
-            Some(_) => advise_on_storage(first, session),
-            None if first.plan.checks_expectations() => {}
-            None => advise(checks, fixes, self.is_only_model, session),
-        }
-        if let Some(variant) = self.compared.take() {
-            check_compared(&mut checks[0], variant, session)?;
-        }
-        if self.options.try_faults {
-            try_faults(checks, session);
-        }
-        Ok(())
-    }
+/// Runs everything that decides the exit code of one model.
+fn decide(
+    plans: &[Arc<CheckPlan>],
+    early_table: Option<&Arc<EarlyTable>>,
+    session: &mut Session,
+) -> Result<Vec<Decided>, SearchError> {
+    let searched = session.check(plans)?.into_iter();
+    searched
+        .map(|verdicts| session.decide(verdicts.following(early_table.cloned()), None))
+        .collect()
 }

@@ -7,7 +7,7 @@ use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{github, json, junit, markdown, text};
 use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::{Invocation, ReportOptions, Results, html, job};
+use fencepost_report::{Invocation, ReportOptions, Results, html};
 
 /// Serialisation fails only through a bug.
 type Rendered = Result<Sanitised, Box<dyn Error>>;
@@ -29,6 +29,7 @@ impl Reports {
         Results {
             models: &self.checks,
             jobs: &self.jobs,
+            early_table: None,
         }
     }
 
@@ -40,15 +41,7 @@ impl Reports {
     /// The text report, without colour.
     pub fn text(&self, invocation: &Invocation, verbose: bool) -> Sanitised {
         let options = ReportOptions::plain(invocation.clone());
-        let jobs = self
-            .results()
-            .job_files()
-            .map(|file| job::text::of_file(file, &options, verbose));
-        let mut files = Vec::from_iter(jobs.map(|parts| parts.answer + &parts.rest));
-        files.extend(
-            (!self.checks.is_empty()).then(|| text::models(&self.checks, &options, verbose)),
-        );
-        Sanitised::plain(&(files.join("\n") + &text::summary(self.results(), &options, verbose)))
+        Sanitised::plain(&text::report(self.results(), &options, verbose))
     }
 
     /// One self-contained page.

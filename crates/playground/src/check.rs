@@ -56,7 +56,7 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
 fn fixed(input: &Input, file: &ModelFile, reports: &Reports) -> Option<Input> {
     match (&reports.checks[..], &reports.jobs[..]) {
         ([check], []) => {
-            Some(input.with_settings_of(&check.advice.fix.as_ref()?.candidate.plan, file))
+            Some(input.with_settings_of(&check.advice.fix.checked.as_ref()?.candidate.plan, file))
         }
         ([], [check]) => {
             let fix = check.advice.fix.as_ref()?;

@@ -22,4 +22,4 @@ pub use output::colour::{Paint, Tone};
 pub use output::command::Invocation;
 pub use output::options::{ReportOptions, ruled, wrapped};
 pub use output::terminal::{WIDTH, width};
-pub use results::Results;
+pub use results::{Results, Subject};

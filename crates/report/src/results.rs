@@ -1,20 +1,37 @@
-//! [`Results`]: everything that one report is about.
+//! [`Results`]: everything that one report is about, and [`Subject`], the kinds into which it divides.
 
 use std::slice;
 
 use fencepost_check::job::JobCheck;
-use fencepost_check::{CheckResult, Conclusion};
+use fencepost_check::{CheckResult, Conclusion, EarlyTable, Kind, StorageCheck};
 
 /// Each check is that of one configuration. The checks of one file follow each other.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Results<'a> {
     pub models: &'a [CheckResult],
     pub jobs: &'a [JobCheck],
+    /// A table that is known before any check has verdicts.
+    pub early_table: Option<&'a EarlyTable>,
+}
+
+/// The checks that share one part of a report. A format matches on this enum once, and then knows what it describes.
+#[derive(Clone, Copy, Debug)]
+pub enum Subject<'a> {
+    /// The variants of one model.
+    Variants(&'a [CheckResult]),
+    Model(&'a CheckResult),
+    Storage(StorageCheck<'a>),
+    /// The variants of one file of jobs.
+    JobVariants(&'a [JobCheck]),
+    Jobs(&'a JobCheck),
 }
 
 impl<'a> Results<'a> {
     pub fn of_models(models: &'a [CheckResult]) -> Results<'a> {
-        Results { models, jobs: &[] }
+        Results {
+            models,
+            ..Results::default()
+        }
     }
 
     pub fn of_model(check: &'a CheckResult) -> Results<'a> {
@@ -22,7 +39,10 @@ impl<'a> Results<'a> {
     }
 
     pub fn of_jobs(jobs: &'a [JobCheck]) -> Results<'a> {
-        Results { models: &[], jobs }
+        Results {
+            jobs,
+            ..Results::default()
+        }
     }
 
     /// The worst result of any check. A worker of a cluster has no checks, which is not a pass.
@@ -30,7 +50,7 @@ impl<'a> Results<'a> {
         let conclusions = self
             .models
             .iter()
-            .map(CheckResult::conclusion)
+            .map(|check| check.conclusion())
             .chain(self.jobs.iter().map(JobCheck::conclusion));
         conclusions.max().unwrap_or(Conclusion::Unknown)
     }
@@ -44,6 +64,44 @@ impl<'a> Results<'a> {
     pub fn job_files(self) -> impl Iterator<Item = &'a [JobCheck]> {
         self.jobs
             .chunk_by(|one, next| one.plan.is_variant_beside(&next.plan))
+    }
+
+    /// The parts of the report. The jobs come first.
+    pub fn subjects(self) -> impl Iterator<Item = Subject<'a>> {
+        let jobs = self.job_files().map(|file| match file {
+            [check] if !check.plan.checks_expectations() => Subject::Jobs(check),
+            variants => Subject::JobVariants(variants),
+        });
+        let files = self
+            .models
+            .chunk_by(|one, next| one.plan.is_variant_beside(&next.plan));
+        jobs.chain(files.map(|file| match file[0].kind() {
+            Kind::Variant => Subject::Variants(file),
+            Kind::Model => Subject::Model(&file[0]),
+            Kind::Storage(storage) => Subject::Storage(storage),
+        }))
+    }
+
+    /// The subject of a report that has only one.
+    pub fn only_subject(self) -> Option<Subject<'a>> {
+        let mut subjects = self.subjects();
+        subjects.next().filter(|_| subjects.next().is_none())
+    }
+
+    /// The variants of each model whose expectations are checked.
+    pub(crate) fn variants(self) -> impl Iterator<Item = &'a [CheckResult]> {
+        self.subjects().filter_map(|subject| match subject {
+            Subject::Variants(variants) => Some(variants),
+            _ => None,
+        })
+    }
+
+    /// The checks with `--storage`.
+    pub(crate) fn storages(self) -> impl Iterator<Item = StorageCheck<'a>> {
+        self.subjects().filter_map(|subject| match subject {
+            Subject::Storage(storage) => Some(storage),
+            _ => None,
+        })
     }
 
     pub(crate) fn len(self) -> usize {

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use fencepost_check::{
-    Cell, CheckPlan, CheckResult, Options, Proof, Session, StorageAnswer, WantedFixes,
+    Cell, CheckPlan, Kind, Options, Proof, Searched, Session, StorageRow, WantedFixes,
 };
 use fencepost_loader::{HARMS, ModelFile, Override, TokenProof};
 use fencepost_search::{Fast, Limits, Verdict};
@@ -108,9 +108,9 @@ procedure compute
 }
 
 /// The results on the work alone. They are the same for every lock, and take longer than all its rows.
-type RuleProofs = RefCell<Vec<Arc<CheckResult>>>;
+type RuleProofs = RefCell<Vec<Arc<Searched>>>;
 
-fn table(text: &str, proofs: &RuleProofs) -> StorageAnswer {
+fn table(text: &str, proofs: &RuleProofs) -> Vec<StorageRow> {
     let file = ModelFile::parse("model.toml", text).unwrap();
     let options = Options {
         set: vec![Override::parse("resource.fencing=reads").unwrap()],
@@ -125,12 +125,15 @@ fn table(text: &str, proofs: &RuleProofs) -> StorageAnswer {
         })
     };
     let result = fencepost_pipeline::check::<()>(&[&file], &options, start, |_, _| Ok(()));
-    let (mut reports, mut session) = result.unwrap();
+    let (reports, mut session) = result.unwrap();
     session
         .remembered
         .retain(|known| known.plan.origin != file.origin);
     proofs.replace(session.remembered);
-    reports.checks.remove(0).storage_answer.unwrap()
+    let Kind::Storage(storage) = reports.checks[0].kind() else {
+        panic!("the check has no table")
+    };
+    storage.rows().to_vec()
 }
 
 /// The verdicts on the harms in a search of the row's whole model.
@@ -158,7 +161,7 @@ struct Counts {
 
 fn compare(text: &str, proofs: &RuleProofs) -> Result<Counts, String> {
     let (table, mut counts) = (table(text, proofs), Counts::default());
-    for row in &table.rows {
+    for row in &table {
         match row.as_it_is {
             Cell::Holds(proof) => {
                 let full = full_search(&row.plan);

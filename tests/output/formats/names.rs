@@ -38,7 +38,11 @@ fn text_formats_have_no_control_characters() {
         }
     }
     let options = fencepost_report::ReportOptions::plain(invocation());
-    assert_printable(&text::models(&[hostile()], &options, true));
+    assert_printable(&text::report(
+        Results::of_models(&[hostile()]),
+        &options,
+        true,
+    ));
 }
 
 #[test]

@@ -219,7 +219,7 @@ impl Margin<'_> {
         let further = self.tolerance.iter().flat_map(Tolerance::checks);
         self.all_checks()
             .chain(further)
-            .find_map(CheckResult::cut_off)
+            .find_map(|check| check.cut_off())
     }
 
     /// The check that the text report shows.
@@ -279,7 +279,7 @@ impl Margin<'_> {
 
     /// The properties that the margin is about. A tolerated one is among them only if it fails at some value.
     fn properties(&self) -> Vec<&'static str> {
-        let rows = || self.all_checks().flat_map(CheckResult::rows);
+        let rows = || self.all_checks().flat_map(|check| check.rows());
         let is_omitted = |id| rows().any(|row| row.id == id && is_optional_violation(row));
         let counted = rows().filter(|row| row.status.is_failure() || !is_omitted(row.id));
         let names: IndexSet<_> = counted.map(PropertyResult::name).collect();

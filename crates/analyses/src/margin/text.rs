@@ -123,7 +123,7 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     let mut rows = margin
         .all_checks()
         .chain(further)
-        .flat_map(CheckResult::rows);
+        .flat_map(|check| check.rows());
     if block.conclusion == Conclusion::Unknown
         && let Some(row) = rows.find(|it| it.status == Status::Unknown)
     {
@@ -211,7 +211,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         ));
     }
     if !vacuous.is_empty() {
-        let rows = margin.all_checks().flat_map(CheckResult::rows);
+        let rows = margin.all_checks().flat_map(|check| check.rows());
         let reason = rows
             .filter(|row| row.is_vacuous_gap())
             .find_map(PropertyResult::vacuity);

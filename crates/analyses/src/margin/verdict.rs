@@ -44,7 +44,7 @@ impl Verdict {
         let has_only_vacuous_gaps = || {
             let mut gaps = check.rows().filter(|row| row.status == Status::Unknown);
             check.plan.model.omissions.is_empty()
-                && check.storage_answer.is_none()
+                && check.conclusion_of_table() == Conclusion::Holds
                 && gaps.all(PropertyResult::is_vacuous_gap)
         };
         match check.conclusion() {

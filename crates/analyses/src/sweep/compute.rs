@@ -176,7 +176,8 @@ impl Pool<'_> {
             is_bounded: !asked.plan.model.bounds().is_empty(),
             states: asked.statistics().states,
             cut_off: check.cut_off(),
-            has_gap: check.conclusion() == Conclusion::Unknown || check.storage_answer.is_some(),
+            has_gap: check.conclusion() == Conclusion::Unknown
+                || check.conclusion_of_table() != Conclusion::Holds,
             ..Cell::default()
         };
         for row in rows.values() {

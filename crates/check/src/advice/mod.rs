@@ -1,7 +1,7 @@
-//! Step 5: further checks of changed models, which change no verdict and no exit code.
+//! Step 5: further checks of changed models. Each function borrows a [`Decided`](crate::Decided) and returns its own result.
 
 pub mod compare;
 pub mod fix;
 pub(crate) mod results;
-pub(crate) mod storage;
+pub mod storage;
 pub(crate) mod try_faults;

@@ -1,21 +1,63 @@
-//! The results of the searches for a fix.
+//! [`Advice`]: the results of the searches that follow the decision.
 
 use std::sync::Arc;
 
 use fencepost_document::wording::for_a_shell;
 use fencepost_loader::{Change, Override};
+use fencepost_search::Limit;
 use fencepost_semantics::property::PropertyId;
 
+use crate::advice::try_faults::table::FaultTable;
 use crate::plan::arguments;
+use crate::table::storage::answer::{Cell, StorageTable};
 use crate::verdict::assessment::Assessment;
+use crate::verdict::searched::Searched;
 use crate::{CheckPlan, WithoutLock};
+
+/// Everything that a report shows beyond the decision. A part is empty if it was not searched for.
+#[derive(Debug, Default)]
+pub struct Advice {
+    pub fix: FixAdvice,
+    pub storage: StorageAdvice,
+    /// The check of the variant that `--compare` names, for the properties that have a counterexample.
+    pub compared: Option<Box<Searched>>,
+    /// The result of `--try-faults`.
+    pub fault_table: Option<FaultTable>,
+}
+
+/// The advice beside the table of a storage.
+#[derive(Debug, Default)]
+pub struct StorageAdvice {
+    /// The table of a check whose verdicts have failed.
+    pub table: Option<StorageTable>,
+    /// The rule of the second column, if the first column has a harm or a gap.
+    pub rule: Option<&'static str>,
+    /// The second column, with one cell for each row. It is empty without a rule.
+    pub with_rule: Vec<Cell>,
+    /// Whether the lock excludes others and stays available, without any fault.
+    pub lock: Cell,
+    /// The options that repair the lock, if it is broken without any fault.
+    pub repair: Vec<Override>,
+    /// The user's options that break the lock with the configured faults.
+    pub restored: Vec<Restored>,
+    /// The limit or the interruption that has ended the searches for this advice.
+    pub cut_off: Option<Limit>,
+}
+
+/// A parameter with the value that it has without the user's option.
+#[derive(Debug)]
+pub struct Restored {
+    pub option: Override,
+    /// The violated properties that hold with it.
+    pub ends: Vec<PropertyId>,
+}
 
 /// What to do about the violations of a check.
 #[derive(Debug, Default)]
-pub struct Advice {
+pub struct FixAdvice {
     /// The violations that it is about.
     pub violated: Vec<PropertyId>,
-    pub fix: Option<CheckedFix>,
+    pub checked: Option<CheckedFix>,
     /// Without a fix: the best candidate whose check did not finish.
     pub unchecked: Option<Candidate>,
     /// Without a fix for a timed failure: a key that `margin` accepts.

@@ -3,7 +3,7 @@
 use fencepost_search::STATES_PER_ZONE;
 
 use crate::plan::check_plan::CheckPlan;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 
 /// What a derived check may search, within the user's limits.
 #[derive(Clone, Copy, Default)]
@@ -38,13 +38,13 @@ pub(crate) fn of_cell(plan: &CheckPlan, attempts: usize) -> StateLimit {
 }
 
 /// The first round of the tried faults.
-pub(crate) fn of_fault(base: &CheckResult) -> usize {
+pub(crate) fn of_fault(base: &Searched) -> usize {
     let (least, most) = by_engine(&base.plan, (30_000, 1_000_000), (5_000, 50_000));
     (base.statistics().states.saturating_mul(12)).clamp(least, most)
 }
 
 /// The second round, which the faults with undecided safety share. Each gets a quarter at most.
-pub(crate) fn of_undecided_fault(base: &CheckResult, undecided: usize) -> usize {
+pub(crate) fn of_undecided_fault(base: &Searched, undecided: usize) -> usize {
     by_engine(&base.plan, 28_000_000, 200_000) / undecided.max(4)
 }
 
@@ -74,7 +74,7 @@ pub(crate) fn of_progress_with_rule(plan: &CheckPlan) -> Option<usize> {
 }
 
 /// All searches for the fix of one configuration.
-pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
+pub(crate) fn of_fix(check: &Searched) -> StateLimit {
     let (plan, own) = (&check.plan, check.statistics().states);
     let (least, most) = (OF_VARIANT_FIXES.states, 1_200_000);
     // A fence adds tokens to the state, so a fixed model is often several times as large.

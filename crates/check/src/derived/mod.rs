@@ -20,7 +20,7 @@ use crate::run::budget::limited;
 use crate::run::search::is_progress;
 use crate::run::session::{Backend, Session, answer};
 use crate::verdict::assessment::Assessment;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 use limits::StateLimit;
 
 pub(crate) use side_by_side::Task;
@@ -90,7 +90,7 @@ impl Session {
     pub(crate) fn check_derived(
         &mut self,
         derived: DerivedCheck<'_>,
-    ) -> Result<CheckResult, &'static str> {
+    ) -> Result<Searched, &'static str> {
         if let Some(known) = self.recall(&derived.plan, &derived.decisive) {
             return Ok(known);
         }
@@ -151,19 +151,19 @@ impl Session {
     }
 
     /// Lets derived checks reuse this result.
-    pub(crate) fn remember(&mut self, check: &CheckResult) {
+    pub(crate) fn remember(&mut self, check: &Searched) {
         self.remembered
             .push(Arc::new(check.only(&check.plan.properties)));
     }
 
     /// The result for the plan's properties, if one that is remembered answers it.
-    pub(crate) fn recall(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> Option<CheckResult> {
+    pub(crate) fn recall(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> Option<Searched> {
         let known = (self.remembered.iter()).find(|known| known.answers(plan, decisive))?;
         Some(known.only(&plan.properties))
     }
 }
 
-impl CheckResult {
+impl Searched {
     /// Whether it is a check of the plan's model, and has finished each property or has violated a decisive one.
     fn answers(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> bool {
         let other = &self.plan;

@@ -2,8 +2,8 @@
 //!
 //! A [`Recording`] loads the file and decides what changes. `edit` changes its text.
 
-mod decided;
 mod edit;
+mod recordable;
 
 use std::path::{Path, PathBuf};
 
@@ -14,7 +14,7 @@ use fencepost_document::{Location, SourceText, SpecError, read};
 use fencepost_loader::draft::{self, Directory};
 use fencepost_loader::{ExpectedVerdict, ModelFile};
 
-use crate::CheckResult;
+use crate::Searched;
 use crate::job::JobCheck;
 use edit::Document;
 
@@ -42,7 +42,7 @@ pub struct Verdicts<'a> {
 
 impl Verdicts<'_> {
     /// `None` for the check of a file's own settings beside its variants, which no line can record.
-    pub fn of_model(check: &CheckResult) -> Option<Verdicts<'_>> {
+    pub fn of_model(check: &Searched) -> Option<Verdicts<'_>> {
         (!check.plan.is_beside_variants()).then(|| Verdicts {
             origin: &check.plan.origin,
             variant: check.plan.variant.as_deref(),

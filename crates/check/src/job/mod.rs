@@ -21,7 +21,7 @@ pub use assess::{Assessment, JobRow, Violation};
 pub use lost_lock::LostLock;
 pub use plan::JobPlan;
 pub use result::{JobAdvice, JobCheck, JobQuestion, JobVerdict};
-pub use searcher::Searched;
+pub use searcher::SearchWork;
 
 use crate::run::session::Session;
 use crate::verdict::status::Conclusion;
@@ -90,7 +90,9 @@ pub fn check_jobs<E>(
 
 /// Adds the rows of the faults, if a lock is named beside the jobs.
 pub fn complete_lock_rows(check: &mut JobCheck, session: &mut Session) {
-    if let Some(lock) = &mut check.lock {
+    if let Some(lock) = &mut check.lock
+        && !check.plan.checks_expectations()
+    {
         lock.add_rows(session);
     }
 }

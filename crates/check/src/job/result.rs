@@ -11,7 +11,7 @@ use fencepost_search::meter::Work;
 use super::assess::{Assessment, JobRow, Violation};
 use super::lost_lock::LostLock;
 use super::plan::JobPlan;
-use super::searcher::Searched;
+use super::searcher::SearchWork;
 use crate::verdict::status::{Conclusion, Status};
 
 #[derive(Clone, Debug)]
@@ -21,7 +21,7 @@ pub struct JobCheck {
     pub advice: JobAdvice,
     pub lock: Option<LostLock>,
     /// The first entry is the search for the verdicts.
-    pub searches: Vec<Searched>,
+    pub searches: Vec<SearchWork>,
 }
 
 /// The result for one property.
@@ -162,7 +162,7 @@ impl JobCheck {
 
     /// The work of all searches.
     pub fn work(&self) -> Work {
-        let of_part = |part: &Searched| Work {
+        let of_part = |part: &SearchWork| Work {
             searches: part.searches as u64,
             states: part.states as u64,
             transitions: part.transitions as u64,

@@ -26,7 +26,7 @@ const MEMORY_STRIDE: usize = 1 << 14;
 
 /// The searches for one part of the report.
 #[derive(Clone, Debug)]
-pub struct Searched {
+pub struct SearchWork {
     /// "the verdicts".
     pub purpose: &'static str,
     pub searches: usize,
@@ -83,7 +83,7 @@ pub(super) struct Searcher {
     workers: usize,
     /// The limit on the states of the current part.
     max_states: usize,
-    pub searches: Vec<Searched>,
+    pub searches: Vec<SearchWork>,
     known: HashMap<(Design, Goal), Found>,
 }
 
@@ -116,7 +116,7 @@ impl Searcher {
     pub(super) fn begin_part(&mut self, purpose: &'static str, states_with_two_workers: usize) {
         self.max_states = (self.limits.states).unwrap_or(self.scaled(states_with_two_workers));
         let time = Duration::ZERO;
-        self.searches.push(Searched {
+        self.searches.push(SearchWork {
             purpose,
             searches: 0,
             states: 0,

@@ -344,6 +344,11 @@ impl CheckPlan {
         self.expectations.is_some()
     }
 
+    /// Whether both plans are variants of one file, which share a report.
+    pub fn is_variant_beside(&self, other: &CheckPlan) -> bool {
+        self.checks_expectations() && other.checks_expectations() && self.origin == other.origin
+    }
+
     /// Whether it has the file's own settings, and is checked beside the variants. No line can record its verdicts.
     pub fn is_beside_variants(&self) -> bool {
         self.checks_expectations() && self.variant.is_none()

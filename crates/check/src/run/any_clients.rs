@@ -14,7 +14,7 @@ use crate::place::place;
 use crate::plan::check_plan::CheckPlan;
 use crate::plan::clients::{AbstractionFailure, ClientFamily, ClientScope};
 use crate::run::search::{Method, Query};
-use crate::verdict::result::{Answer, AnyClients, CheckResult, PropertyResult};
+use crate::verdict::searched::{Answer, AnyClients, PropertyResult, Searched};
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;
@@ -49,7 +49,7 @@ pub(crate) type Searcher<'a, E> = dyn FnMut(&Query, Option<usize>) -> Result<Ans
 
 /// Gives every verdict of the check its [`ClientScope`].
 pub(crate) fn extend<E>(
-    check: &mut CheckResult,
+    check: &mut Searched,
     family: &Arc<ClientFamily>,
     search: &mut Searcher<'_, E>,
 ) -> Result<(), E> {
@@ -156,7 +156,7 @@ fn abstraction_failure(plan: &CheckPlan, all: &AnyClients) -> AbstractionFailure
 /// An ordinary search with `count` clients, for the properties that need it. A violation replaces the property's result.
 fn search_with<E>(
     count: usize,
-    check: &mut CheckResult,
+    check: &mut Searched,
     family: &ClientFamily,
     open: &mut IndexMap<PropertyId, Open>,
     all: &mut AnyClients,
@@ -208,7 +208,7 @@ fn search_with<E>(
             }
         }
     }
-    let result = CheckResult::new(&plan, searches);
+    let result = Searched::new(&plan, searches);
     for (id, row) in result.properties {
         match &row.verdict {
             Verdict::Proved | Verdict::ProvedWithin(_) => {

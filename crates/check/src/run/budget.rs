@@ -14,7 +14,7 @@ use web_time::Instant;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::notice::{Notify, observer};
 use crate::run::search::{Query, Search};
-use crate::verdict::result::{Answer, CheckResult};
+use crate::verdict::searched::{Answer, Searched};
 
 pub(crate) use concurrent::on_threads;
 
@@ -148,7 +148,7 @@ impl Budget {
         &mut self,
         plans: &[Arc<CheckPlan>],
         search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<Vec<CheckResult>, E> {
+    ) -> Result<Vec<Searched>, E> {
         self.complete(plans, self.slots(plans), search)
     }
 
@@ -158,7 +158,7 @@ impl Budget {
         plans: &[Arc<CheckPlan>],
         mut checks: Vec<Vec<Slot>>,
         mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<Vec<CheckResult>, E> {
+    ) -> Result<Vec<Searched>, E> {
         self.answer(&mut checks, &mut search)?;
         let checks = plans.iter().zip(checks);
         Ok(checks.map(|(plan, slots)| result(plan, slots)).collect())
@@ -334,16 +334,16 @@ fn lacks_a_violation(new: &Search, old: &Search) -> bool {
 }
 
 /// After a model error, that is the only result of a check.
-fn result(plan: &Arc<CheckPlan>, slots: Vec<Slot>) -> CheckResult {
+fn result(plan: &Arc<CheckPlan>, slots: Vec<Slot>) -> Searched {
     let mut searches = Vec::new();
     for Slot { query, answer, .. } in slots {
         match answer {
             Some((Ok(search), _)) => searches.push(search),
-            Some((Err(error), _)) => return CheckResult::failed(plan, &query, error),
+            Some((Err(error), _)) => return Searched::failed(plan, &query, error),
             None => {}
         }
     }
-    CheckResult::new(plan, searches)
+    Searched::new(plan, searches)
 }
 
 #[cfg(test)]
@@ -394,7 +394,7 @@ mod tests {
             Ok::<_, ()>(Ok(Search::new(query.clone(), findings)))
         };
         let checks = budget.run(&plans, search).unwrap();
-        let mut limits = checks.iter().filter_map(CheckResult::cut_off);
+        let mut limits = checks.iter().filter_map(Searched::cut_off);
         assert!(limits.all(|it| it == Limit::Time(timeout)));
         let finished = checks.iter().map(|it| it.cut_off().is_none()).collect();
         (finished, (NOW.get() - begin).as_secs())

@@ -10,7 +10,7 @@ use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Query;
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::Status;
 
 /// It influences no verdict.
@@ -51,7 +51,7 @@ pub(crate) fn observer(plan: &Arc<CheckPlan>, query: &Query, notify: Notify) -> 
             earlier: Vec::new(),
         };
         if let Ok(search) = query.confirmed(checked, None, &Limits::default())
-            && let Some(row) = CheckResult::new(&plan, vec![search]).properties.get(&id)
+            && let Some(row) = Searched::new(&plan, vec![search]).properties.get(&id)
             && row.status == Status::Violated
         {
             notify(Notice::Violation(row));

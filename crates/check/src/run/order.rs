@@ -14,10 +14,10 @@ use crate::run::budget::Budget;
 use crate::run::search::Query;
 use crate::run::{any_clients, second_checks};
 use crate::table::storage::alone;
-use crate::verdict::result::{Answer, CheckResult};
+use crate::verdict::searched::{Answer, Searched};
 
 type Plans = [Arc<CheckPlan>];
-type Checks<E> = Result<Vec<CheckResult>, E>;
+type Checks<E> = Result<Vec<Searched>, E>;
 
 /// Runs the second and the third step.
 type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
@@ -59,7 +59,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
 
 fn with_any_clients<E>(
     budget: &mut Budget,
-    mut results: Vec<CheckResult>,
+    mut results: Vec<Searched>,
     mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
 ) -> Checks<E> {
     for result in &mut results {
@@ -84,7 +84,7 @@ impl Budget {
         &mut self,
         plans: &[Arc<CheckPlan>],
         mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<Vec<CheckResult>, E> {
+    ) -> Result<Vec<Searched>, E> {
         check(self, plans, &mut |budget, plans| {
             let results = budget.answer_in_turn(plans, &mut search)?;
             with_any_clients(budget, results, &mut search)
@@ -101,7 +101,7 @@ impl Budget {
         plans: &[Arc<CheckPlan>],
         threads: usize,
         search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
-    ) -> Result<Vec<CheckResult>, E> {
+    ) -> Result<Vec<Searched>, E> {
         check(self, plans, &mut |budget, plans| {
             let results = budget.answer_concurrently(plans, threads, &search)?;
             with_any_clients(budget, results, &search)
@@ -116,7 +116,7 @@ impl Budget {
         &mut self,
         plan: CheckPlan,
         search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<CheckResult, E> {
+    ) -> Result<Searched, E> {
         let plans = [Arc::new(plan)];
         self.reserve_for(&plans);
         Ok(self.run(&plans, search)?.remove(0))

@@ -2,10 +2,9 @@
 
 use fencepost_search::meter::Meter;
 
+use crate::decide::decided::Decided;
 use crate::plan::check_plan::{CheckPlan, EarlyEnd};
 use crate::run::session::Session;
-use crate::verdict::result::CheckResult;
-use crate::verdict::status::Conclusion;
 
 /// The whole check waits for this search, so it is limited to about a second.
 const MAX_ZONES: usize = 20_000;
@@ -14,7 +13,7 @@ const MAX_ZONES: usize = 20_000;
 ///
 /// Only a timed model gets this search. Its whole check takes seconds, because of the properties that decide nothing and
 /// those of progress. An error is left to the whole check.
-pub fn preview(plan: &CheckPlan, session: &mut Session) -> Option<CheckResult> {
+pub fn preview(plan: &CheckPlan, session: &mut Session) -> Option<Decided> {
     let program = &plan.model.program;
     let mut decisive = plan.properties.clone();
     decisive.retain(|id| plan.fails_by_violation(*id) && !id.is_liveness(program));
@@ -30,6 +29,5 @@ pub fn preview(plan: &CheckPlan, session: &mut Session) -> Option<CheckResult> {
         meter: Meter::default(),
         ..plan.clone()
     };
-    let check = session.check_one(short, Some(MAX_ZONES)).ok()?;
-    (check.conclusion_without_warnings() == Conclusion::Fails).then_some(check)
+    Decided::of_failure(session.check_one(short, Some(MAX_ZONES)).ok()?)
 }

@@ -4,10 +4,10 @@ use fencepost_semantics::property::Property;
 
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 
 /// The plan for the other properties, if a timed margin's search has ended at a violation that need not fail the check.
-pub(crate) fn after_early_end(result: &CheckResult) -> Option<CheckPlan> {
+pub(crate) fn after_early_end(result: &Searched) -> Option<CheckPlan> {
     let plan = &*result.plan;
     let mut rest = plan.properties.clone();
     rest.retain(|id| !result.properties.contains_key(id));
@@ -22,7 +22,7 @@ pub(crate) fn after_early_end(result: &CheckResult) -> Option<CheckPlan> {
 }
 
 /// Takes over the result of [`after_early_end`]. Returns whether it has a verdict.
-pub(crate) fn merge_rest(result: &mut CheckResult, rest: CheckResult) -> bool {
+pub(crate) fn merge_rest(result: &mut Searched, rest: Searched) -> bool {
     let has_verdict = !rest.properties.is_empty();
     if rest.error.is_some() {
         *result = rest;
@@ -33,7 +33,7 @@ pub(crate) fn merge_rest(result: &mut CheckResult, rest: CheckResult) -> bool {
 }
 
 /// The plan that looks for the unlocked writes that are never tolerated by default, unless there are none at all.
-pub(crate) fn for_writes_without_grant(result: &CheckResult) -> Option<CheckPlan> {
+pub(crate) fn for_writes_without_grant(result: &Searched) -> Option<CheckPlan> {
     let id = Property::UnlockedWrite.into();
     let row = result.properties.get(&id)?;
     if row.verdict.is_proof() || row.is_skipped() || !result.plan.forbids_writes_without_grant() {
@@ -51,7 +51,7 @@ pub(crate) fn for_writes_without_grant(result: &CheckResult) -> Option<CheckPlan
 }
 
 /// Takes over the result of [`for_writes_without_grant`]. A proof leaves the first verdict, which is about all unlocked writes.
-pub(crate) fn merge(result: &mut CheckResult, mut second: CheckResult) {
+pub(crate) fn merge(result: &mut Searched, mut second: Searched) {
     if second.error.is_some() {
         *result = second;
     } else {

@@ -15,8 +15,8 @@ use crate::plan::options::Options;
 use crate::run::budget::{Budget, limited};
 use crate::run::notice::Notify;
 use crate::run::search::Query;
-use crate::verdict::result::{Answer, CheckResult};
 use crate::verdict::runtime_error::RuntimeError;
+use crate::verdict::searched::{Answer, Searched};
 
 /// Runs checks with one engine, under shared limits.
 pub struct Session {
@@ -32,7 +32,7 @@ pub struct Session {
     /// If present, each check gets these limits anew, and each search the whole limit on states. No check follows a model error.
     pub limits_per_check: Option<Limits>,
     /// The results that derived checks can reuse.
-    pub remembered: Vec<Arc<CheckResult>>,
+    pub remembered: Vec<Arc<Searched>>,
 }
 
 type ShowProgress = fn(&Limits) -> Box<dyn Any>;
@@ -151,9 +151,9 @@ impl Session {
     }
 
     /// Checks plans for which the budget has [reserved](Budget::reserve_for) time.
-    pub fn check(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, SearchError> {
+    pub fn check(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<Searched>, SearchError> {
         if let Some(limits) = self.limits_per_check.clone() {
-            let mut checks = Vec::<CheckResult>::new();
+            let mut checks = Vec::<Searched>::new();
             for plan in plans {
                 if checks.last().is_some_and(|it| it.model_error().is_some()) {
                     break;
@@ -169,10 +169,7 @@ impl Session {
         checks
     }
 
-    fn check_together(
-        &mut self,
-        plans: &[Arc<CheckPlan>],
-    ) -> Result<Vec<CheckResult>, SearchError> {
+    fn check_together(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<Searched>, SearchError> {
         let Backend::Fast(engine) = self.backend else {
             return self.budget.run(plans, |query, limits| {
                 self.backend.answer(query, limits, self.show_progress)
@@ -192,7 +189,7 @@ impl Session {
         &mut self,
         plan: CheckPlan,
         max_states: Option<usize>,
-    ) -> Result<CheckResult, SearchError> {
+    ) -> Result<Searched, SearchError> {
         self.budget.run_one(plan, |query, limits| {
             let limits = max_states.map_or_else(|| limits.clone(), |it| limited(limits, it));
             self.backend.answer(query, &limits, self.show_progress)

@@ -11,9 +11,9 @@ use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, runs_action};
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched, is_harm};
 
-impl CheckResult {
+impl Searched {
     /// Gives the harmless violations their status. That depends on other verdicts, so it follows each change of these.
     pub(crate) fn tolerate_harmless(&mut self) {
         let harmless = Vec::from_iter(self.rows().map(|row| self.is_harmless(row)));
@@ -23,6 +23,23 @@ impl CheckResult {
                 row.status = row.decide();
             }
         }
+    }
+
+    /// Lets a violation count although it has seemed harmless, because a further search has found a harmful case.
+    pub(crate) fn withdraw_tolerance(&mut self, id: PropertyId) {
+        let row = &mut self.properties[&id];
+        row.is_harmless = false;
+        row.status = row.decide();
+    }
+
+    pub(crate) fn harms(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.rows().filter(|row| is_harm(row.id))
+    }
+
+    /// The harms that have a proof which is not vacuous.
+    pub fn excluded_harms(&self) -> Vec<PropertyId> {
+        let proved = self.harms().filter(|row| row.is_evidence());
+        proved.map(|row| row.id).collect()
     }
 
     fn is_harmless(&self, row: &PropertyResult) -> bool {
@@ -36,9 +53,7 @@ impl CheckResult {
                     && self.is_proved_if_asked(Property::StaleDecision)
                     && !self.has_broken_fence()
             }
-            Some(Property::FalseRejection) => {
-                keeps_updates && self.lone_refusal.is_none() && !is_lone_refusal(row)
-            }
+            Some(Property::FalseRejection) => keeps_updates && !is_lone_refusal(row),
             _ => self.protects_data(keeps_updates),
         }
     }

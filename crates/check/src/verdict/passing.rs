@@ -1,4 +1,4 @@
-//! Decides whether a check passes. Every command and the Rust API ask [`CheckResult::conclusion`].
+//! Decides which verdicts keep a check from passing.
 //!
 //! A violation fails unless it is harmless, or the model or the user tolerates it. A gap in the evidence gives *unknown*: a required property
 //! without a verdict or with a vacuous proof, an omission in the model, or no property at all.
@@ -6,8 +6,7 @@
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
 
-use crate::table::storage::answer::StorageAnswer;
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::{Conclusion, Status};
 
 impl PropertyResult {
@@ -93,26 +92,14 @@ fn meets(verdict: &Verdict, expected: Expected) -> bool {
     }
 }
 
-impl CheckResult {
-    /// The overall result.
-    #[must_use]
-    pub fn conclusion(&self) -> Conclusion {
-        let of_evidence = self.conclusion_without_warnings();
-        if self.has_denied_warnings() {
-            of_evidence.max(Conclusion::Fails)
-        } else {
-            of_evidence
-        }
+impl Searched {
+    /// The worst result of the verdicts alone. A further check can make it worse, so it must not be reported as a pass.
+    pub(crate) fn worst_status(&self) -> Conclusion {
+        self.worst_status_by(|row| row.status)
     }
 
-    /// The worst of the verdicts and the table of a storage.
-    pub(crate) fn conclusion_without_warnings(&self) -> Conclusion {
-        let of_table = self.storage_answer.iter().map(StorageAnswer::conclusion);
-        of_table.fold(self.conclusion_by(|row| row.status), Ord::max)
-    }
-
-    /// The result of the verdicts alone, if they have these statuses.
-    pub(crate) fn conclusion_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
+    /// The worst result of the verdicts alone, if they have these statuses.
+    pub(crate) fn worst_status_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
         let best = if self.error.is_some() {
             Conclusion::Mistaken
         } else if self.properties.is_empty() || !self.plan.model.omissions.is_empty() {

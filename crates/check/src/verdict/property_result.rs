@@ -22,7 +22,7 @@ pub struct PropertyResult {
     /// Whether it is a violation that is tolerated because the data is proved safe.
     pub is_harmless: bool,
     pub plan: Arc<CheckPlan>,
-    /// The search of the plan's own model. After a proof [without the lock](crate::CheckResult::without_lock), that search
+    /// The search of the plan's own model. After a proof [without the lock](crate::Searched::without_lock), that search
     /// only shows whether the property is exercised.
     pub search: Arc<Search>,
     /// Present if the plan asks for any number of clients.

@@ -1,4 +1,4 @@
-//! What a verdict means for its check, and a check for the exit code. `passing` decides both.
+//! What a verdict means for its check, and a check for the exit code. `passing` decides the first, and `decide` the second.
 
 use fencepost_loader::Expected;
 

@@ -75,7 +75,7 @@ impl Answer {
 pub(crate) fn begins_with_fix(variants: &[&CheckResult]) -> bool {
     let worst = variants.iter().map(|variant| Severity::of(variant)).max();
     let has_fix = |variant: &&CheckResult| {
-        Some(Severity::of(variant)) == worst && variant.advice.fix.is_some()
+        Some(Severity::of(variant)) == worst && variant.advice.fix.checked.is_some()
     };
     let is_expected = |variant: &&CheckResult| variant.conclusion() == Conclusion::Holds;
     variants.iter().all(is_expected) && variants.iter().any(has_fix)

@@ -3,7 +3,10 @@
 pub mod answer;
 pub(crate) mod conclusion;
 pub(crate) mod configuration;
+pub(crate) mod fields;
 pub(crate) mod harm;
+pub(crate) mod headline;
+pub(crate) mod model;
 pub mod omissions;
 pub mod outcome;
 pub(crate) mod pass;

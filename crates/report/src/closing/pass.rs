@@ -15,7 +15,7 @@ use crate::tables::property_table::needs_no_accept;
 
 /// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
-    let mut sentences = vec![match (untried(check), check.fault_table.as_ref()) {
+    let mut sentences = vec![match (untried(check), check.advice.fault_table.as_ref()) {
         (Some(faults), Some(_)) => format!("Without {faults}, {}.", proved(check)),
         (Some(faults), None) => {
             format!(
@@ -182,6 +182,7 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<Stri
         );
         commands.extend(
             check
+                .advice
                 .fault_table
                 .is_none()
                 .then(|| invocation.try_faults(plan)),

@@ -13,7 +13,6 @@ use crate::counterexample::explanation;
 use crate::hints::fix;
 use crate::output::block::Block;
 use crate::output::options::ReportOptions;
-use crate::storage::table::deciding_row;
 use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
 use crate::{Results, job, storage};
@@ -58,17 +57,15 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
     if expected.is_empty() && others.len() < 2 {
         return None;
     }
-    let variants = Vec::from_iter(
-        checks
-            .iter()
-            .filter(|check| check.plan.checks_expectations()),
-    );
+    let variants = Vec::from_iter(results.variants().flatten());
     let conclusion = results.conclusion();
     let is_one_model =
         results.jobs.is_empty() && all.iter().all(|tally| tally.origin == all[0].origin);
     let is_denied = all.iter().any(|tally| tally.has_denied_warnings);
-    let has_no_table =
-        results.jobs.is_empty() && checks.iter().all(|check| check.fault_table.is_none());
+    let has_no_table = results.jobs.is_empty()
+        && checks
+            .iter()
+            .all(|check| check.advice.fault_table.is_none());
     let untried = crate::closing::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
     let mut violations = of_data(&variants, is_one_model && verbose);
     violations.extend(job::summary::expected_violations(results.jobs));
@@ -137,7 +134,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
-    if is_one_model && untried.is_some() && checks.iter().any(can_try_faults) {
+    if is_one_model && untried.is_some() && checks.iter().any(|check| can_try_faults(check)) {
         let check = options
             .invocation
             .check_all(&checks[0].plan.argument, &checks[0].plan.overrides);
@@ -228,7 +225,7 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
         _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
-        _ if deciding_row(check).is_some() => storage::table::reason(check)?,
+        _ if check.deciding_row().is_some() => storage::table::reason(check)?,
         Conclusion::Unknown if check.rows().all(|row| row.status != Status::Unknown) => {
             omissions::in_brief(check)?
         }
@@ -283,7 +280,7 @@ fn fixes(variants: &[&CheckResult]) -> Vec<String> {
 }
 
 fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
-    let rows = checks.iter().flat_map(CheckResult::rows);
+    let rows = checks.iter().flat_map(|check| check.rows());
     rows.filter(|it| {
         it.status.conclusion() != Conclusion::Holds || matches!(it.verdict, Verdict::Violated(_))
     })

@@ -110,7 +110,7 @@ pub(crate) fn section(check: &CheckResult, options: &ReportOptions) -> String {
 
 /// [`section`] without its notes.
 pub(crate) fn lone_refusal(check: &CheckResult, options: &ReportOptions) -> String {
-    let warning = check.lone_refusal.as_deref().map(|row| {
+    let warning = check.lone_refusal().map(|row| {
         let (plan, message) = (&check.plan, printable(&message(Warning::LoneRefusal(row))));
         paragraph(&plan.origin, plan.line, &message, options)
     });

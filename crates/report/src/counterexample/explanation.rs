@@ -67,6 +67,16 @@ pub fn cause(row: &PropertyResult) -> Option<String> {
     Some(of_row(row, &row.trace()?).cause)
 }
 
+/// Like [`cause`], and defines the variable of the built-in store if the cause quotes it. The user has not written that store.
+pub(crate) fn cause_with_terms(row: &PropertyResult) -> Option<String> {
+    let explanation = of_row(row, &row.trace()?);
+    let quotes_bar = explanation.cause.contains(" bar`");
+    if quotes_bar && row.plan.model.fencing().is_some() {
+        return Some(explanation.cause + " `bar` is the highest token that the store has seen.");
+    }
+    Some(explanation.cause)
+}
+
 /// The part of the cause that says what happens to the lock, if there is one.
 pub(crate) fn loss_of_lock(row: &PropertyResult) -> Option<String> {
     Some(of_row(row, &row.trace()?).loss_of_lock).filter(|text| !text.is_empty())

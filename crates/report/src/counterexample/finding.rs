@@ -12,7 +12,6 @@ use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
 use crate::output::options::{ReportOptions, ruled, wrapped};
 use crate::output::terminal::width;
-use crate::storage::table::deciding_row;
 
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
@@ -31,7 +30,7 @@ pub(crate) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
 /// Whether the report on one configuration has a timeline without `--verbose`.
 pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
     let plan = &check.plan;
-    let fails = check.conclusion() == Conclusion::Fails && deciding_row(check).is_none();
+    let fails = check.conclusion() == Conclusion::Fails && check.deciding_row().is_none();
     fails || plan.asked_by_name || plan.compare.is_some()
 }
 
@@ -40,8 +39,19 @@ pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
 pub(crate) enum Detail {
     /// A closing block has the first cause, and the command for another counterexample.
     BeforeBlock,
+    /// Like `BeforeBlock`, but the table of a storage follows, so the first timeline stands alone.
+    BeforeTable,
     Standalone,
+    /// All counterexamples. A closing block has the first cause.
     Verbose,
+    /// All counterexamples of a variant, which has no closing block.
+    VerboseStandalone,
+}
+
+impl Detail {
+    pub(crate) fn is_verbose(self) -> bool {
+        matches!(self, Detail::Verbose | Detail::VerboseStandalone)
+    }
 }
 
 /// The counterexamples and examples of the selected rows, the weightiest first.
@@ -54,10 +64,10 @@ pub(crate) fn findings(
     options: &ReportOptions,
     detail: Detail,
 ) -> String {
-    if detail == Detail::BeforeBlock && !draws_by_default(check) {
+    if matches!(detail, Detail::BeforeBlock | Detail::BeforeTable) && !draws_by_default(check) {
         return String::new();
     }
-    let verbose = detail == Detail::Verbose;
+    let verbose = detail.is_verbose();
     let rows = check.rows_by_weight();
     let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
     let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
@@ -71,7 +81,7 @@ pub(crate) fn findings(
         text += &aligned(&commands);
         text += &counterexample(&case, options, index == 0, detail);
         commands = ways_to_see(&case, options, verbose);
-        if index == 0 && detail == Detail::BeforeBlock && check.storage_answer.is_none() {
+        if index == 0 && detail == Detail::BeforeBlock {
             above_block = excerpt(case.row, &case.trace);
         }
     }
@@ -155,7 +165,7 @@ fn counterexample(
     is_first: bool,
     detail: Detail,
 ) -> String {
-    let (row, verbose) = (case.row, detail == Detail::Verbose);
+    let (row, verbose) = (case.row, detail.is_verbose());
     let style = timeline::Style {
         width: width(),
         color: options.color,
@@ -163,7 +173,7 @@ fn counterexample(
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
-    let is_in_block = is_first && !row.plan.checks_expectations();
+
     let without_leases = || {
         let (timeline, _leases) = drawing
             .split_once("\n\n")
@@ -175,14 +185,14 @@ fn counterexample(
         Some(Property::GrantOverlap | Property::DoubleGrant)
     );
     let narrative = match detail {
-        Detail::BeforeBlock if case.check.storage_answer.is_some() => {
+        Detail::BeforeTable => {
             return format!("\n{heading}\n{}", without_leases());
         }
-        Detail::BeforeBlock if is_in_block && !is_about_leases => {
+        Detail::BeforeBlock if is_first && !is_about_leases => {
             without_leases() + &notes(row, &case.trace)
         }
-        Detail::BeforeBlock if is_in_block => drawing + &notes(row, &case.trace),
-        Detail::Verbose if is_in_block => {
+        Detail::BeforeBlock if is_first => drawing + &notes(row, &case.trace),
+        Detail::Verbose if is_first => {
             drawing + &notes(row, &case.trace) + &excerpt(row, &case.trace)
         }
         _ => around(&drawing, row, &case.trace) + &excerpt(row, &case.trace),

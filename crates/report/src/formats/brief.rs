@@ -33,5 +33,5 @@ pub fn violation(check: &CheckResult, options: &ReportOptions, verbose: bool) ->
 
 /// The verdicts, the warnings and the counterexample, or the model error.
 pub fn verdicts(check: &CheckResult, options: &ReportOptions) -> String {
-    text::body(check, options, Detail::Standalone)
+    text::configuration::report(check, options, Detail::Standalone)
 }

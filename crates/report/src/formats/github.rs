@@ -37,9 +37,10 @@ pub fn report(results: Results<'_>, base: &Path, invocation: &Invocation) -> Str
                 places.map(move |place| of_row(check, row, place, invocation))
             })
     });
-    let tables = checks.iter().filter_map(|check| {
+    let tables = results.storages().filter_map(|own| {
+        let check = own.check;
         let title = title(&check.plan, &storage::table::reason(check)?);
-        Some(storage::closing::of_table(check, invocation)?.annotation(
+        Some(storage::closing::of_table(own, invocation)?.annotation(
             title,
             variant_place(&check.plan),
             "",
@@ -53,8 +54,9 @@ pub fn report(results: Results<'_>, base: &Path, invocation: &Invocation) -> Str
         .chain(rows)
         .chain(tables)
         .chain(warnings);
-    let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
-    let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
+    let notices = results
+        .variants()
+        .filter_map(|it| harm_in_every_variant(it, base, invocation));
     let tolerated = checks.iter().flat_map(pass::notices).map(|(row, message)| {
         let title = title(&row.plan, &format!("{} is tolerated", row.name()));
         let message = with_command(&message, Some(&invocation.recheck(&row.plan, row.id)));
@@ -73,7 +75,7 @@ fn harm_in_every_variant(
     invocation: &Invocation,
 ) -> Option<String> {
     let expected_harm = |it: &CheckResult| {
-        let is_as_expected = it.plan.checks_expectations() && it.conclusion() == Conclusion::Holds;
+        let is_as_expected = it.conclusion() == Conclusion::Holds;
         harm::unwanted(it).next().filter(|_| is_as_expected)
     };
     let harms: IndexSet<_> = variants.iter().map(expected_harm).collect::<Option<_>>()?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_check::advice::compare::Comparison;
-use fencepost_check::{CheckResult, CheckedFix, PropertyResult, Warning};
+use fencepost_check::{CheckResult, CheckedFix, Kind, PropertyResult, Warning};
 use fencepost_loader::{ExpectedVerdict, Override};
 use fencepost_search::meter::Work;
 use fencepost_semantics::choice::Choice;
@@ -170,6 +170,12 @@ struct CounterexampleView<'a> {
 
 fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
     let (plan, statistics) = (&check.plan, check.statistics());
+    // Variants have advice only if another report asks for it, which must not change this report.
+    let (judged_by, has_advice, storage) = match check.kind() {
+        Kind::Variant => ("expectations", false, None),
+        Kind::Model => ("properties", true, None),
+        Kind::Storage(storage) => ("properties", true, Some(storage)),
+    };
     RunView {
         model: &plan.name,
         origin: &plan.origin,
@@ -178,10 +184,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         world: plan.model.line(),
         bounds: check.bounds(),
         assumptions: Assumptions::of_configuration(check),
-        judged_by: match plan.checks_expectations() {
-            true => "expectations",
-            false => "properties",
-        },
+        judged_by,
         time_unit: fencepost_trace::time::unit(&plan.model.program),
         work: plan.meter.total(),
         states: statistics.states,
@@ -206,17 +209,14 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         warnings: check.warnings().map(warning_view).collect(),
         properties: check
             .rows()
-            .map(|row| property_view(check, row, invocation))
+            .map(|row| property_view(check, row, has_advice, invocation))
             .collect(),
-        fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
-        single_faults: crate::storage::table::json(check, invocation),
+        fix: (check.advice.fix.checked.as_ref())
+            .filter(|_| has_advice)
+            .map(fix_view),
+        single_faults: storage.map(|own| crate::storage::table::json(own, invocation)),
         tried_faults: Table::of(check, invocation),
     }
-}
-
-/// A check of all variants has advice only if another report asks for it, which must not change this one.
-fn advice<T>(check: &CheckResult, view: impl FnOnce() -> Option<T>) -> Option<T> {
-    (!check.plan.checks_expectations()).then(view)?
 }
 
 fn fix_view(fix: &CheckedFix) -> FixView<'_> {
@@ -262,6 +262,7 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
 fn property_view<'a>(
     check: &'a CheckResult,
     row: &'a PropertyResult,
+    has_advice: bool,
     invocation: &Invocation,
 ) -> PropertyView<'a> {
     let (info, expected) = (row.info(), row.plan.expectation(row.id));
@@ -292,11 +293,16 @@ fn property_view<'a>(
         warning: (),
         undecided: crate::hints::annotations::obstacle(row)
             .filter(|_| row.verdict.counterexample().is_none()),
-        counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
+        counterexample: Replayed::of(check, row)
+            .map(|case| counterexample_view(&case, has_advice, invocation)),
     }
 }
 
-fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
+fn counterexample_view<'a>(
+    case: &Replayed<'a>,
+    has_advice: bool,
+    invocation: &Invocation,
+) -> CounterexampleView<'a> {
     let [explorer, _] = address::links(invocation.explorer, case.check, case.row, case.found);
     CounterexampleView {
         explanation: case.explanation(),
@@ -311,6 +317,6 @@ fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> Coun
         leases: view::leases(&case.trace),
         command: invocation.recheck(&case.row.plan, case.row.id),
         explorer,
-        comparison: advice(case.check, || comparison_view(case)),
+        comparison: has_advice.then(|| comparison_view(case)).flatten(),
     }
 }

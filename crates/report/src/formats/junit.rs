@@ -114,7 +114,9 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
                 Outcome::Passed(format!("notice: {message}\n")),
             )
         }));
-        let table = storage::closing::of_table(check, invocation);
+        let table = Results::of_model(check)
+            .storages()
+            .find_map(|own| storage::closing::of_table(own, invocation));
         cases.extend(
             table.map(|block| of_model(check, "single faults", block.outcome("table", ""))),
         );
@@ -127,7 +129,9 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
                 .map(|it| of_model(check, "model", it)),
         );
     }
-    let tables = checks.iter().filter_map(storage::table::of);
+    let tables = Results::of_models(checks)
+        .storages()
+        .filter_map(storage::table::of);
     Suite {
         output: tables
             .map(|table| table.text())

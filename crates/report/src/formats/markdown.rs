@@ -10,30 +10,32 @@ use super::parts::markdown::{
 use super::text;
 use crate::closing::answer::Answer;
 use crate::closing::outcome::VariantOutcome;
-use crate::closing::{configuration, omissions, pass, verdict, warning};
+use crate::closing::{configuration, headline, omissions, pass, verdict, warning};
 use crate::tables::fault_table::{TITLES, Table};
 use crate::tables::variant_table;
-use crate::{Replayed, ReportOptions, Results, job, storage};
+use crate::{Replayed, ReportOptions, Results, Subject, job, storage};
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
     let (checks, invocation) = (results.models, &options.invocation);
-    let mut shows_advice = false;
-    let block = match (checks, results.jobs) {
-        ([only], []) if !only.plan.checks_expectations() => {
-            configuration::of_configuration(only, invocation, false).text(false, true)
-        }
-        ([], [only]) if !only.plan.checks_expectations() => {
-            let mut block = job::closing::with_commands(only, invocation);
-            job::lines::add_own(only, &mut block);
-            shows_advice = true;
+    let only = results.only_subject();
+    let of_configuration =
+        |check| configuration::with_commands(check, invocation, false).text(false, true);
+    let block = match only {
+        Some(Subject::Model(check)) => of_configuration(check),
+        Some(Subject::Storage(storage)) => of_configuration(storage.check),
+        Some(Subject::Jobs(check)) => {
+            let mut block = job::closing::with_commands(check, invocation);
+            job::lines::add_own(check, &mut block);
             block.text(false, true)
         }
-        _ => text::summary(results, options, false),
+        Some(Subject::Variants(_) | Subject::JobVariants(_)) | None => {
+            text::summary(results, options, false)
+        }
     };
-    let models = || checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
+    let shows_advice = matches!(only, Some(Subject::Jobs(_)));
     let passes = results.conclusion() == Conclusion::Holds;
-    let answered = models().filter(|it| passes && it[0].plan.checks_expectations());
+    let answered = results.variants().filter(|_| passes);
     let mut page = String::from_iter(answered.map(|it| answer(it, it.len() == checks.len())))
         + &code_block(block.trim_start());
     for (_, omission) in omissions::distinct(results) {
@@ -66,13 +68,15 @@ pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
             .job_files()
             .map(|file| job::markdown::section(file, invocation, shows_advice)),
     );
-    for model in models() {
+    for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
         page += &verdicts(model);
         let tables = model
             .iter()
             .filter_map(|it| Table::of(it, &options.invocation));
         page.extend(tables.map(|it| tried_faults(&it)));
-        let tables = model.iter().filter_map(storage::table::of);
+        let tables = Results::of_models(model)
+            .storages()
+            .filter_map(storage::table::of);
         page.extend(tables.map(|table| harm_table(&table)));
         page.extend(model.iter().map(|it| problems(it, options)));
     }
@@ -97,7 +101,7 @@ fn verdicts(model: &[CheckResult]) -> String {
             [
                 variant_table::name(check),
                 VariantOutcome::of(check).text,
-                text::result_word(check).to_owned(),
+                headline::result_word(check).to_owned(),
             ],
             groups,
         )

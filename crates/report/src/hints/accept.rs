@@ -19,6 +19,6 @@ pub(crate) fn blind_values(check: &CheckResult) -> Option<String> {
             }
         )
     };
-    let all = Vec::from_iter(check.blind_writes.iter().map(sentence));
+    let all = Vec::from_iter(check.blind_writes().iter().map(sentence));
     (!all.is_empty()).then(|| all.join(" "))
 }

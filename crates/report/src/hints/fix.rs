@@ -11,53 +11,56 @@ use fencepost_trace::explanation::Symptom;
 use crate::closing::outcome;
 use crate::counterexample::explanation;
 use crate::hints::repair;
-use crate::output::block::Block;
+
 use crate::output::command::Invocation;
 use crate::tables::property_table::brief_violation;
 
-/// Adds the advice about all violations of the check, or about one.
-pub(crate) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
-    let advice = &check.advice;
-    let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
-    if !is_about(&advice.violated) {
-        return;
+/// The checked fix of all violations of the check, or of `only` one.
+pub(crate) fn sentences(check: &CheckResult, only: Option<PropertyId>) -> Vec<String> {
+    let advice = &check.advice.fix;
+    let applies = |fix: &&CheckedFix| {
+        only.is_none_or(|id| advice.violated.contains(&id) && fix.effect.proved.contains(&id))
+    };
+    let Some(fix) = advice.checked.as_ref().filter(applies) else {
+        return Vec::new();
+    };
+    let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
+    let mut sentences = vec![format!("{action}: {checked}")];
+    sentences.extend(instructions(check, &fix.candidate));
+    // A refused write is mended along with the progress that it prevents.
+    let failing = fix.effect.failing.iter().copied();
+    let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
+    sentences.extend(first.map(|id| format!("{id} still fails the check.")));
+    if fix.effect.has_unsafe_row {
+        sentences.push("But the table does not call it safe in every row.".to_owned());
     }
-    if let Some(fix) = advice.fix.as_ref().filter(|it| is_about(&it.effect.proved)) {
-        let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
-        block.fix.push(format!("{action}: {checked}"));
-        block.fix.extend(instructions(check, &fix.candidate));
-        // A refused write is mended along with the progress that it prevents.
-        let failing = fix.effect.failing.iter().copied();
-        let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
-        block
-            .fix
-            .extend(first.map(|id| format!("{id} still fails the check.")));
-        if fix.effect.has_unsafe_row {
-            (block.fix).push("But the table does not call it safe in every row.".to_owned());
-        }
-        // Another rule of the store can protect the data, but leaves the tokens as they are.
-        if first == Some(Property::TokenOrder.into()) {
-            let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);
-            block
-                .fix
-                .push(format!("Its usual repair (not checked): {repair}"));
-        }
+    // Another rule of the store can protect the data, but leaves the tokens as they are.
+    if first == Some(Property::TokenOrder.into()) {
+        let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);
+        sentences.push(format!("Its usual repair (not checked): {repair}"));
     }
-    if let Some(candidate) = unchecked(check) {
-        block.scope.push(format!(
-            "Not checked within the limits: whether `{}` helps.",
-            candidate.arguments()
-        ));
-    }
+    sentences
+}
+
+/// The sentence for `Scope` about a fix whose check did not finish.
+pub(crate) fn unfinished(check: &CheckResult, only: Option<PropertyId>) -> Option<String> {
+    let applies = only.is_none_or(|id| check.advice.fix.violated.contains(&id));
+    let arguments = applies.then(|| unchecked(check))??.arguments();
+    Some(format!(
+        "Not checked within the limits: whether `{arguments}` helps."
+    ))
 }
 
 /// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote,
 /// and a rule of the storage has been checked by its table.
 fn unchecked(check: &CheckResult) -> Option<&Candidate> {
-    let advice = &check.advice;
+    let advice = &check.advice.fix;
     let is_split = || explanation::is_split_vote(&check.properties[&advice.violated[0]]);
-    let rule = check.storage_answer.as_ref().and_then(|answer| answer.rule);
-    let in_table = rule.map(|rule| format!("--fencing {rule}"));
+    let in_table = check
+        .advice
+        .storage
+        .rule
+        .map(|rule| format!("--fencing {rule}"));
     let candidate = advice.unchecked.as_ref().filter(|_| !is_split());
     candidate.filter(|candidate| Some(candidate.arguments()) != in_table)
 }
@@ -82,14 +85,14 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
 
 /// Whether a search for a fix has found none. An accepted or harmless violation needs none.
 pub(crate) fn is_missing(check: &CheckResult) -> bool {
-    let advice = &check.advice;
-    advice.fix.is_none()
+    let advice = &check.advice.fix;
+    advice.checked.is_none()
         && (check.rows()).any(|row| advice.violated.contains(&row.id) && !row.is_accepted())
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.
 pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
-    let (advice, plan) = (&check.advice, &check.plan);
+    let (advice, plan) = (&check.advice.fix, &check.plan);
     if !is_missing(check) {
         return Vec::new();
     }
@@ -116,7 +119,7 @@ pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
 
 /// For the worst violation that the advice is about, if its counterexample shows what the design lacks.
 pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
-    let violated = &check.advice.violated;
+    let violated = &check.advice.fix.violated;
     let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
     let row = worst.or_else(|| check.properties.get(violated.first()?))?;
     let repair = repair::of_symptoms(row.name(), &explanation::symptoms(row));
@@ -129,7 +132,7 @@ pub(crate) fn commands(
     only: Option<PropertyId>,
     invocation: &Invocation,
 ) -> Vec<String> {
-    let (advice, mut commands) = (&check.advice, Vec::new());
+    let (advice, mut commands) = (&check.advice.fix, Vec::new());
     if only.is_some_and(|id| !advice.violated.contains(&id)) {
         return commands;
     }
@@ -151,7 +154,7 @@ pub(crate) fn commands(
 
 /// "`--fencing reads` prevents that (checked)", for the tolerated violations of a pass.
 pub(crate) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Option<String> {
-    let fix = check.advice.fix.as_ref()?;
+    let fix = check.advice.fix.checked.as_ref()?;
     let (candidate, effect) = (&fix.candidate, &fix.effect);
     let mut proved = tolerated.to_vec();
     proved.retain(|id| effect.proved.contains(id));
@@ -180,7 +183,7 @@ fn how(fix: &CheckedFix) -> &'static str {
 
 /// The fix of a variant, for a list of several.
 pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
-    Some(checked(check.advice.fix.as_ref()?, None))
+    Some(checked(check.advice.fix.checked.as_ref()?, None))
 }
 
 /// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".

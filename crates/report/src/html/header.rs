@@ -15,7 +15,7 @@ use crate::closing::answer::Answer;
 use crate::closing::{configuration, omissions, summary};
 use crate::output::block::Block;
 use crate::tables::harm_table::HarmTable;
-use crate::{Invocation, ReportOptions, Results, job, storage};
+use crate::{Invocation, ReportOptions, Results, Subject, job, storage};
 use fencepost_check::job::JobCheck;
 
 /// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
@@ -25,14 +25,16 @@ pub fn of_check(
 ) -> String {
     let (plan, block) = (
         &check.plan,
-        configuration::without_commands(check, true, compare),
+        configuration::block(check, None, true, compare),
     );
     of_block(
         &plan.configuration_name(),
         &plan.summary,
         Results::of_model(check),
         &block,
-        storage::table::of(check),
+        Results::of_model(check)
+            .storages()
+            .find_map(storage::table::of),
     )
 }
 
@@ -86,9 +88,8 @@ pub(super) fn of_report(
         .iter()
         .map(|check| (check.plan.configuration_name(), job::table::of(check)));
     let of_models = results
-        .models
-        .iter()
-        .map(|check| (check.plan.configuration_name(), storage::table::of(check)));
+        .storages()
+        .map(|own| (own.check.plan.configuration_name(), storage::table::of(own)));
     let tables = of_jobs.chain(of_models).filter_map(|(name, table)| {
         Some(format!(
             "<section class=\"faults\"><h2>{}</h2>{}</section>\n",
@@ -149,9 +150,10 @@ pub(super) fn answer(checks: &[CheckResult]) -> Option<Answer> {
 }
 
 pub(super) fn are_variants(checks: &[CheckResult]) -> bool {
-    let mut plans = checks.iter().map(|check| &check.plan);
-    !checks.is_empty()
-        && plans.all(|it| it.checks_expectations() && it.origin == checks[0].plan.origin)
+    matches!(
+        Results::of_models(checks).only_subject(),
+        Some(Subject::Variants(_))
+    )
 }
 
 /// A line of jobs is printed without backquotes, so that it can be pasted. It ends its item.

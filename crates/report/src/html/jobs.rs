@@ -160,7 +160,7 @@ pub(super) fn cases(
     check: &JobCheck,
     ids: &JobStems,
     are_failures: bool,
-    is_alone: bool,
+    has_own_block: bool,
 ) -> String {
     let (plan, failures) = (
         &check.plan,
@@ -168,8 +168,7 @@ pub(super) fn cases(
     );
     let section = |case: JobCase<'_>| {
         let (id, rerun, story) = (&ids[&case.story.harm], case.rerun(), &case.story);
-        let is_in_block =
-            is_alone && !plan.checks_expectations() && failures.first() == Some(&story.harm);
+        let is_in_block = has_own_block && failures.first() == Some(&story.harm);
         let panels = JobPanels {
             rerun: rerun.as_ref(),
             ..JobPanels::new(id, check, &story.playback, Some(story))

@@ -6,9 +6,9 @@ use fencepost_trace::escape::markup;
 use super::parts::{cell, prose, table};
 use super::{header, jobs, severity, verdicts};
 use crate::Results;
+use crate::closing::headline;
 use crate::closing::outcome::{VariantOutcome, tone_of_result, worst_row};
 use crate::counterexample::file_names::{JobStems, Stems};
-use crate::formats::text;
 use crate::tables::variant_table;
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
@@ -34,7 +34,7 @@ pub(super) fn configurations(results: Results<'_>, job_ids: &[JobStems], ids: &[
             linked(&outcome.text, worst_row(check), ids),
             String::from_iter(others),
             cell(
-                text::result_word(check),
+                headline::result_word(check),
                 severity::class_of_tone(tone_of_result(check))
             ),
         )

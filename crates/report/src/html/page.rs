@@ -11,7 +11,7 @@ use super::moves::Moves;
 use super::{case, header, jobs, overview, panels, tried_faults, verdicts};
 use crate::counterexample::file_names::stems;
 use crate::counterexample::finding;
-use crate::{Invocation, Replayed, Results};
+use crate::{Invocation, Replayed, Results, Subject};
 
 const TEMPLATE: &str = include_str!("page.html");
 const KEYS: &str = include_str!("keys.html");
@@ -30,6 +30,9 @@ const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 /// If JSON serialisation fails.
 pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Result<String> {
     let (checks, (job_ids, ids), is_alone) = (results.models, stems(results), results.len() == 1);
+    let has_variants = (results.subjects())
+        .any(|subject| matches!(subject, Subject::Variants(_) | Subject::JobVariants(_)));
+    let has_own_block = is_alone && !has_variants;
     let of_jobs = || results.jobs.iter().zip(&job_ids);
     let job_sections = of_jobs()
         .enumerate()
@@ -40,11 +43,11 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
     );
     let in_block = checks
         .first()
-        .filter(|check| is_alone && !check.plan.checks_expectations())
+        .filter(|_| has_own_block)
         .and_then(finding::first_drawn);
     let answer = header::answer(checks).filter(|_| results.jobs.is_empty());
     let job_cases = |are_failures| {
-        of_jobs().map(move |(check, ids)| jobs::cases(check, ids, are_failures, is_alone))
+        of_jobs().map(move |(check, ids)| jobs::cases(check, ids, are_failures, has_own_block))
     };
     let mut cases = String::from_iter(job_cases(true));
     let mut moves = Vec::new();
@@ -84,7 +87,8 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
             "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>\n",
         );
     }
-    if !cases.is_empty() && has_passed(results) {
+    // The counterexamples of variants stay open, since they are the violations that the file expects.
+    if !cases.is_empty() && !has_variants && results.conclusion() == Conclusion::Holds {
         cases = format!("<details id=\"allowed\">{ALLOWED}\n{cases}</details>");
     }
     let has_steps = !moves.is_empty();
@@ -108,18 +112,8 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
     ))
 }
 
-/// A check of expectations does not count, since its counterexamples are the violations that it expects.
-fn has_passed(results: Results<'_>) -> bool {
-    results.conclusion() == Conclusion::Holds
-        && !results
-            .models
-            .iter()
-            .any(|it| it.plan.checks_expectations())
-        && !results.jobs.iter().any(|it| it.plan.checks_expectations())
-}
-
 /// The glossary entries for the kinds of model and of time that occur.
-fn terms(Results { models, jobs }: Results<'_>) -> String {
+fn terms(Results { models, jobs, .. }: Results<'_>) -> String {
     let is_timed = |check: &CheckResult| check.plan.model.program.timing.is_some();
     let mut html = String::new();
     if !jobs.is_empty() {

@@ -6,11 +6,12 @@ use fencepost_trace::escape::markup;
 
 use super::parts::{prose, table};
 use super::severity;
-use crate::closing::{configuration, warning};
+use crate::closing::headline;
+use crate::closing::warning;
 use crate::counterexample::file_names::Stems;
-use crate::formats::text;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::coverage;
+use crate::scope::reach;
 use crate::tables::property_table;
 
 /// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
@@ -21,7 +22,7 @@ pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: 
         index,
         is_alone,
         &plan.configuration_name(),
-        [&text::result(check), &plan.summary, &plan.model.line()],
+        [&headline::result(check), &plan.summary, &plan.model.line()],
         &body,
     )
 }
@@ -60,7 +61,7 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
         "<div class=\"verdicts\">{}</div><p class=\"hint\">{}. {}. Assumptions: {}.</p>{}{}",
         table(&["Property", "Verdict", "Meaning"], &rows),
         markup(legend(!check.bounds().is_empty())),
-        prose(&configuration::covered(check)),
+        prose(&reach::covered(check)),
         prose(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
         remarks(check),

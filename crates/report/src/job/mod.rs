@@ -17,7 +17,7 @@ pub mod run;
 pub(crate) mod scope;
 pub(crate) mod summary;
 pub(crate) mod table;
-pub mod text;
+pub(crate) mod text;
 mod timeline;
 pub(crate) mod variants;
 pub mod verdicts;

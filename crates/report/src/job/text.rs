@@ -4,9 +4,8 @@ use fencepost_check::job::JobCheck;
 use fencepost_document::wording::{counted, grouped};
 use fencepost_trace::escape::printable;
 
-use super::{JobCase, closing, table, timeline, variants, verdicts};
-use crate::Results;
-use crate::closing::omissions;
+use super::{JobCase, closing, table, timeline, verdicts};
+
 use crate::output::block::Block;
 use crate::output::options::{ReportOptions, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
@@ -25,26 +24,11 @@ const MIN_TIMELINE: usize = 8;
 const LOCK_LINES: usize = 3;
 
 /// A report in the two parts in which it is printed.
-pub struct Parts {
+pub(crate) struct Parts {
     /// It does not depend on the rows of a named lock.
     pub answer: String,
     /// From the field `Lock` on, or with `--verbose`, the work and the whole closing block.
     pub rest: String,
-}
-
-/// The report on the checks of one file: either its variants, or one configuration.
-pub fn of_file(checks: &[JobCheck], options: &ReportOptions, verbose: bool) -> Parts {
-    let mut parts = match checks {
-        [check] if !check.plan.checks_expectations() => of_configuration(check, options, verbose),
-        _ => Parts {
-            answer: variants::text(checks, options, verbose),
-            rest: String::new(),
-        },
-    };
-    parts
-        .answer
-        .insert_str(0, &omissions::text(Results::of_jobs(checks), options.color));
-    parts
 }
 
 /// The total work, and the work for each part of the report.
@@ -64,7 +48,7 @@ fn work(check: &JobCheck) -> String {
     searches::total(check.work()) + &String::from_iter(parts)
 }
 
-fn of_configuration(check: &JobCheck, options: &ReportOptions, verbose: bool) -> Parts {
+pub(crate) fn of_configuration(check: &JobCheck, options: &ReportOptions, verbose: bool) -> Parts {
     let variant = check
         .plan
         .variant

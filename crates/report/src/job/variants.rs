@@ -50,7 +50,7 @@ pub(crate) fn outcome(check: &JobCheck) -> (Tone, String) {
     }
 }
 
-pub(super) fn text(checks: &[JobCheck], options: &ReportOptions, verbose: bool) -> String {
+pub(crate) fn text(checks: &[JobCheck], options: &ReportOptions, verbose: bool) -> String {
     let (paint, plan) = (options.paint(), &checks[0].plan);
     let worst = checks
         .iter()

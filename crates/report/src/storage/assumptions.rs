@@ -1,6 +1,6 @@
 //! The sentences above the table: what each "safe" assumes of the job and the faults, with the keys that change it.
 
-use fencepost_check::{Cell, CheckResult, Proof, StorageAnswer, StorageRow};
+use fencepost_check::{Cell, CheckPlan, Proof, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::program::Program;
@@ -16,9 +16,9 @@ pub fn without_table(model: &Model) -> Option<&'static str> {
     )
 }
 
-/// `None` if the model has its own code for the work.
-pub(crate) fn text(check: &CheckResult) -> Option<String> {
-    let (model, answer) = (&check.plan.model, check.storage_answer.as_ref()?);
+/// `rule` is the rule of the second column. The result is `None` if the model has its own code for the work.
+pub(crate) fn text(plan: &CheckPlan, rows: &[StorageRow], rule: Option<&str>) -> Option<String> {
+    let model = &plan.model;
     let (work, is_timed) = (model.work.as_ref()?, model.program.timing.is_some());
     let works = work.longest.as_deref().map(|time| works(time, is_timed));
     let works = works.map_or_else(String::new, |words| format!(" {words} (`work`),"));
@@ -53,14 +53,16 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
     };
     Some(format!(
         "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}{} For another job, use `--job`.",
-        key_expiry(work, answer),
-        String::from_iter(bounds(check, answer).map(|bound| format!(" {}.", capital(&bound))))
+        key_expiry(work, rule),
+        String::from_iter(
+            bounds(plan, rows, rule.is_some()).map(|bound| format!(" {}.", capital(&bound)))
+        )
     ))
 }
 
 /// The bounds on which a row that passes relies, and that its label leaves out.
-fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = String> {
-    let model = &check.plan.model;
+fn bounds(plan: &CheckPlan, rows: &[StorageRow], has_rule: bool) -> impl Iterator<Item = String> {
+    let model = &plan.model;
     let of_row = |row: &StorageRow| match (row.fault?, row.as_it_is) {
         (_, Cell::Holds(Proof::WithoutLock)) => None,
         (SingleFault::Crash, Cell::Holds(_)) => semantic_rules::slow_start_up(&row.plan.model),
@@ -73,15 +75,15 @@ fn bounds(check: &CheckResult, answer: &StorageAnswer) -> impl Iterator<Item = S
         _ => None,
     };
     let count = model.program.clients.len();
-    let needs_no_lock =
-        (answer.rows.iter()).any(|row| row.as_it_is == Cell::Holds(Proof::WithoutLock));
-    let clients = if count > 2 && (needs_no_lock || answer.rule.is_some()) {
+    let needs_no_lock = rows
+        .iter()
+        .any(|row| row.as_it_is == Cell::Holds(Proof::WithoutLock));
+    let clients = if count > 2 && (needs_no_lock || has_rule) {
         Some("in the table, the proof of a rule is for 2 clients".to_owned())
     } else {
-        (check.plan.has_any_clients())
-            .then(|| format!("the table is for {}", counted(count, "client")))
+        (plan.has_any_clients()).then(|| format!("the table is for {}", counted(count, "client")))
     };
-    answer.rows.iter().filter_map(of_row).chain(clients)
+    rows.iter().filter_map(of_row).chain(clients)
 }
 
 /// That of the lock's messages, if it is bounded.
@@ -110,8 +112,8 @@ pub(crate) fn works(longest: &str, is_timed: bool) -> String {
     format!("works for up to {time}")
 }
 
-fn key_expiry(work: &StorageWork, answer: &StorageAnswer) -> &'static str {
-    if answer.rule.unwrap_or(&work.rule) == "idempotency-key" {
+fn key_expiry(work: &StorageWork, rule: Option<&str>) -> &'static str {
+    if rule.unwrap_or(&work.rule) == "idempotency-key" {
         " An idempotency key is assumed not to have expired."
     } else {
         ""

@@ -2,8 +2,8 @@
 
 use fencepost_check::plan::faults;
 use fencepost_check::{
-    Assessment, Cell, CheckResult, Conclusion, PropertyResult, Status, StorageAnswer, StorageClaim,
-    WithoutLock,
+    Assessment, Cell, CheckResult, Conclusion, PropertyResult, Status, StorageAdvice, StorageCheck,
+    StorageClaim, StorageRow, WithoutLock,
 };
 use fencepost_document::wording::listed;
 use fencepost_loader::{Override, SingleFault, Storage};
@@ -11,25 +11,55 @@ use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::capital;
 
-use super::table::{self, deciding_row, is_harmful, own_rule, rule_in_words};
-use crate::closing::{harm, pass};
+use super::table::{self, is_harmful, own_rule, rule_in_words};
+use crate::closing::fields::{self, Compare};
+use crate::closing::{harm, model, pass};
 use crate::output::block::Block;
 use crate::output::command::Invocation;
 use crate::scope::assumptions;
 
-/// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
-pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
-    let Some(answer) = check.storage_answer.as_ref() else {
-        return;
-    };
-    if check.fails_by_warnings()
-        || check.empty_check().is_some()
-        || !check.plan.model.omissions.is_empty() && !deciding_row(check).is_some_and(is_harmful)
-    {
-        return;
+/// The block without its commands.
+pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Compare) -> Block {
+    let (check, deciding) = (storage.check, storage.check.deciding_row());
+    let is_incomplete = !check.plan.model.omissions.is_empty() && !deciding.is_some_and(is_harmful);
+    // These results say nothing about the lock or the data.
+    if is_incomplete || check.fails_by_warnings() || check.empty_check().is_some() {
+        return model::block(check, verbose, compare);
     }
-    block.result = format!("{} {}", lock(check, answer), data(check));
-    let restored = answer.restored.iter().map(|known| {
+    // If a row decides the check, the only counterexample is that of a tolerated violation.
+    let cause = fields::cause(check, verbose).filter(|_| deciding.is_none());
+    let has_replay = verbose || check.plan.compare.is_some();
+    let scope = if verbose {
+        [
+            fields::scope(check, true),
+            Vec::from_iter(cut_off(check)),
+            vec![storage_bounds(check)],
+        ]
+        .concat()
+    } else {
+        let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
+        needs.into_iter().chain([scope(check)]).collect()
+    };
+    Block {
+        cause: Vec::from_iter(cause.or_else(|| repeated_token(storage.rows()))),
+        fix: fixes(storage, verbose),
+        replay: Vec::from_iter(
+            has_replay
+                .then(|| fields::replay(check, verbose, compare))
+                .flatten(),
+        ),
+        scope,
+        ..fields::opening(
+            check,
+            format!("{} {}", lock(check, storage.advice), data(storage)),
+        )
+    }
+}
+
+/// What repairs the lock, what protects the data, and how to accept the risk. Without any of these, the fix of the model.
+fn fixes(storage: StorageCheck<'_>, verbose: bool) -> Vec<String> {
+    let StorageCheck { check, advice, .. } = storage;
+    let restored = advice.restored.iter().map(|known| {
         let ends = listed(known.ends.iter().map(|id| id.name()), "and");
         for_the_lock(
             check,
@@ -37,30 +67,19 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
             &format!("against {ends}"),
         )
     });
-    let repair = for_the_lock(check, &answer.repair, "without faults");
-    let others = [repair, rule(check, answer), way_out(check)];
+    let repair = for_the_lock(check, &advice.repair, "without faults");
+    let others = [repair, rule(check, advice), way_out(storage)];
     let fixes = Vec::from_iter(restored.chain(others).flatten());
-    // The cause would be that of a tolerated violation.
-    block.cause.retain(|_| deciding_row(check).is_none());
-    if block.cause.is_empty() {
-        block.cause.extend(repeated_token(answer));
-    }
-    if !fixes.is_empty() {
-        block.fix = fixes;
-    }
-    if is_detailed {
-        block.scope.extend(cut_off(check));
-        block.scope.push(storage_bounds(check));
+    if fixes.is_empty() {
+        fields::fix(check, verbose)
     } else {
-        block.replay.retain(|_| check.plan.compare.is_some());
-        let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
-        block.scope = needs.into_iter().chain([scope(check)]).collect();
+        fixes
     }
 }
 
 /// Why a rule that is proved for unique tokens fails in the table.
-fn repeated_token(answer: &StorageAnswer) -> Option<String> {
-    let row = answer.rows.iter().find(|row| row.repeats_token)?;
+fn repeated_token(rows: &[StorageRow]) -> Option<String> {
+    let row = rows.iter().find(|row| row.repeats_token)?;
     Some(format!(
         "The rule needs tokens that never repeat, but the lock can repeat one {}.",
         table::condition(row)
@@ -75,9 +94,10 @@ fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
     }
 }
 
-fn data(check: &CheckResult) -> String {
+fn data(storage: StorageCheck<'_>) -> String {
+    let check = storage.check;
     let finding = |row| table::finding(check, row);
-    let (harmful, open) = match check.storage_claim() {
+    let (harmful, open) = match storage.claim() {
         StorageClaim::Harmed(id) => {
             return format!("The data is not safe: {} can happen.", harm::in_words(id));
         }
@@ -91,7 +111,7 @@ fn data(check: &CheckResult) -> String {
     let has_faults =
         !faults::on(&model.program).is_empty() || model.storage_faults.named.iter().any(is_single);
     match harmful {
-        Some(row) if !has_faults && !table::rows(check).next().is_some_and(is_harmful) => format!(
+        Some(row) if !has_faults && !storage.rows().first().is_some_and(is_harmful) => format!(
             "The data is safe only while nothing fails: {}.{gap}",
             finding(row)
         ),
@@ -110,11 +130,11 @@ fn data(check: &CheckResult) -> String {
     }
 }
 
-fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
+fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
     let stalls = check
         .rows()
         .any(|row| row.status == Status::Violated && row.check().is_progress());
-    match answer.lock {
+    match advice.lock {
         Cell::Violates(id) if id == Property::StuckLock.into() => {
             "The lock can get stuck without any fault."
         }
@@ -166,8 +186,8 @@ fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Opt
 }
 
 /// The rule that ends a harm of the check, or else of the table.
-fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str> {
-    match &check.advice.fix {
+fn advised<'a>(check: &'a CheckResult, advice: &StorageAdvice) -> Option<&'a str> {
+    match &check.advice.fix.checked {
         Some(fix) => {
             let change = fix
                 .candidate
@@ -182,14 +202,13 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
         {
             None
         }
-        None => (answer.rule)
-            .filter(|_| (answer.rows.iter()).all(|row| row.with_rule.is_some_and(Cell::holds))),
+        None => (advice.rule).filter(|_| advice.with_rule.iter().all(|cell| cell.holds())),
     }
 }
 
-fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
-    let rule = advised(check, answer)?;
-    let is_partial = check.advice.fix.is_none() && check.conclusion() != Conclusion::Holds;
+fn rule(check: &CheckResult, advice: &StorageAdvice) -> Option<String> {
+    let rule = advised(check, advice)?;
+    let is_partial = check.advice.fix.checked.is_none() && check.conclusion() != Conclusion::Holds;
     let faults = if is_partial {
         " for each single fault"
     } else {
@@ -199,12 +218,12 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
         "Use {}: `--fencing {rule}` (checked{faults}).",
         rule_in_words(rule)
     );
-    let mut column = answer.rows.iter().filter_map(|row| row.with_rule);
-    let has_gap = answer.rule == Some(rule)
+    let mut column = advice.with_rule.iter();
+    let has_gap = advice.rule == Some(rule)
         && column.any(|cell| !matches!(cell, Cell::Holds(_) | Cell::ForgetsNothing));
-    if has_gap || (check.advice.fix.as_ref()).is_some_and(|fix| fix.effect.has_unsafe_row) {
+    if has_gap || (check.advice.fix.checked.as_ref()).is_some_and(|fix| fix.effect.has_unsafe_row) {
         text += " It ends this harm, but the table does not call it safe in every row.";
-    } else if let Some(fix) = &check.advice.fix {
+    } else if let Some(fix) = &check.advice.fix.checked {
         let is_open = |(_, now): &(_, Assessment)| {
             matches!(now, Assessment::Unfinished | Assessment::Undecided)
         };
@@ -219,7 +238,7 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
                 open.map_or(".".to_owned(), |id| format!(", but {id} may stay unknown."))
             }
         };
-    } else if answer.lock == Cell::Violates(Property::StuckLock.into()) && answer.repair.is_empty()
+    } else if advice.lock == Cell::Violates(Property::StuckLock.into()) && advice.repair.is_empty()
     {
         text += " It ends this harm, but stuck-lock still fails.";
     }
@@ -236,9 +255,13 @@ fn at_bound(check: &CheckResult) -> Option<PropertyId> {
 }
 
 /// How to get an answer for the deciding row, or to accept it.
-fn way_out(check: &CheckResult) -> Option<String> {
-    let (row, faults) = (deciding_row(check)?, &check.plan.model.storage_faults);
-    let passing = table::rows(check).filter(|row| row.conclusion == Conclusion::Holds);
+fn way_out(storage: StorageCheck<'_>) -> Option<String> {
+    let check = storage.check;
+    let (row, faults) = (check.deciding_row()?, &check.plan.model.storage_faults);
+    let passing = storage
+        .rows()
+        .iter()
+        .filter(|row| row.conclusion == Conclusion::Holds);
     let others = passing.filter_map(|row| row.fault).filter(|fault| {
         !faults.leave_out(*fault) && (faults.has_restart || *fault != SingleFault::Restart)
     });
@@ -248,7 +271,7 @@ fn way_out(check: &CheckResult) -> Option<String> {
         .then(|| format!("To accept the risk, check only the safe rows: `--set {key}={others}`."));
     let own = row.fault.map(SingleFault::word).unwrap_or_default();
     let decide = match row.as_it_is {
-        Cell::Undecided if check.storage_answer.as_ref()?.cut_off.is_some() => {
+        Cell::Undecided if check.cut_off_after_verdicts().is_some() => {
             Some("Run the check again, with higher limits or none.".to_owned())
         }
         Cell::Undecided => Some(format!(
@@ -264,13 +287,13 @@ fn way_out(check: &CheckResult) -> Option<String> {
 }
 
 /// For the formats of CI, which have one block for each problem: that of the deciding row.
-pub(crate) fn of_table(check: &CheckResult, invocation: &Invocation) -> Option<Block> {
-    let (row, answer) = (deciding_row(check)?, check.storage_answer.as_ref()?);
+pub(crate) fn of_table(storage: StorageCheck<'_>, invocation: &Invocation) -> Option<Block> {
+    let (check, row) = (storage.check, storage.check.deciding_row()?);
     let result = capital(&table::finding(check, row)) + ".";
     Some(Block {
-        fix: rule(check, answer)
+        fix: rule(check, storage.advice)
             .into_iter()
-            .chain(way_out(check))
+            .chain(way_out(storage))
             .collect(),
         next: vec![table::command(row, invocation)],
         ..Block::new(row.conclusion, result)
@@ -292,10 +315,7 @@ fn storage_bounds(check: &CheckResult) -> String {
 
 /// The limit that has ended the check, or else its table or advice.
 fn cut_off(check: &CheckResult) -> Option<String> {
-    let of_table = check
-        .storage_answer
-        .as_ref()
-        .and_then(|answer| answer.cut_off);
+    let of_table = check.cut_off_after_verdicts();
     let of_table = of_table.map(|limit| format!("further checks were CUT OFF by {limit}"));
     let own = check.cut_off().map(|limit| format!("CUT OFF by {limit}"));
     own.or(of_table)
@@ -319,17 +339,23 @@ fn scope(check: &CheckResult) -> String {
 }
 
 /// The commands of the deciding row and of the open ones, and the recipe of the rule.
-pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
-    let (answer, deciding) = (check.storage_answer.as_ref()?, deciding_row(check));
-    (check.conclusion() != Conclusion::Unknown || deciding.is_some()).then_some(())?;
-    let open = (answer.rows.iter()).filter(|row| row.conclusion == Conclusion::Unknown);
+pub(crate) fn commands(
+    storage: StorageCheck<'_>,
+    invocation: &Invocation,
+    verbose: bool,
+) -> Vec<String> {
+    let (check, deciding) = (storage.check, storage.check.deciding_row());
+    if check.conclusion() == Conclusion::Unknown && deciding.is_none() {
+        return model::commands(check, invocation, verbose);
+    }
+    let open = (storage.rows().iter()).filter(|row| row.conclusion == Conclusion::Unknown);
     let rows = deciding
         .filter(|row| is_harmful(row))
         .into_iter()
         .chain(open);
     let rows = rows.map(|row| table::command(row, invocation));
-    let recipe = advised(check, answer)
-        .or(own_rule(check))
+    let recipe = advised(check, storage.advice)
+        .or(own_rule(&check.plan))
         .map(|rule| format!("{} explain {rule}", invocation.program));
-    Some(rows.chain(recipe).collect())
+    rows.chain(recipe).collect()
 }

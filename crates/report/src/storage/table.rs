@@ -1,6 +1,8 @@
 //! What each single fault does to the data, as it is and with the best rule.
 
-use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
+use fencepost_check::{
+    Cell, CheckPlan, CheckResult, EarlyTable, StorageAdvice, StorageCheck, StorageRow,
+};
 use fencepost_document::duration;
 use fencepost_document::wording::{counted, listed};
 use fencepost_loader::{Override, SingleFault, Storage};
@@ -61,52 +63,69 @@ fn pause(plan: &CheckPlan) -> String {
     format!("The holder pauses for up to {longest}")
 }
 
-fn cell(check: &CheckResult, cell: Cell) -> &'static str {
+fn cell(plan: &CheckPlan, cell: Cell) -> &'static str {
     match cell {
         Cell::Holds(_) => "safe",
         Cell::Undecided => "undecided",
         Cell::ForgetsNothing => "forgets nothing",
         Cell::Error => "error",
         Cell::Violates(id) if id == Property::LostUpdate.into() => "loses an update",
-        Cell::Violates(_) if check.plan.model.storage == Some(Storage::Api) => "sends twice",
+        Cell::Violates(_) if plan.model.storage == Some(Storage::Api) => "sends twice",
         Cell::Violates(_) => "writes twice",
     }
 }
 
-/// `None` without a storage, and until the table is filled.
-pub(crate) fn of(check: &CheckResult) -> Option<HarmTable> {
-    let answer = (check.storage_answer.as_ref()).filter(|answer| !answer.rows.is_empty())?;
+/// `None` until the table is filled.
+pub(crate) fn of(storage: StorageCheck<'_>) -> Option<HarmTable> {
+    Some(worded(
+        &storage.check.plan,
+        &storage.table?.rows,
+        storage.advice,
+    ))
+}
+
+pub(crate) fn of_early(early: &EarlyTable) -> HarmTable {
+    worded(&early.plan, &early.table.rows, &StorageAdvice::default())
+}
+
+fn worded(plan: &CheckPlan, rows: &[StorageRow], advice: &StorageAdvice) -> HarmTable {
     let with = |rule| format!("With {}", rule_in_words(rule));
-    let own = own_rule(check).map_or(AS_IT_IS.to_owned(), with);
+    let own = own_rule(plan).map_or(AS_IT_IS.to_owned(), with);
     let worded = |result| HarmCell {
-        text: cell(check, result).to_owned(),
+        text: cell(plan, result).to_owned(),
         tone: match result {
             Cell::Holds(_) | Cell::ForgetsNothing => Tone::Good,
             Cell::Undecided | Cell::Error => Tone::Caution,
             Cell::Violates(_) => Tone::Bad,
         },
     };
-    let mut rows = Vec::from_iter(answer.rows.iter().map(|row| HarmRow {
-        fault: label(row),
-        cells: Vec::from_iter([row.as_it_is].into_iter().chain(row.with_rule).map(worded)),
-    }));
-    let needs_no_fault = answer.rows.first().is_some_and(is_harmful);
+    let line = |(index, row): (usize, &StorageRow)| {
+        let cells = [row.as_it_is]
+            .into_iter()
+            .chain(advice.with_rule.get(index).copied());
+        HarmRow {
+            fault: label(row),
+            cells: cells.map(worded).collect(),
+        }
+    };
+    let mut lines = Vec::from_iter(rows.iter().enumerate().map(line));
+    let needs_no_fault = rows.first().is_some_and(is_harmful);
     if needs_no_fault {
-        fold_repeats(&mut rows);
+        fold_repeats(&mut lines);
     }
-    let after_repair = (needs_no_fault && !answer.repair.is_empty()).then(|| {
-        let options = Vec::from_iter(answer.repair.iter().map(Override::argument));
+    let after_repair = (needs_no_fault && !advice.repair.is_empty()).then(|| {
+        let options = Vec::from_iter(advice.repair.iter().map(Override::argument));
         format!(
             "To see which faults remain after the lock's own fix, use `--set {}`.",
             options.join(" --set ")
         )
     });
-    Some(HarmTable {
-        assumptions: assumptions::text(check),
-        headings: [own].into_iter().chain(answer.rule.map(with)).collect(),
-        rows,
-        hint: after_repair.or_else(|| counterexamples(check)),
-    })
+    HarmTable {
+        assumptions: assumptions::text(plan, rows, advice.rule),
+        headings: [own].into_iter().chain(advice.rule.map(with)).collect(),
+        rows: lines,
+        hint: after_repair.or_else(|| counterexamples(rows)),
+    }
 }
 
 /// Replaces the rows that repeat the first by a single one, at the end.
@@ -122,14 +141,16 @@ fn fold_repeats(rows: &mut Vec<HarmRow>) {
 }
 
 /// The configured rule, if there is one.
-pub(crate) fn own_rule(check: &CheckResult) -> Option<&str> {
-    let work = check.plan.model.work.as_ref()?;
+pub(crate) fn own_rule(plan: &CheckPlan) -> Option<&str> {
+    let work = plan.model.work.as_ref()?;
     Some(&*work.rule).filter(|rule| *rule != "off")
 }
 
 /// How to see each harm of the table.
-fn counterexamples(check: &CheckResult) -> Option<String> {
-    let harmful = rows(check).filter(|row| row.fault.is_some() && is_harmful(row));
+fn counterexamples(rows: &[StorageRow]) -> Option<String> {
+    let harmful = rows
+        .iter()
+        .filter(|row| row.fault.is_some() && is_harmful(row));
     let words = harmful.filter_map(|row| Some(row.plan.model.storage_faults.only?.word()));
     let words = Vec::from_iter(words);
     let (first, others) = words.split_first()?;
@@ -138,23 +159,22 @@ fn counterexamples(check: &CheckResult) -> Option<String> {
     Some(format!("To see a harm, add {all}."))
 }
 
-pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value> {
-    let answer = check.storage_answer.as_ref()?;
-    let has_restart = check.plan.model.storage_faults.has_restart;
-    let rows = answer.rows.iter().map(|row| {
+pub(crate) fn json(storage: StorageCheck<'_>, invocation: &Invocation) -> Value {
+    let (plan, advice) = (&storage.check.plan, storage.advice);
+    let has_restart = plan.model.storage_faults.has_restart;
+    let rows = storage.rows().iter().enumerate().map(|(index, row)| {
         let is_modelled = has_restart || row.fault != Some(SingleFault::Restart);
         json!({
             "fault": label(row),
             "only_fault": row.fault.map(SingleFault::word),
             "exit_code": row.conclusion.exit_code(),
-            "as_it_is": cell(check, row.as_it_is),
-            "with_rule": row.with_rule.map(|fixed| cell(check, fixed)),
+            "as_it_is": cell(plan, row.as_it_is),
+            "with_rule": advice.with_rule.get(index).map(|fixed| cell(plan, *fixed)),
             "command": is_modelled.then(|| command(row, invocation)),
         })
     });
-    Some(
-        json!({ "assumptions": assumptions::text(check), "rule": answer.rule, "rows": Value::from_iter(rows) }),
-    )
+    let assumptions = assumptions::text(plan, storage.rows(), advice.rule);
+    json!({ "assumptions": assumptions, "rule": advice.rule, "rows": Value::from_iter(rows) })
 }
 
 /// The check with only that fault.
@@ -162,31 +182,20 @@ pub(crate) fn command(row: &StorageRow, invocation: &Invocation) -> String {
     invocation.with_accepted("check", &row.plan, row.plan.named_properties())
 }
 
-pub(crate) fn rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
-    (check.storage_answer.as_ref().into_iter()).flat_map(|answer| &answer.rows)
-}
-
 pub(crate) fn is_harmful(row: &StorageRow) -> bool {
     matches!(row.as_it_is, Cell::Violates(_))
-}
-
-/// The first of the rows that make the check fail or unknown, unless its verdicts already do.
-pub(crate) fn deciding_row(check: &CheckResult) -> Option<&StorageRow> {
-    let worst = rows(check).map(|row| row.conclusion).max()?;
-    let is_worse = check.rows().all(|row| row.status.conclusion() < worst);
-    rows(check).find(|row| is_worse && row.conclusion == worst && worst != Conclusion::Holds)
 }
 
 /// "it sends twice if the holder crashes", or "not decided: what happens if a write arrives late".
 pub(crate) fn finding(check: &CheckResult, row: &StorageRow) -> String {
     match row.as_it_is {
-        Cell::Violates(_) => format!("it {} {}", cell(check, row.as_it_is), condition(row)),
+        Cell::Violates(_) => format!("it {} {}", cell(&check.plan, row.as_it_is), condition(row)),
         Cell::Error => format!("the model has an error {}", condition(row)),
         _ => format!("not decided: what happens {}", condition(row)),
     }
 }
 
-/// The finding of the [deciding row](deciding_row).
+/// The finding of the [deciding row](fencepost_check::Decided::deciding_row).
 pub(crate) fn reason(check: &CheckResult) -> Option<String> {
-    deciding_row(check).map(|row| finding(check, row))
+    check.deciding_row().map(|row| finding(check, row))
 }

@@ -35,7 +35,7 @@ pub(crate) struct Row<'a> {
 
 impl<'a> Table<'a> {
     pub(crate) fn of(check: &'a CheckResult, invocation: &Invocation) -> Option<Table<'a>> {
-        let (table, plan) = (check.fault_table.as_ref()?, &check.plan);
+        let (table, plan) = (check.advice.fault_table.as_ref()?, &check.plan);
         let mut scope = String::new();
         if plan.has_any_clients() {
             scope += &format!(

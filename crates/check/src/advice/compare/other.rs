@@ -10,7 +10,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckSet, PropertyId};
 
 use crate::verdict::verdict_words;
-use crate::{CheckPlan, CheckResult, PropertyResult, Query};
+use crate::{CheckPlan, CheckResult, PropertyResult, Query, Searched};
 
 pub(super) struct Other<'a> {
     pub plan: &'a CheckPlan,
@@ -21,7 +21,7 @@ pub(super) struct Other<'a> {
 
 impl<'a> Other<'a> {
     pub(super) fn of(check: &'a CheckResult, row: &PropertyResult) -> Option<Other<'a>> {
-        if let Some(compared) = &check.compared {
+        if let Some(compared) = &check.advice.compared {
             let variant = compared.plan.variant.as_deref()?;
             let options = format!("--variant {}", for_a_shell(variant));
             return Some(Other {
@@ -31,7 +31,7 @@ impl<'a> Other<'a> {
                 is_fix: false,
             });
         }
-        let fix = check.advice.fix.as_ref();
+        let fix = check.advice.fix.checked.as_ref();
         let fix = fix.filter(|it| it.effect.proved.contains(&row.id))?;
         let options = fix.candidate.arguments();
         Some(Other {
@@ -76,7 +76,7 @@ fn proof(row: &PropertyResult, options: &str, bounds: &[String]) -> String {
     }
 }
 
-fn verdict(check: &CheckResult, id: PropertyId, options: &str) -> String {
+fn verdict(check: &Searched, id: PropertyId, options: &str) -> String {
     if let Some(error) = &check.error {
         let title = error.error.title();
         return format!("The search with `{options}` ends in a model error: {title}.");

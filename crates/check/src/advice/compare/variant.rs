@@ -6,7 +6,7 @@ use fencepost_loader::ModelFile;
 use fencepost_search::meter::Purpose;
 
 use crate::advice::fix::DESCRIPTIONS;
-use crate::{CheckPlan, CheckResult, Request, RequestError, SearchError, Session};
+use crate::{CheckPlan, Request, RequestError, SearchError, Searched, Session};
 
 impl CheckPlan {
     /// The same options with another variant. Fails if no schedule of this plan could be replayed there.
@@ -69,16 +69,15 @@ impl CheckPlan {
 
 /// Checks the variant for the properties that have a counterexample in `check`, with what is left of the limits.
 pub fn check_compared(
-    check: &mut CheckResult,
+    check: &Searched,
     mut variant: CheckPlan,
     session: &mut Session,
-) -> Result<(), SearchError> {
+) -> Result<Searched, SearchError> {
     let found = check
         .rows()
         .filter(|it| it.verdict.counterexample().is_some());
     let applies = |id: &_| variant.model.why_inapplicable(*id).is_none();
     variant.properties = found.map(|it| it.id).filter(applies).collect();
     let variant = variant.metered(&check.plan.meter, Some(Purpose::Comparison));
-    check.compared = Some(Box::new(session.check_one(variant, None)?));
-    Ok(())
+    session.check_one(variant, None)
 }

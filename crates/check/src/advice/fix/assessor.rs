@@ -4,11 +4,12 @@ use fencepost_search::meter::{Meter, Purpose};
 use fencepost_semantics::property::PropertyId;
 
 use super::effect::Assessments;
+use crate::decide::decided::Decided;
 use crate::derived::DerivedCheck;
 use crate::derived::limits::StateLimit;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 
 pub(super) struct Assessor<'a> {
     session: &'a mut Session,
@@ -42,13 +43,13 @@ impl<'a> Assessor<'a> {
     }
 
     /// The result that `check` has for the plan. `None` if it could not be searched.
-    pub(super) fn decide(&mut self, plan: &CheckPlan) -> Option<CheckResult> {
+    pub(super) fn decide(&mut self, plan: &CheckPlan) -> Option<Decided> {
         let verdicts = self.verdicts(plan, Vec::new())?;
         let plan = plan.clone().metered(&self.meter, Some(Purpose::Fix));
         (self.session.decide_derived(&verdicts, plan)).filter(|check| check.error.is_none())
     }
 
-    fn verdicts(&mut self, plan: &CheckPlan, decisive: Vec<PropertyId>) -> Option<CheckResult> {
+    fn verdicts(&mut self, plan: &CheckPlan, decisive: Vec<PropertyId>) -> Option<Searched> {
         let check = self.session.check_derived(DerivedCheck {
             plan: plan.clone().metered(&self.meter, None),
             decisive,

@@ -17,7 +17,7 @@ use crate::advice::results::Candidate;
 use crate::plan::arguments::fencing_rules;
 use crate::plan::faults;
 use crate::verdict::assessment::Assessment;
-use crate::{CheckPlan, CheckResult, Request};
+use crate::{CheckPlan, Decided, Request};
 
 /// A variant that differs in more is another scenario.
 const MAX_CHANGES: usize = 3;
@@ -42,7 +42,7 @@ pub(super) struct Source<'a> {
 
 /// A configuration with a violation.
 pub(super) struct Configuration<'a> {
-    pub check: &'a CheckResult,
+    pub check: &'a Decided,
     pub goal: Goal<'a>,
     pub assessments: Assessments,
     pub settings: Settings,
@@ -56,7 +56,7 @@ pub(super) type VariantSettings = OnceCell<Vec<Option<Arc<Settings>>>>;
 
 impl<'a> Configuration<'a> {
     pub(super) fn of(
-        check: &'a CheckResult,
+        check: &'a Decided,
         file: &'a ModelFile,
         violated: &[PropertyId],
         known: &VariantSettings,
@@ -362,7 +362,7 @@ fn with_options(overrides: &[Override], options: &[Override]) -> Vec<Override> {
 
 /// The variants whose settings may remove a violation, and that a user of the real system can run. The nearest are first.
 pub fn promising_variants<'a>(
-    check: &'a CheckResult,
+    check: &'a Decided,
     file: &'a ModelFile,
     violated: &[PropertyId],
 ) -> Vec<&'a Variant> {

@@ -7,8 +7,9 @@ use indexmap::{IndexMap, IndexSet};
 
 use super::is_harm;
 use crate::advice::results::Effect;
+use crate::decide::decided::Decided;
 use crate::verdict::assessment::Assessment;
-use crate::{CheckResult, Conclusion, Status, WithoutLock};
+use crate::{Conclusion, Searched, Status, WithoutLock};
 
 impl Assessment {
     fn is_worse_than(self, before: Assessment) -> bool {
@@ -34,7 +35,7 @@ pub(super) struct Assessments {
 }
 
 impl Assessments {
-    pub(super) fn of(check: &CheckResult) -> Assessments {
+    pub(super) fn of(check: &Searched) -> Assessments {
         let is_cut_off = check.cut_off().is_some();
         let assessments = check
             .rows()
@@ -118,13 +119,12 @@ impl Assessments {
 
 impl Effect {
     /// Adds what keeps the user's command with the fix from passing, by the result of its deciding steps.
-    pub(super) fn add_decision(&mut self, check: &CheckResult) {
+    pub(super) fn add_decision(&mut self, check: &Decided) {
         let with = |status| check.rows().filter(move |row| row.status == status);
-        let denied = (check.lone_refusal.as_deref()).filter(|_| check.has_denied_warnings());
+        let denied = check.lone_refusal().filter(|_| check.has_denied_warnings());
         (self.failing).extend(with(Status::Violated).chain(denied).map(|row| row.id));
         self.add_open(with(Status::Unknown).map(|row| row.id));
-        self.has_unsafe_row = (check.storage_answer.as_ref())
-            .is_some_and(|table| table.conclusion() != Conclusion::Holds);
+        self.has_unsafe_row = check.conclusion_of_table() != Conclusion::Holds;
     }
 
     /// Adds required properties without a proof, unless they are listed already.

@@ -9,11 +9,11 @@ use fencepost_semantics::property::PropertyId;
 use fencepost_trace::Trace;
 
 use super::candidates;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 use crate::verdict::status::Status;
 
 /// The pause if the counterexample has one, or else the system's longest duration that ends in it.
-pub(super) fn key(check: &CheckResult, violated: PropertyId) -> Option<String> {
+pub(super) fn key(check: &Searched, violated: PropertyId) -> Option<String> {
     let row = &check.properties[&violated];
     let (plan, file) = (&row.plan, check.plan.file.as_ref()?);
     let timing = plan.model.program.timing.as_ref()?;

@@ -19,11 +19,12 @@ use fencepost_search::Verdict;
 use fencepost_search::meter::Meter;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::advice::results::Advice;
+use crate::advice::results::FixAdvice;
 use crate::derived::limits;
-use crate::plan::options::WantedFixes;
+
+use crate::decide::decided::Decided;
 use crate::run::session::Session;
-use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
+use crate::verdict::searched::{PropertyResult, is_harm};
 use crate::verdict::status::{Conclusion, Status};
 use assessor::Assessor;
 use candidates::{Configuration, VariantSettings};
@@ -33,47 +34,42 @@ pub(crate) use candidates::DESCRIPTIONS;
 pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};
 
-/// Gives the checks of one model their [`Advice`].
-pub fn advise(
-    checks: &mut [CheckResult],
-    wanted: WantedFixes,
-    is_only_model: bool,
-    session: &mut Session,
-) {
-    let of_variants = match wanted {
-        WantedFixes::None => return,
-        WantedFixes::OfConfiguration => false,
-        WantedFixes::OfOneModel => is_only_model,
-        WantedFixes::All => true,
-    };
-    match checks {
-        [check] if !check.plan.checks_expectations() => {
-            check.advice = of_configuration(check, &[], &check.plan.meter, session);
-        }
-        variants if of_variants && variants.iter().all(is_as_expected) => {
-            variants
-                .iter()
-                .for_each(|variant| session.remember(variant));
-            let (known, mut assessor) = (
-                VariantSettings::new(),
-                Assessor::new(session, limits::OF_VARIANT_FIXES),
-            );
-            for (violated, variant) in expected(variants).into_iter().zip(variants) {
-                assessor.meter = variant.plan.meter.clone();
-                variant.advice = advice(variant, violated, &[], &known, &mut assessor);
-            }
-        }
-        _ => {}
+/// The fix of one configuration.
+pub fn of_model(check: &Decided, session: &mut Session) -> FixAdvice {
+    of_configuration(check, &[], &check.plan.meter, session)
+}
+
+/// The fix of each variant of one model, from a short search. The list is empty unless all variants are as expected.
+pub fn of_variants(variants: &[&Decided], session: &mut Session) -> Vec<FixAdvice> {
+    if variants
+        .iter()
+        .any(|variant| variant.conclusion() != Conclusion::Holds)
+    {
+        return Vec::new();
     }
+    for variant in variants {
+        session.remember(variant);
+    }
+    let known = VariantSettings::new();
+    let mut assessor = Assessor::new(session, limits::OF_VARIANT_FIXES);
+    let of_variant = |(violated, variant): (_, &&Decided)| {
+        assessor.meter = variant.plan.meter.clone();
+        advice(variant, violated, &[], &known, &mut assessor)
+    };
+    expected(variants)
+        .into_iter()
+        .zip(variants)
+        .map(of_variant)
+        .collect()
 }
 
 /// `repair` has the options that mend the lock of a storage, if it is broken without any fault.
 pub(crate) fn of_configuration(
-    check: &CheckResult,
+    check: &Decided,
     repair: &[Override],
     meter: &Meter,
     session: &mut Session,
-) -> Advice {
+) -> FixAdvice {
     let (violated, mut limit) = (reported(check), limits::of_fix(check));
     // If the lock needs a repair, the search for progress decides whether the fix includes that repair.
     if violated.iter().any(|id| is_harm(*id)) && repair.is_empty() {
@@ -90,11 +86,7 @@ pub(crate) fn of_configuration(
     )
 }
 
-fn is_as_expected(check: &CheckResult) -> bool {
-    check.plan.checks_expectations() && check.conclusion() == Conclusion::Holds
-}
-
-fn violations(check: &CheckResult, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
+fn violations(check: &Decided, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
     let violated = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && is_meant(it));
@@ -102,7 +94,7 @@ fn violations(check: &CheckResult, is_meant: impl Fn(&PropertyResult) -> bool) -
 }
 
 /// The violations that fail the check, or else those that it tolerates.
-fn reported(check: &CheckResult) -> Vec<PropertyId> {
+fn reported(check: &Decided) -> Vec<PropertyId> {
     let status = match check.conclusion() {
         Conclusion::Fails => Status::Violated,
         _ => Status::Finding,
@@ -111,8 +103,8 @@ fn reported(check: &CheckResult) -> Vec<PropertyId> {
 }
 
 /// The harms of each variant. If none has any, its other violations, except notes.
-fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
-    let has_harm = |check| !violations(check, |it| is_harm(it.id)).is_empty();
+fn expected(variants: &[&Decided]) -> Vec<Vec<PropertyId>> {
+    let has_harm = |check: &&Decided| !violations(check, |it| is_harm(it.id)).is_empty();
     let has_harm = variants.iter().any(has_harm);
     let is_meant = |row: &PropertyResult| match has_harm {
         true => is_harm(row.id),
@@ -124,14 +116,14 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
 }
 
 fn advice(
-    check: &CheckResult,
+    check: &Decided,
     violated: Vec<PropertyId>,
     repair: &[Override],
     known: &VariantSettings,
     assessor: &mut Assessor,
-) -> Advice {
+) -> FixAdvice {
     let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
-        return Advice::default();
+        return FixAdvice::default();
     };
     let mut selection = Selection::default();
     for goal in [violated.clone()]
@@ -145,13 +137,13 @@ fn advice(
         }
     }
     match selection.best {
-        Some(fix) => Advice {
-            fix: Some(fix),
+        Some(fix) => FixAdvice {
+            checked: Some(fix),
             violated,
-            ..Advice::default()
+            ..FixAdvice::default()
         },
-        None => Advice {
-            fix: None,
+        None => FixAdvice {
+            checked: None,
             unchecked: selection.unchecked,
             margin_key: margin::key(check, violated[0]),
             violated,

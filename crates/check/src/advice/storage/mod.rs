@@ -5,15 +5,16 @@ mod restore;
 use fencepost_loader::FENCING;
 
 use crate::advice::fix;
-use crate::advice::results::Advice;
+use crate::advice::results::{FixAdvice, StorageAdvice};
+use crate::decide::decided::{Decided, Table};
 use crate::derived::Task;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::table::storage::answer::{Cell, StorageAnswer};
+use crate::table::storage::answer::{Cell, StorageRow, StorageTable};
 use crate::table::storage::cells::{Cells, Column};
 use crate::table::storage::proof::Proof;
 use crate::table::storage::{configured, table};
-use crate::verdict::result::CheckResult;
+
 use crate::verdict::status::Conclusion;
 
 /// The storage's best rule, unless it is the configured one.
@@ -27,11 +28,24 @@ fn needs_no_lock(session: &mut Session, base: &CheckPlan, rule: &str) -> bool {
     Cells::without_fault(session, base).needs_no_lock(&[format!("{FENCING}={rule}")])
 }
 
-/// For a check with a table. The cells of a failed check come after its fix, so that a limit cannot lose the fix
-/// to a costly cell.
-pub fn advise_on_storage(check: &mut CheckResult, session: &mut Session) {
+/// The table of a check whose verdicts have failed. Any other check has its table already.
+fn table_after_failure(check: &Decided, session: &mut Session) -> Option<StorageTable> {
+    matches!(check.table(), Table::Advisory)
+        .then(|| table::filled(check, check.early_table(), None, session))
+}
+
+/// Only the table, for a report that shows no fix.
+pub fn without_fix(check: &Decided, session: &mut Session) -> StorageAdvice {
+    StorageAdvice {
+        table: table_after_failure(check, session),
+        ..StorageAdvice::default()
+    }
+}
+
+/// The cells of a failed check come after its fix, so that a limit cannot lose the fix to a costly cell.
+pub fn with_fix(check: &Decided, session: &mut Session) -> (FixAdvice, StorageAdvice) {
     let (base, rule) = (&*check.plan, better_rule(&check.plan));
-    let (mut found, mut advice) = (StorageAnswer::default(), Advice::default());
+    let (mut found, mut advice) = (StorageAdvice::default(), FixAdvice::default());
     let needed = rule.filter(|_| check.conclusion() != Conclusion::Holds);
     let tasks: Vec<Task<'_, ()>> = vec![
         // The session remembers this proof for the second column.
@@ -49,23 +63,27 @@ pub fn advise_on_storage(check: &mut CheckResult, session: &mut Session) {
         }),
     ];
     session.side_by_side(base, tasks);
-    check.advice = advice;
-    table::complete_storage_table(check, session);
-    if let Some(answer) = &mut check.storage_answer {
-        (answer.lock, answer.repair, answer.restored) = (found.lock, found.repair, found.restored);
-        add_column(answer, &check.plan, session);
-        answer.cut_off = answer.cut_off.or(session.budget.end());
+    found.table = table_after_failure(check, session);
+    let table = found.table.as_ref().or(check.deciding_table());
+    let rows = table.map_or(&[][..], |table| &table.rows);
+    let has_problem = rows
+        .iter()
+        .any(|row| row.as_it_is.conclusion() != Conclusion::Holds);
+    found.rule = rule.filter(|_| has_problem);
+    if let Some(rule) = found.rule {
+        found.with_rule = second_column(rows, rule, base, session);
     }
+    found.cut_off = session.budget.end();
+    (advice, found)
 }
 
-/// Adds the cells with the better rule, if any other is harmful or open.
-fn add_column(answer: &mut StorageAnswer, base: &CheckPlan, session: &mut Session) {
-    let mut cells = answer.rows.iter().map(|row| row.as_it_is);
-    let has_problem = cells.any(|cell| cell.conclusion() != Conclusion::Holds);
-    answer.rule = better_rule(base).filter(|_| has_problem);
-    let Some(rule) = answer.rule else {
-        return;
-    };
+/// The cell of each row with the better rule.
+fn second_column(
+    rows: &[StorageRow],
+    rule: &str,
+    base: &CheckPlan,
+    session: &mut Session,
+) -> Vec<Cell> {
     let is_safe = needs_no_lock(session, base, rule);
     let settings = [format!("{FENCING}={rule}")];
     let kind = Column {
@@ -74,11 +92,10 @@ fn add_column(answer: &mut StorageAnswer, base: &CheckPlan, session: &mut Sessio
     };
     let searched =
         (!is_safe).then(|| table::column(session, base, &settings, kind, &|_| Vec::new(), None));
-    for (index, row) in answer.rows.iter_mut().enumerate() {
-        row.with_rule = Some(match (row.fault, &searched) {
-            (None, _) => configured::with_rule(base, rule, is_safe, session),
-            (Some(_), Some(searched)) => searched[index].as_it_is,
-            (Some(_), None) => Cell::Holds(Proof::WithoutLock),
-        });
-    }
+    let cell = |(index, row): (usize, &StorageRow)| match (row.fault, &searched) {
+        (None, _) => configured::with_rule(base, rule, is_safe, session),
+        (Some(_), Some(searched)) => searched[index].as_it_is,
+        (Some(_), None) => Cell::Holds(Proof::WithoutLock),
+    };
+    rows.iter().enumerate().map(cell).collect()
 }

@@ -5,11 +5,12 @@ use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::advice::results::Restored;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
-use crate::table::storage::answer::{Cell, Restored};
+use crate::table::storage::answer::Cell;
 use crate::table::storage::cells;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 
 /// A parameter as it would be without the user's option.
 pub(super) struct Original {
@@ -47,7 +48,7 @@ pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
 /// The originals that end the check's failure, unless the lock has a `repair` for that. A flag or a choice
 /// also counts if it ends a foreign release, which the report does not show otherwise.
 pub(super) fn restored(
-    check: &CheckResult,
+    check: &Searched,
     repair: &[Override],
     base: &CheckPlan,
     session: &mut Session,

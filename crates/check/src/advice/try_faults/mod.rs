@@ -14,6 +14,7 @@ use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
 use crate::advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
+use crate::decide::decided::Decided;
 use crate::derived::limits::{self, StateLimit};
 use crate::derived::{DerivedCheck, FAILED_SEARCH, Task};
 use crate::plan::check_plan::CheckPlan;
@@ -21,39 +22,40 @@ use crate::run::notice::Notice;
 use crate::run::search::is_progress;
 use crate::run::session::Session;
 use crate::verdict::assessment::Assessment;
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::Conclusion;
 use kinds::{Fault, Kind};
 
-/// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
-pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
-    let has_variants = checks.len() > 1;
-    let rank = |check: &&mut CheckResult| {
+/// Tries the faults in one of a model's checks: the first that passes with the fewest violations.
+/// Returns the position of that check, and its table.
+pub fn try_faults(checks: &[&Decided], session: &mut Session) -> Option<(usize, FaultTable)> {
+    let rank = |(_, check): &(usize, &&Decided)| {
         let violated = check
             .rows()
             .filter(|it| matches!(it.verdict, Verdict::Violated(_)));
         (why_not_passing(check).is_some(), violated.count())
     };
-    let Some(check) = checks.iter_mut().min_by_key(rank) else {
-        return;
-    };
-    check.fault_table = Some(match why_not_passing(check) {
-        Some(_) if has_variants => Err("no variant proves all its required properties".to_owned()),
+    let (position, check) = checks.iter().enumerate().min_by_key(rank)?;
+    let table = match why_not_passing(check) {
+        Some(_) if checks.len() > 1 => {
+            Err("no variant proves all its required properties".to_owned())
+        }
         Some(reason) => Err(reason),
         None => table(check, session),
-    });
+    };
+    Some((position, table))
 }
 
 /// Whether [`try_faults`] would try any fault in this check.
-pub fn can_try_faults(check: &CheckResult) -> bool {
+pub fn can_try_faults(check: &Decided) -> bool {
     why_not_passing(check).is_none()
 }
 
 /// An expected violation is no pass here: every fault would seem to cause it.
-fn why_not_passing(check: &CheckResult) -> Option<String> {
+fn why_not_passing(check: &Decided) -> Option<String> {
     let status = PropertyResult::status_without_expectation;
-    if check.conclusion_by(status) == Conclusion::Holds {
-        return match check.storage_answer.as_ref()?.conclusion() {
+    if check.worst_status_by(status) == Conclusion::Holds {
+        return match check.conclusion_of_table() {
             Conclusion::Holds => None,
             Conclusion::Fails => Some("a single fault already does harm".to_owned()),
             _ => Some("a single fault is already undecided".to_owned()),
@@ -74,7 +76,7 @@ fn assessment(row: &PropertyResult) -> Assessment {
     Assessment::of(row, false)
 }
 
-fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
+fn table(base: &Searched, session: &mut Session) -> FaultTable {
     let file = base.plan.file.as_ref().ok_or("the model has no file")?;
     let (program, states) = (&base.plan.model.program, limits::of_fault(base));
     let faults = kinds::all(program, file.is_short());
@@ -97,7 +99,7 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
 }
 
 struct Round<'a> {
-    base: &'a CheckResult,
+    base: &'a Searched,
     file: &'a ModelFile,
     /// The limit of each search for safety.
     states: usize,
@@ -108,16 +110,12 @@ struct Tried {
     /// Whether the limit on states has left its safety undecided.
     needs_more_states: bool,
     /// The check of progress, which gets no more states in the second round.
-    progress: Option<CheckResult>,
+    progress: Option<Searched>,
 }
 
 impl Round<'_> {
     /// Each fault comes with its check of progress, if an earlier round has made one.
-    fn run(
-        &self,
-        faults: Vec<(&Fault, Option<&CheckResult>)>,
-        session: &mut Session,
-    ) -> Vec<Tried> {
+    fn run(&self, faults: Vec<(&Fault, Option<&Searched>)>, session: &mut Session) -> Vec<Tried> {
         let count = faults.len();
         let tasks = (1..)
             .zip(faults)
@@ -151,7 +149,7 @@ impl Round<'_> {
     fn try_fault(
         &self,
         fault: &Fault,
-        known_progress: Option<&CheckResult>,
+        known_progress: Option<&Searched>,
         faults_left: usize,
         own: &CheckPlan,
         session: &mut Session,
@@ -161,7 +159,7 @@ impl Round<'_> {
         let properties = plan.properties.iter();
         let (progress, safety): (Vec<_>, Vec<_>) =
             properties.partition(|id| id.is_liveness(&program));
-        let mut check = CheckResult::new(&plan, Vec::new());
+        let mut check = Searched::new(&plan, Vec::new());
         let (servers, first_round) = (fault.kind.servers(&program), limits::of_fault(self.base));
         let weight = if self.states > first_round {
             1
@@ -250,7 +248,7 @@ fn undecided(reason: &str) -> Untried {
 
 /// The check with the fault, and the required properties that it leaves out because the fault excuses them.
 fn with_fault(
-    base: &CheckResult,
+    base: &Searched,
     own: &CheckPlan,
     file: &ModelFile,
     fault: &Fault,
@@ -280,7 +278,7 @@ fn with_fault(
 }
 
 /// Whether the check has sent a message that the fault can affect, if it is a fault of messages.
-fn has_messages(base: &CheckResult, kind: &Kind) -> bool {
+fn has_messages(base: &Searched, kind: &Kind) -> bool {
     let (service, needs_answer) = match *kind {
         Kind::Message(service, kind) => (service, kind == LossKind::Answer),
         Kind::Delay(service) => (service, false),
@@ -313,12 +311,7 @@ fn has_messages(base: &CheckResult, kind: &Kind) -> bool {
     })
 }
 
-fn judge(
-    base: &CheckResult,
-    fault: &Fault,
-    check: &CheckResult,
-    excused: &[PropertyId],
-) -> FaultRow {
+fn judge(base: &Searched, fault: &Fault, check: &Searched, excused: &[PropertyId]) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
     for row in check.rows_by_weight().filter(|row| row.is_required()) {
         let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
@@ -385,13 +378,13 @@ fn judge(
 
 /// Corrects a fault that the verdicts survive, if the deciding steps keep `check` from passing with it. Slowness and bounded
 /// delays last into each row of a storage's table.
-fn add_decision(row: &mut FaultRow, check: &CheckResult) {
+fn add_decision(row: &mut FaultRow, check: &Decided) {
     let (outcome, note) = match check.conclusion_without_warnings() {
         Conclusion::Holds => return,
         Conclusion::Fails => (FaultOutcome::Breaks, "with"),
         Conclusion::Unknown | Conclusion::Mistaken => (FaultOutcome::Undecided, "no verdict with"),
     };
-    let of_table = (check.storage_answer.iter()).filter_map(|table| table.failure());
+    let of_table = check.deciding_table().and_then(|table| table.failure());
     let failures = check.rows().filter(|row| row.status.is_failure());
     let broken = (failures.map(|row| row.id)).chain(of_table.map(|(_, harm)| harm));
     if let (Some(trial), FaultOutcome::Breaks) = (&mut row.trial, outcome) {
@@ -402,7 +395,7 @@ fn add_decision(row: &mut FaultRow, check: &CheckResult) {
 }
 
 /// The number in a limit on states includes those of earlier searches.
-fn stopped(check: &CheckResult, kind: &Kind) -> String {
+fn stopped(check: &Searched, kind: &Kind) -> String {
     match check.cut_off() {
         Some(Limit::States(_)) | None => match kind.servers(&check.plan.model.program) {
             1 => "too many states".to_owned(),
@@ -421,12 +414,7 @@ fn lacks_duplicate(kind: &Kind, row: &PropertyResult) -> bool {
 }
 
 /// What surviving leaves out or rests on, beyond the size of the fault and the bounds of the check itself.
-fn caveats(
-    base: &CheckResult,
-    kind: &Kind,
-    check: &CheckResult,
-    excused: &[PropertyId],
-) -> Vec<String> {
+fn caveats(base: &Searched, kind: &Kind, check: &Searched, excused: &[PropertyId]) -> Vec<String> {
     let model = &check.plan.model;
     let mut notes = match excused {
         [] => Vec::new(),

@@ -10,7 +10,7 @@ use std::time::Duration;
 use fencepost_document::collections::OrderBy;
 use fencepost_search::{Limit, Limits};
 
-use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot, follow_first};
+use super::{Answer, Budget, CheckPlan, Query, Searched, Slot, follow_first};
 
 /// As much as a main thread usually has.
 const STACK_BYTES: usize = 8 << 20;
@@ -62,7 +62,7 @@ impl Budget {
         plans: &[Arc<CheckPlan>],
         threads: usize,
         search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
-    ) -> Result<Vec<CheckResult>, E> {
+    ) -> Result<Vec<Searched>, E> {
         let mut checks = self.slots(plans);
         let threads = threads.min(checks.iter().map(Vec::len).sum());
         if threads > 1 && self.allows_concurrency() {

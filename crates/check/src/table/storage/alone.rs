@@ -12,7 +12,7 @@ use crate::plan::check_plan::CheckPlan;
 use crate::plan::clients::ClientScope;
 use crate::plan::error::PlanError;
 use crate::plan::request::Request;
-use crate::verdict::result::{CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched};
 
 /// Those that a storage must prevent, as far as they apply.
 pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
@@ -101,12 +101,12 @@ pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckP
     applies.then(|| [alone, rest].map(Arc::new))
 }
 
-pub(crate) fn is_proof(alone: &CheckResult) -> bool {
+pub(crate) fn is_proof(alone: &Searched) -> bool {
     alone.error.is_none() && alone.rows().all(|row| row.verdict.is_proof())
 }
 
 /// Adds the proofs to the result of the other properties.
-pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut CheckResult, alone: &CheckResult) {
+pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut Searched, alone: &Searched) {
     let Some(search) = rest.searches.first() else {
         return;
     };

@@ -1,6 +1,8 @@
-//! [`StorageAnswer`]: the same questions for every lock.
+//! [`StorageTable`]: the same questions for every lock.
 
-use fencepost_loader::{Override, SingleFault};
+use std::sync::Arc;
+
+use fencepost_loader::SingleFault;
 use fencepost_search::Limit;
 use fencepost_semantics::property::PropertyId;
 
@@ -8,25 +10,23 @@ use super::proof::Proof;
 use crate::plan::check_plan::CheckPlan;
 use crate::verdict::status::Conclusion;
 
-/// The table of single faults, whose first column helps to decide the check. The default is a table of which nothing is
-/// known yet.
-#[derive(Debug, Default)]
-pub struct StorageAnswer {
+/// What each single fault does to the lock and its storage as they are. This is the first column of the printed table.
+#[derive(Debug)]
+pub struct StorageTable {
     pub rows: Vec<StorageRow>,
-    /// The rule of the second column, if the first has a harm or a gap.
-    pub rule: Option<&'static str>,
-    /// Whether the lock excludes others and stays available, without any fault.
-    pub lock: Cell,
-    /// If it does not, the options with which it does.
-    pub repair: Vec<Override>,
-    /// The user's options that break the lock with the configured faults.
-    pub restored: Vec<Restored>,
     /// The limit or the interruption that has ended the command's searches.
     pub cut_off: Option<Limit>,
 }
 
-impl StorageAnswer {
-    /// The worst result of any row. A table that has not been filled is no evidence.
+/// A table that is known before the verdicts of its plan.
+#[derive(Debug)]
+pub struct EarlyTable {
+    pub plan: Arc<CheckPlan>,
+    pub table: StorageTable,
+}
+
+impl StorageTable {
+    /// The worst result of any row.
     pub(crate) fn conclusion(&self) -> Conclusion {
         let conclusions = self.rows.iter().map(|row| row.conclusion);
         conclusions.max().unwrap_or(Conclusion::Unknown)
@@ -50,7 +50,7 @@ pub struct StorageRow {
     pub as_it_is: Cell,
     /// What that cell means for the check. It holds if the user has accepted the row or its harm.
     pub conclusion: Conclusion,
-    pub with_rule: Option<Cell>,
+
     /// Whether it has a harm although the rule is proved for unique tokens, so that the lock must repeat one.
     pub repeats_token: bool,
 }
@@ -81,14 +81,6 @@ impl Cell {
             Cell::Violates(_) => Conclusion::Fails,
         }
     }
-}
-
-/// A parameter with the value that it has without the user's option.
-#[derive(Debug)]
-pub struct Restored {
-    pub option: Override,
-    /// The violated properties that hold with it.
-    pub ends: Vec<PropertyId>,
 }
 
 /// The clients that a proof on the work alone covers.

@@ -15,7 +15,7 @@ use crate::derived::{DerivedCheck, limits};
 use crate::plan::check_plan::{CheckPlan, EarlyEnd, Extent};
 use crate::run::session::Session;
 use crate::verdict::assessment::Assessment;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 use crate::verdict::status::Conclusion;
 
 const NO_DELAY: &str = "storage-delay=0";
@@ -224,7 +224,6 @@ impl<'a> Cells<'a> {
                 plan: self.unloaded(),
                 as_it_is: Cell::Undecided,
                 conclusion: Conclusion::Holds,
-                with_rule: None,
                 repeats_token: false,
             };
         }
@@ -276,7 +275,6 @@ impl<'a> Cells<'a> {
             plan,
             as_it_is,
             conclusion,
-            with_rule: None,
             repeats_token: false,
         }
     }
@@ -401,7 +399,7 @@ pub(super) fn check_fully(
     check.map_or(Cell::Undecided, |check| cell_of(&check))
 }
 
-fn cell_of(check: &CheckResult) -> Cell {
+fn cell_of(check: &Searched) -> Cell {
     let has = |row, assessment| Assessment::of(row, false) == assessment;
     match check.rows().find(|row| has(*row, Assessment::Violated)) {
         Some(row) => Cell::Violates(row.id),

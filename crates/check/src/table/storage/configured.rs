@@ -13,11 +13,11 @@ use super::proof::Proof;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::session::Session;
 use crate::verdict::assessment::Assessment;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 use crate::verdict::status::Conclusion;
 
 /// Present if the check has found a harm, and no row of one of its own faults shows that or a worse one.
-pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow> {
+pub(super) fn row(check: &Searched, rows: &[StorageRow]) -> Option<StorageRow> {
     let model = &check.plan.model;
     let harm = harms(model).into_iter().find(|id| {
         let row = check.properties.get(id);
@@ -34,7 +34,6 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
         as_it_is: Cell::Violates(harm),
         // The verdict on that harm decides.
         conclusion: Conclusion::Holds,
-        with_rule: None,
         repeats_token: false,
     })
 }

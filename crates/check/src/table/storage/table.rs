@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_loader::SingleFault;
 use fencepost_semantics::property::PropertyId;
 
-use super::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
+use super::answer::{Cell, EarlyTable, StorageRow, StorageTable, WithoutLock};
 use super::cells::{self, Cells, Column};
 use super::configured;
 use crate::derived::Task;
@@ -13,17 +13,17 @@ use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::search::is_progress;
 use crate::run::session::{Backend, Session};
 use crate::verdict::assessment::Assessment;
-use crate::verdict::result::CheckResult;
+use crate::verdict::searched::Searched;
 use crate::verdict::status::Conclusion;
 
 /// The table of a check whose rule is safe without the lock, before any search of the lock. One cheap proof decides every row,
-/// whereas the verdicts wait for the search for progress. The result has no verdicts, so it does not pass.
+/// whereas the verdicts wait for the search for progress.
 ///
 /// Under a timeout, that proof comes first even if the table is not shown, because the verdicts can use up the time.
 pub fn table_before_verdicts(
     plan: &Arc<CheckPlan>,
     session: &mut Session,
-) -> Option<Arc<CheckResult>> {
+) -> Option<Arc<EarlyTable>> {
     // The processes of a cluster need not have the same timeout.
     let is_alone = !matches!(session.backend, Backend::Cluster(..));
     let budget = &session.budget;
@@ -42,50 +42,29 @@ pub fn table_before_verdicts(
         ..Column::default()
     };
     (kind.needs_no_lock && is_shown).then(|| {
-        let mut early = CheckResult::new(plan, Vec::new());
-        early.storage_answer = Some(StorageAnswer {
-            rows: column(session, plan, &[], kind, &|_| Vec::new(), None),
-            ..StorageAnswer::default()
-        });
-        Arc::new(early)
+        let rows = column(session, plan, &[], kind, &|_| Vec::new(), None);
+        Arc::new(EarlyTable {
+            plan: Arc::clone(plan),
+            table: StorageTable {
+                rows,
+                cut_off: None,
+            },
+        })
     })
 }
 
-/// Gives a configuration with a storage its table. That of a check which has failed stays empty for now, so that
-/// its counterexample need not wait.
-pub(crate) fn decide_storage(
-    check: &mut CheckResult,
-    max_states: Option<usize>,
-    session: &mut Session,
-) {
-    if check.error.is_some() || !check.plan.has_storage_table() {
-        return;
+/// Whether a check with these verdicts has a table.
+pub(crate) fn is_needed(check: &Searched, session: &mut Session) -> bool {
+    let plan = &check.plan;
+    if check.error.is_some() || !plan.has_storage_table() {
+        return false;
     }
     // The proofs of a rule take seconds, and add nothing if the verdicts are about the only row that counts.
-    if let [fault] = check.plan.model.storage_faults.named[..]
-        && check.plan.extent < Extent::Report
-        && Cells::without_fault(session, &check.plan)
+    match plan.model.storage_faults.named[..] {
+        [fault] if plan.extent < Extent::Report => !Cells::without_fault(session, plan)
             .with_fault(fault)
-            .is_of_base()
-    {
-        return;
-    }
-    session.remember(check);
-    check.storage_answer = if check.conclusion_without_warnings() == Conclusion::Fails {
-        (check.plan.extent == Extent::Report).then(StorageAnswer::default)
-    } else {
-        Some(sharing_time(session, |session| {
-            filled(check, max_states, session)
-        }))
-    };
-}
-
-/// Fills the table of a check that has failed.
-pub fn complete_storage_table(check: &mut CheckResult, session: &mut Session) {
-    if (check.storage_answer.take_if(|own| own.rows.is_empty())).is_some() {
-        check.storage_answer = Some(sharing_time(session, |session| {
-            filled(check, None, session)
-        }));
+            .is_of_base(),
+        _ => true,
     }
 }
 
@@ -106,22 +85,28 @@ fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T
     result
 }
 
-fn filled(check: &CheckResult, max_states: Option<usize>, session: &mut Session) -> StorageAnswer {
-    let early = check.early_table();
-    let mut rows = match early.and_then(|early| early.storage_answer.as_ref()) {
-        Some(table) => table.rows.clone(),
-        None => rows_of_single_faults(check, max_states, session),
-    };
-    rows.extend(configured::row(check, &rows));
-    StorageAnswer {
-        rows,
-        cut_off: session.budget.end(),
-        ..StorageAnswer::default()
-    }
+/// The table of a check. It reuses the rows of the `early` table.
+pub(crate) fn filled(
+    check: &Searched,
+    early: Option<&EarlyTable>,
+    max_states: Option<usize>,
+    session: &mut Session,
+) -> StorageTable {
+    sharing_time(session, |session| {
+        let mut rows = match early {
+            Some(early) => early.table.rows.clone(),
+            None => rows_of_single_faults(check, max_states, session),
+        };
+        rows.extend(configured::row(check, &rows));
+        StorageTable {
+            rows,
+            cut_off: session.budget.end(),
+        }
+    })
 }
 
 fn rows_of_single_faults(
-    check: &CheckResult,
+    check: &Searched,
     max_states: Option<usize>,
     session: &mut Session,
 ) -> Vec<StorageRow> {
@@ -129,7 +114,7 @@ fn rows_of_single_faults(
     let mut cells = Cells::without_fault(session, base);
     let needs_no_lock = cells.needs_no_lock(&[]);
     let kind = Column {
-        is_advice: check.conclusion_by(|row| row.status) == Conclusion::Fails,
+        is_advice: check.worst_status() == Conclusion::Fails,
         needs_no_lock,
         needs_only_tokens: cells.needs_only_tokens(),
     };
@@ -156,7 +141,7 @@ fn rows_of_single_faults(
         }
     }
     // A row that the user has named gets all the states that it needs, unless the check cannot pass anyway.
-    let has_passed = check.conclusion_without_warnings() == Conclusion::Holds;
+    let has_passed = check.worst_status() == Conclusion::Holds;
     if has_passed
         && base.model.storage_faults.only.is_some()
         && rows.iter().all(|row| row.conclusion != Conclusion::Fails)
@@ -193,7 +178,7 @@ fn settle(row: &mut StorageRow, cell: Cell) {
 }
 
 /// The harms that the check itself has ruled out for this row.
-fn proved_by(check: &CheckResult, fault: SingleFault) -> Vec<PropertyId> {
+fn proved_by(check: &Searched, fault: SingleFault) -> Vec<PropertyId> {
     // `only-fault.KEY` can weaken the fault of `only-fault`.
     let is_unrestricted =
         (check.plan.overrides.last()).is_none_or(|last| last.key() == SingleFault::KEY);

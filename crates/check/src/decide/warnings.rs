@@ -1,6 +1,7 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
-use crate::verdict::result::{CheckResult, PropertyResult};
+use super::decided::Decided;
+use crate::verdict::searched::PropertyResult;
 
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]
@@ -21,21 +22,10 @@ impl<'a> Warning<'a> {
     }
 }
 
-impl CheckResult {
-    /// Whether it has warnings, and the plan denies them.
-    pub fn has_denied_warnings(&self) -> bool {
-        self.plan.denies_warnings && self.warnings().next().is_some()
-    }
-
-    /// Those about the model first.
+impl Decided {
+    /// The warnings about the model come first.
     pub fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
         let of_code = self.plan.model.warnings().iter().map(Warning::Code);
-        let of_accepted = self.lone_refusal.as_deref().map(Warning::LoneRefusal);
-        of_code.chain(of_accepted)
-    }
-
-    /// Whether it fails, and its verdicts alone would not.
-    pub fn fails_by_warnings(&self) -> bool {
-        self.conclusion() != self.conclusion_without_warnings()
+        of_code.chain(self.lone_refusal().map(Warning::LoneRefusal))
     }
 }

@@ -1,29 +1,28 @@
-//! [`CheckResult`]: the verdicts of one configuration, by property.
+//! [`Searched`]: the verdicts of one configuration, before the further checks that decide its exit code.
 
 use std::sync::Arc;
 
 use fencepost_document::collections::OrderBy;
-use fencepost_language::program::DataId;
+
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
-use crate::advice::results::Advice;
-use crate::advice::try_faults::table::FaultTable;
 use crate::plan::check_plan::CheckPlan;
 use crate::run::search::{Query, Search};
-use crate::table::storage::answer::{StorageAnswer, WithoutLock};
+use crate::table::storage::answer::{EarlyTable, WithoutLock};
 pub use crate::verdict::property_result::{PropertyResult, harm_first, is_harm};
 use crate::verdict::runtime_error::RuntimeError;
-use crate::verdict::status::{Conclusion, Status};
+use crate::verdict::status::Status;
 
 /// The result of one query; a model error ends only the check that it belongs to.
 pub type Answer = Result<Search, RuntimeError>;
 
-/// The result of a [`CheckPlan`].
+/// The verdicts of a [`CheckPlan`]. They have no exit code, because a further check can still keep them from passing.
+/// [`Session::decide`](crate::Session::decide) runs those checks.
 #[derive(Debug)]
-pub struct CheckResult {
+pub struct Searched {
     /// What was checked.
     pub plan: Arc<CheckPlan>,
     pub searches: Vec<Arc<Search>>,
@@ -33,34 +32,10 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub any_clients: Option<AnyClients>,
-    /// A `false-rejection` that needs no rival and no fault, if it is accepted or has seemed harmless. Its plan may have fewer clients.
-    pub lone_refusal: Option<Box<PropertyResult>>,
-    pub blind_writes: Vec<BlindWrite>,
-    /// Empty unless a fix was searched for.
-    pub advice: Advice,
-    /// The check of the variant that `--compare` names, for the properties with a counterexample here.
-    pub(crate) compared: Option<Box<CheckResult>>,
     /// Present if the harm of a storage is ruled out whatever the lock does.
     pub without_lock: Option<WithoutLock>,
-    pub storage_answer: Option<StorageAnswer>,
-    /// See [`CheckResult::early_table`].
-    early_table: Option<Arc<CheckResult>>,
-    /// The result of the check that was asked for, if its verdicts pass and this one stands in for it: that of progress without
-    /// faults, or of a row that `only-fault` names.
-    replaced: Option<Box<CheckResult>>,
-    /// The result of `--try-faults`.
-    pub fault_table: Option<FaultTable>,
-}
-
-/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
-#[derive(Debug)]
-pub struct BlindWrite {
-    /// All values of the field.
-    pub values: Vec<DataId>,
-    /// Whether some call writes it without any condition.
-    pub is_unconditional: bool,
-    /// Whether a search has found the stale write. Otherwise none could rule it out.
-    pub is_certain: bool,
+    /// The table that was known before these verdicts.
+    pub(crate) early_table: Option<Arc<EarlyTable>>,
 }
 
 /// The searches beyond the configured number of clients.
@@ -75,62 +50,55 @@ pub struct AnyClients {
     pub bounds: IndexSet<String>,
 }
 
-impl CheckResult {
-    pub(crate) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> CheckResult {
+impl Searched {
+    pub(crate) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> Searched {
         let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
         let results = searches.iter().flat_map(|search| {
             search
                 .properties()
                 .map(move |id| (id, PropertyResult::new(plan, search, id)))
         });
-        CheckResult {
+        Searched {
             plan: Arc::clone(plan),
             properties: results.collect(),
             searches,
             error: None,
             any_clients: None,
 
-            lone_refusal: None,
-            blind_writes: Vec::new(),
-            advice: Advice::default(),
-            compared: None,
-            fault_table: None,
             without_lock: None,
-            storage_answer: None,
             early_table: None,
-            replaced: None,
         }
     }
 
     /// Narrows the plan to the query that met the error.
-    pub(crate) fn failed(plan: &CheckPlan, query: &Query, error: RuntimeError) -> CheckResult {
+    pub(crate) fn failed(plan: &CheckPlan, query: &Query, error: RuntimeError) -> Searched {
         let plan = CheckPlan {
             model: query.model.clone(),
             properties: query.properties.clone(),
             ..plan.clone()
         };
-        CheckResult {
+        Searched {
             error: Some(error),
-            ..CheckResult::new(&Arc::new(plan), Vec::new())
+            ..Searched::new(&Arc::new(plan), Vec::new())
         }
     }
 
-    /// A copy of the verdicts of these properties, without any advice.
-    pub(crate) fn only(&self, properties: &[PropertyId]) -> CheckResult {
+    /// A copy of the verdicts of these properties.
+    pub(crate) fn only(&self, properties: &[PropertyId]) -> Searched {
         let mut rows = self.properties.clone();
         rows.retain(|id, _| properties.contains(id));
-        CheckResult {
+        Searched {
             searches: self.searches.clone(),
             properties: rows,
             error: self.error.clone(),
             any_clients: self.any_clients.clone(),
             without_lock: self.without_lock,
-            ..CheckResult::new(&self.plan, Vec::new())
+            ..Searched::new(&self.plan, Vec::new())
         }
     }
 
     /// A copy of the verdicts, judged by another plan of the same model.
-    pub(crate) fn judged_by(&self, plan: CheckPlan) -> CheckResult {
+    pub(crate) fn judged_by(&self, plan: CheckPlan) -> Searched {
         let mut check = self.only(&plan.properties);
         check.plan = Arc::new(plan);
         for row in check.properties.values_mut() {
@@ -141,29 +109,17 @@ impl CheckResult {
         check
     }
 
-    /// Lets a further check, which keeps this one from passing, stand in for it.
-    pub(crate) fn replace_by(&mut self, further: CheckResult) {
-        let own = std::mem::replace(self, further);
-        self.replaced = Some(Box::new(own));
-    }
-
-    /// The result for the options that the user has given. It is this one, unless a further check stands in for it.
-    pub fn as_asked(&self) -> &CheckResult {
-        self.replaced.as_deref().map_or(self, CheckResult::as_asked)
-    }
-
-    /// The result of [`table_before_verdicts`](crate::table_before_verdicts), with which the text report begins.
-    pub fn early_table(&self) -> Option<&CheckResult> {
-        self.as_asked().early_table.as_deref()
-    }
-
-    /// Records the table that was known before these verdicts.
-    pub fn follow(&mut self, early_table: Option<Arc<CheckResult>>) {
-        self.early_table = early_table;
+    /// The same verdicts, with the result of [`table_before_verdicts`](crate::table_before_verdicts).
+    #[must_use]
+    pub fn following(self, early_table: Option<Arc<EarlyTable>>) -> Searched {
+        Searched {
+            early_table,
+            ..self
+        }
     }
 
     /// Adds the results for other properties of the same configuration.
-    pub(crate) fn extend(&mut self, other: CheckResult) {
+    pub(crate) fn extend(&mut self, other: Searched) {
         self.searches.extend(other.searches);
         self.properties.extend(other.properties);
     }
@@ -181,15 +137,8 @@ impl CheckResult {
         searches.find(|it| it.found.limit().is_some())
     }
 
-    /// Whether Ctrl-C stopped a search.
-    #[must_use]
-    pub fn was_interrupted(&self) -> bool {
-        let of_table = self.storage_answer.iter().filter_map(|table| table.cut_off);
-        (self.limits().chain(of_table)).any(|limit| limit == Limit::Interrupted)
-    }
-
     /// The limits that stopped searches.
-    fn limits(&self) -> impl Iterator<Item = Limit> {
+    pub(crate) fn limits(&self) -> impl Iterator<Item = Limit> {
         let own = self.searches.iter().map(|it| it.found.limit());
         own.chain(self.any_clients.iter().map(|it| it.limit))
             .flatten()
@@ -230,14 +179,6 @@ impl CheckResult {
         let further = self.any_clients.iter().map(|it| it.statistics);
         each.chain(further)
             .fold(Statistics::default(), Statistics::plus)
-    }
-
-    /// Whether it passes, and its model allows none of the faults that it could have.
-    pub fn passes_without_faults(&self) -> bool {
-        let program = &self.plan.model.program;
-        self.conclusion() == Conclusion::Holds
-            && crate::plan::faults::are_off(program)
-            && crate::plan::faults::are_relevant(program)
     }
 
     /// The bounds of all searches.

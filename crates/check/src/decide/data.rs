@@ -4,8 +4,9 @@ use fencepost_loader::{HARMS, Model};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{PropertyId, has_blind_write};
 
+use super::decided::Decided;
 use crate::table::storage::answer::{Cell, StorageRow};
-use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
+use crate::verdict::searched::PropertyResult;
 use crate::verdict::status::{Conclusion, Status};
 
 /// What the verdicts say about all harms that apply to the model.
@@ -50,17 +51,7 @@ pub enum StorageClaim<'a> {
     },
 }
 
-impl CheckResult {
-    fn harms(&self) -> impl Iterator<Item = &PropertyResult> {
-        self.rows().filter(|row| is_harm(row.id))
-    }
-
-    /// The harms that have a proof which is not vacuous.
-    pub fn excluded_harms(&self) -> Vec<PropertyId> {
-        let proved = self.harms().filter(|row| row.is_evidence());
-        proved.map(|row| row.id).collect()
-    }
-
+impl Decided {
     pub fn data_claim(&self) -> DataClaim {
         let model = &self.plan.model;
         let mut found = self.harms().filter(|row| is_violated(row)).peekable();
@@ -90,7 +81,8 @@ impl CheckResult {
         }
     }
 
-    pub fn storage_claim(&self) -> StorageClaim<'_> {
+    /// `rows` are those of the table that the report shows.
+    pub(crate) fn storage_claim<'a>(&self, rows: &'a [StorageRow]) -> StorageClaim<'a> {
         let model = &self.plan.model;
         let verdict = |harm| self.properties.get(&PropertyId::from(harm));
         if let Some(row) = HARMS
@@ -104,9 +96,13 @@ impl CheckResult {
             .into_iter()
             .filter(|harm| model.not_asked(*harm).is_none());
         let is_proved = asked.all(|harm| verdict(harm).is_some_and(PropertyResult::is_evidence));
-        let rows = || self.storage_answer.iter().flat_map(|answer| &answer.rows);
-        let harmful = rows().filter(|row| matches!(row.as_it_is, Cell::Violates(_)));
-        let open = rows().filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error));
+
+        let harmful = rows
+            .iter()
+            .filter(|row| matches!(row.as_it_is, Cell::Violates(_)));
+        let open = rows
+            .iter()
+            .filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error));
         match harmful.min_by_key(|row| row.conclusion != Conclusion::Fails) {
             Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
                 StorageClaim::HarmedIn(row)

@@ -13,35 +13,54 @@ use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::derived::limits;
-use crate::plan::check_plan::CheckPlan;
+use crate::plan::check_plan::{CheckPlan, Extent};
 use crate::run::search::Method;
 use crate::run::session::{SearchError, Session};
 use crate::verdict::harmless::is_lone_refusal;
-use crate::verdict::result::{BlindWrite, CheckResult, PropertyResult};
+use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::Conclusion;
 
-/// Adds the lone refusal and the blind writes to a check that has not failed. That may add a warning, and a
-/// `false-rejection` that one client meets alone is no longer harmless.
-pub(crate) fn examine_acceptance(
-    check: &mut CheckResult,
-    session: &mut Session,
-) -> Result<(), SearchError> {
-    if check.conclusion_without_warnings() < Conclusion::Fails {
-        check.lone_refusal = lone_refusal(check, session)?.map(Box::new);
-        check.blind_writes = blind_writes(check, session)?;
-        check.tolerate_harmless();
-    }
-    Ok(())
+/// What the further searches have found behind the accepted violations.
+#[derive(Debug, Default)]
+pub(crate) struct Acceptance {
+    /// A `false-rejection` that needs no rival and no fault, if it is accepted or has seemed harmless. Its plan may have fewer clients.
+    pub lone_refusal: Option<Box<PropertyResult>>,
+    pub blind_writes: Vec<BlindWrite>,
 }
 
-fn accepted_violation(check: &CheckResult, property: Property) -> Option<&PropertyResult> {
+/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
+#[derive(Debug)]
+pub struct BlindWrite {
+    /// All values of the field.
+    pub values: Vec<DataId>,
+    /// Whether some call writes it without any condition.
+    pub is_unconditional: bool,
+    /// Whether a search has found the stale write. Otherwise none could rule it out.
+    pub is_certain: bool,
+}
+
+/// Examines a check that has not failed, unless neither a report nor the exit code needs the result.
+pub(super) fn examine(check: &Searched, session: &mut Session) -> Result<Acceptance, SearchError> {
+    let is_needed = check.plan.extent == Extent::Report
+        || check.plan.denies_warnings
+        || check.rows().any(|row| row.is_harmless);
+    if !is_needed || check.worst_status() >= Conclusion::Fails {
+        return Ok(Acceptance::default());
+    }
+    Ok(Acceptance {
+        lone_refusal: lone_refusal(check, session)?.map(Box::new),
+        blind_writes: blind_writes(check, session)?,
+    })
+}
+
+fn accepted_violation(check: &Searched, property: Property) -> Option<&PropertyResult> {
     let row = check.properties.get(&PropertyId::from(property))?;
     (matches!(row.verdict, Verdict::Violated(_)) && row.is_accepted()).then_some(row)
 }
 
 /// The property of `row` in a changed plan. `None` after a model error.
 fn search_again(
-    check: &CheckResult,
+    check: &Searched,
     row: &PropertyResult,
     changed: CheckPlan,
     session: &mut Session,
@@ -58,7 +77,7 @@ fn search_again(
 }
 
 fn lone_refusal(
-    check: &CheckResult,
+    check: &Searched,
     session: &mut Session,
 ) -> Result<Option<PropertyResult>, SearchError> {
     let Some(row) = accepted_violation(check, Property::FalseRejection) else {
@@ -83,10 +102,7 @@ fn lone_refusal(
     Ok(found.filter(|row| row.verdict.counterexample().is_some() && is_lone_refusal(row)))
 }
 
-fn blind_writes(
-    check: &CheckResult,
-    session: &mut Session,
-) -> Result<Vec<BlindWrite>, SearchError> {
+fn blind_writes(check: &Searched, session: &mut Session) -> Result<Vec<BlindWrite>, SearchError> {
     let row = accepted_violation(check, Property::StaleOverwrite);
     let Some(row) = row.filter(|_| !check.plan.checks_expectations()) else {
         return Ok(Vec::new());

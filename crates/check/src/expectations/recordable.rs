@@ -3,14 +3,14 @@
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 
-use crate::CheckResult;
+use crate::Searched;
 
-impl CheckResult {
+impl Searched {
     /// Every verdict other than *unknown*, as `expect` spells it.
     ///
     /// # Errors
     /// If there is none, with the reasons, or if the model has an omission.
-    pub fn decided(&self) -> Result<Vec<(PropertyId, String)>, String> {
+    pub fn recordable(&self) -> Result<Vec<(PropertyId, String)>, String> {
         if let Some(omission) = self.plan.model.omissions.first() {
             return Err(omission.title().to_owned());
         }

@@ -1,0 +1,128 @@
+//! The fields that the closing blocks of a model and of a storage have in common.
+
+use fencepost_check::advice::compare::Comparison;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult};
+
+use crate::Results;
+use crate::closing::{harm, omissions, outcome, pass, verdict, warning};
+use crate::counterexample::{explanation, finding};
+use crate::hints::{accept, fix};
+use crate::output::block::Block;
+use crate::scope::reach::{covered, has_bounds};
+use crate::scope::{assumptions, pace, semantic_rules};
+
+/// Gives the comparison of the counterexample that a block explains.
+pub(crate) trait Compare: FnOnce(&PropertyResult) -> Option<Comparison> {}
+
+impl<F: FnOnce(&PropertyResult) -> Option<Comparison>> Compare for F {}
+
+/// Whether the block explains a counterexample, which the report then draws.
+pub(crate) fn is_explained(check: &CheckResult, verbose: bool) -> bool {
+    verbose || finding::draws_by_default(check)
+}
+
+/// A block with this result, the sentences that qualify any result, and the warnings.
+pub(crate) fn opening(check: &CheckResult, result: String) -> Block {
+    let own = Results::of_model(check);
+    let sentences = [
+        Some(result),
+        omissions::sentence(own),
+        accept::blind_values(check),
+    ];
+    let sentences = Vec::from_iter(
+        sentences
+            .into_iter()
+            .flatten()
+            .filter(|text| !text.is_empty()),
+    );
+    Block {
+        tone: outcome::tone_of_result(check),
+        warnings: warning::in_brief(own),
+        ..Block::new(check.conclusion(), sentences.join(" "))
+    }
+}
+
+pub(crate) fn cause(check: &CheckResult, verbose: bool) -> Option<String> {
+    let row = finding::first_drawn(check).filter(|_| is_explained(check, verbose))?;
+    explanation::cause_with_terms(row)
+}
+
+pub(crate) fn fix(check: &CheckResult, verbose: bool) -> Vec<String> {
+    let mut items = Vec::from_iter(verdict::way_out_of_vacuity(check));
+    if is_explained(check, verbose) {
+        items.extend(fix::sentences(check, None));
+        if items.is_empty() {
+            return fix::missing(check);
+        }
+    }
+    items
+}
+
+/// What the schedule of the counterexample does with the fix, or in the variant of `--compare`.
+pub(crate) fn replay(check: &CheckResult, verbose: bool, compare: impl Compare) -> Option<String> {
+    match finding::first_drawn(check).filter(|_| is_explained(check, verbose)) {
+        Some(row) => compare(row).map(compared),
+        None => nothing_to_compare(check),
+    }
+}
+
+/// The field `Fix` has the verdict of a fix, so only that of a variant is added.
+pub(crate) fn compared(comparison: Comparison) -> String {
+    match comparison.is_fix {
+        true => comparison.sentence,
+        false => format!("{} {}", comparison.sentence, comparison.verdict),
+    }
+}
+
+/// For a check with `--compare` that draws no counterexample.
+fn nothing_to_compare(check: &CheckResult) -> Option<String> {
+    let variant = check.plan.compare.as_deref()?;
+    let mut rows = check.rows_by_weight();
+    Some(
+        match rows.find(|it| it.verdict.counterexample().is_some()) {
+            Some(row) => format!(
+                "Nothing is replayed in variant {variant}; --property {} replays the schedule of that property.",
+                row.id
+            ),
+            None => format!("There is no counterexample to replay in variant {variant}."),
+        },
+    )
+}
+
+pub(crate) fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
+    let mut scope = Vec::new();
+    let mut assumed = vec![assumptions::in_brief(check)];
+    if has_bounds(check) {
+        scope.extend(pass::conditions(check));
+        scope.extend(pass::durations(check));
+        scope.push(covered(check) + ".");
+        assumed.extend(semantic_rules::annotated(&check.plan.model));
+    } else if let Some(limit) = check.cut_off() {
+        if check.rows().any(PropertyResult::lacks_counterexample) {
+            scope.push(format!(
+                "The search found a violation, but {limit} stopped it before it could build the counterexample."
+            ));
+        }
+        scope.push(format!("Other properties may fail too, beyond {limit}."));
+    } else if check.rows().any(PropertyResult::is_skipped) {
+        scope
+            .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
+    }
+    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        scope.push(format!("Checked only {}.", names.join(", ")));
+    }
+    scope.extend(harm::why_required(check));
+    let hint = if verbose {
+        ""
+    } else {
+        " (--verbose lists all assumptions)"
+    };
+    let paces = pace::assumed(check).join("; ");
+    if has_bounds(check) && !paces.is_empty() {
+        scope.push(format!("Assumed pace: {paces}."));
+    }
+    scope.push(assumed.join("; ") + hint);
+    scope.extend(fix::unfinished(check, None).filter(|_| is_explained(check, verbose)));
+    scope
+}

@@ -1,0 +1,48 @@
+//! The paragraphs that the text reports on a configuration and on a variant have in common.
+
+use fencepost_check::CheckResult;
+use fencepost_document::wording::{counted, grouped};
+
+use crate::output::options::{ReportOptions, wrapped};
+
+/// The error of a check without any property, after an empty line, or nothing.
+pub(super) fn empty_check(check: &CheckResult, indent: &str, options: &ReportOptions) -> String {
+    let error = |message| {
+        let message = wrapped(&format!("error: {message}"), indent, indent);
+        format!("\n{}\n", options.paint().bad(&message))
+    };
+    check.empty_check().map(error).unwrap_or_default()
+}
+
+/// "3,179 states". Counts are approximate after a cut-off, because they depend on thread timing.
+pub(super) fn stored(check: &CheckResult) -> String {
+    let about = check.cut_off().map_or("", |_| "about ");
+    let unit = match check.plan.model.program.timing {
+        Some(_) => "zone",
+        None => "state",
+    };
+    about.to_owned() + &counted(grouped(check.statistics().states), unit)
+}
+
+pub(super) fn statistics(check: &CheckResult) -> String {
+    let statistics = check.statistics();
+    let searches = match check.searches.len() {
+        _ if check.any_clients.is_some() => "in all, ".to_owned(),
+        1 => String::new(),
+        count => format!("{count} searches, "),
+    };
+    let depth = match statistics.depth {
+        0 if statistics.states > 1 => String::new(),
+        depth => format!(", depth {}", grouped(depth)),
+    };
+    let engine = match check.plan.model.program.timing {
+        Some(_) => "zone engine: ",
+        None => "",
+    };
+    format!(
+        "{engine}{searches}{}, {}{depth}, {:.2} s",
+        stored(check),
+        counted(grouped(statistics.transitions), "transition"),
+        statistics.time.as_secs_f64()
+    )
+}
