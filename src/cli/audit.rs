@@ -242,10 +242,8 @@ impl Audit {
     fn timed_out(&self) -> Failure {
         let reason =
             "The time ran out before any verdict; raise --timeout, or audit a shorter period";
-        let block = Block {
-            next: vec![without_option("--timeout")],
-            ..Block::new(Conclusion::Unknown, reason)
-        };
+        let block =
+            Block::new(Conclusion::Unknown, reason).with_commands([without_option("--timeout")]);
         self.failure(
             &Error::new(reason),
             CliError::TimedOut(block.text(false, false)),

@@ -9,7 +9,7 @@ use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
 use fencepost_report::closing::{omissions, verdict, warning};
-use fencepost_report::output::block::Block;
+use fencepost_report::output::block::{Block, Field};
 use fencepost_report::{Results, job};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
@@ -193,7 +193,8 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     if conclusion == Conclusion::Holds && changes > 0 {
         block.label = "SAVED";
     }
-    block.cause.extend(
+    block.add(
+        Field::Cause,
         left.iter()
             .map(|(name, _, why)| format!("Not recorded for {name}: {why}.")),
     );
@@ -215,8 +216,12 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
         .map(|row| invocation().recheck(&row.plan, row.id))
         .or(of_jobs)
     {
-        block.warnings.push(
-            "A violation is now expected. Read its counterexample before you commit.".to_owned(),
+        block.add(
+            Field::Warning,
+            [
+                "A violation is now expected. Read its counterexample before you commit."
+                    .to_owned(),
+            ],
         );
         block.next.push(command);
     }

@@ -3,7 +3,7 @@
 use fencepost_audit::{Finding, PropertyResult};
 use fencepost_check::Conclusion;
 use fencepost_document::wording::counted;
-use fencepost_report::output::block::Block;
+use fencepost_report::output::block::{Block, Field};
 
 use crate::Audit;
 use crate::findings::{counts, place, rounded, summary, with_spaced_units};
@@ -26,12 +26,15 @@ pub(super) fn of_audit(audit: &Audit, verbose: bool) -> Block {
         _ => names(audit.deciding()),
     };
     let mut block = Block::new(conclusion, result);
-    block.scope = vec![
-        contents(audit),
-        assumptions(audit, verbose || conclusion == Conclusion::Holds),
-    ];
+    block.add(
+        Field::Scope,
+        [
+            contents(audit),
+            assumptions(audit, verbose || conclusion == Conclusion::Holds),
+        ],
+    );
     if let Some((result, finding)) = cause(audit) {
-        block.cause = vec![described(audit, finding)];
+        block.add(Field::Cause, [described(audit, finding)]);
         block.next = vec![format!("fencepost explain {}", result.property)];
     }
     block
@@ -68,9 +71,9 @@ pub(super) fn of_property(
             block.result,
             counts(result)
         );
-        block.cause = vec![described(audit, finding)];
+        block.add(Field::Cause, [described(audit, finding)]);
     }
-    block.scope = vec![contents(audit), assumptions(audit, true)];
+    block.add(Field::Scope, [contents(audit), assumptions(audit, true)]);
     block
 }
 

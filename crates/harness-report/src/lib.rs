@@ -7,7 +7,7 @@ use std::time::Duration;
 use fencepost_check::Conclusion;
 use fencepost_harness::{Diagnosis, Report, Status};
 use fencepost_report::output::annotation::{Annotation, Severity};
-use fencepost_report::output::block::Block;
+use fencepost_report::output::block::{Block, Field};
 use fencepost_report::output::colour::Paint;
 use fencepost_report::output::test_suite::{self, Suite};
 
@@ -18,7 +18,7 @@ pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) 
         true => (report.text(), ""),
         false => (report.brief_text(), " --verbose lists all bounds."),
     };
-    block.scope.push(report.scope() + hint);
+    block.add(Field::Scope, [report.scope() + hint]);
     if report.is_of_one_schedule() {
         // It would repeat the user's own command.
         block.next.clear();
@@ -42,20 +42,18 @@ fn block(status: Status, result: String, diagnoses: &[Diagnosis]) -> Block {
         Status::Failed => Conclusion::Fails,
     };
     let mut block = Block::new(conclusion, result);
+    let mut fixes = Vec::new();
     for diagnosis in diagnoses {
         let item = |text: &String, is_shared: bool| match is_shared {
             true => text.clone(),
             false => format!("{}: {text}", diagnosis.name),
         };
         let shares_repair = diagnoses.iter().all(|it| it.repair == diagnosis.repair);
-        block
-            .cause
-            .push(item(&diagnosis.cause, diagnoses.len() == 1));
-        block
-            .fix
-            .extend(diagnosis.repair.iter().map(|it| item(it, shares_repair)));
+        block.add(Field::Cause, [item(&diagnosis.cause, diagnoses.len() == 1)]);
+        fixes.extend(diagnosis.repair.iter().map(|it| item(it, shares_repair)));
     }
-    block.fix.dedup();
+    fixes.dedup();
+    block.add(Field::Fix, fixes);
     block
         .next
         .extend(diagnoses.first().map(|it| it.command.clone()));

@@ -45,11 +45,11 @@ impl Adviser {
         let first = &mut checks[0];
         match first.kind() {
             Kind::Storage(_) if wants_fix => {
-                (first.advice.fix, first.advice.storage) = storage::with_fix(first, session)
+                (first.advice.fix, first.advice.storage) = storage::with_fix(first, session);
             }
             Kind::Storage(_) => first.advice.storage = storage::without_fix(first, session),
             Kind::Model if wants_fix && is_alone => {
-                first.advice.fix = fix::of_model(first, session)
+                first.advice.fix = fix::of_model(first, session);
             }
             Kind::Model | Kind::Variant => {}
         }

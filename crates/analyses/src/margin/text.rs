@@ -6,7 +6,7 @@ use fencepost_loader::PartialOption;
 use fencepost_report::closing::warning;
 use fencepost_report::counterexample::explanation;
 use fencepost_report::formats::brief;
-use fencepost_report::output::block::{Block, MEASURED};
+use fencepost_report::output::block::{Block, Field, MEASURED};
 use fencepost_report::storage::assumptions::without_table;
 use fencepost_report::{Paint, ReportOptions, ruled, wrapped};
 use fencepost_trace::capital;
@@ -102,21 +102,17 @@ fn place(margin: &Margin) -> String {
 
 fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     let result = format!("{}: {}.", margin.plan.tunable.key, margin.summary());
-    let mut block = Block {
-        cause: advice.cause,
-        fix: advice.fix,
-        ..Block::new(
-            margin.conclusion(),
-            [vec![result], advice.answers].concat().join(" "),
-        )
-    };
+    let result = [vec![result], advice.answers].concat().join(" ");
+    let mut block = Block::new(margin.conclusion(), result)
+        .with(Field::Cause, advice.cause)
+        .with(Field::Fix, advice.fix);
     if !margin.plan.omissions.is_empty() {
         block.result += " The model has an error, so no value would pass `check`.";
     }
     if block.conclusion == Conclusion::Holds {
         block.label = MEASURED;
     }
-    block.scope.extend(margin.explanation_cut_off.map(|limit| {
+    block.add(Field::Scope, margin.explanation_cut_off.map(|limit| {
         format!("The margin is complete, but {limit} stopped its explanation: the inequality or a remedy may be missing.")
     }));
     let further = margin.tolerance.iter().flat_map(Tolerance::checks);
@@ -135,16 +131,18 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
         return block;
     };
     let place = capital(&place(margin));
-    block
-        .scope
-        .push(format!("{place}: {}", brief::scope(check)));
-    (block.scope).extend(without_table(&check.plan.model).map(str::to_owned));
+    block.add(Field::Scope, [format!("{place}: {}", brief::scope(check))]);
+    block.add(
+        Field::Scope,
+        without_table(&check.plan.model).map(str::to_owned),
+    );
     if let Some(row) = first_failure(check) {
-        if block.cause.is_empty() {
+        if block.items(Field::Cause).is_empty() {
             let cause = explanation::cause(row).unwrap_or_default();
-            block
-                .cause
-                .push(format!("{place}, {}. {cause}", harm(row.id)));
+            block.add(
+                Field::Cause,
+                [format!("{place}, {}. {cause}", harm(row.id))],
+            );
         }
         block
             .next

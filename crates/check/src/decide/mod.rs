@@ -36,7 +36,7 @@ impl Session {
             Progress::Sufficient => {}
             Progress::NotProved(verdicts) => stand_in = Some(*verdicts),
             Progress::InvalidModel(error) => {
-                Arc::make_mut(&mut asked.plan).model.omissions.push(error)
+                Arc::make_mut(&mut asked.plan).model.omissions.push(error);
             }
         }
         let early_table = asked.early_table.clone();

@@ -7,7 +7,7 @@ use crate::closing::fields::{self, Compare};
 use crate::closing::{model, verdict};
 use crate::counterexample::explanation;
 use crate::hints::fix;
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::output::command::Invocation;
 use crate::storage;
 
@@ -28,10 +28,7 @@ pub(crate) fn block(
             invocation.map(|invocation| model::commands(check, invocation, verbose)),
         ),
     };
-    Block {
-        next: next.unwrap_or_default(),
-        ..block
-    }
+    block.with_commands(next.unwrap_or_default())
 }
 
 pub(crate) fn with_commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Block {
@@ -49,15 +46,16 @@ pub(crate) fn of_property(
     if block.conclusion == Conclusion::Holds {
         return block;
     }
-    block.cause.extend(explanation::cause(row));
-    block
-        .replay
-        .extend(Comparison::of_row(check, row).map(fields::compared));
+    block.add(Field::Cause, explanation::cause(row));
+    block.add(
+        Field::Replay,
+        Comparison::of_row(check, row).map(fields::compared),
+    );
     block.next.push(invocation.recheck(&row.plan, row.id));
     block
         .next
         .extend(fix::commands(check, Some(row.id), invocation));
-    block.fix = fix::sentences(check, Some(row.id));
-    block.scope.extend(fix::unfinished(check, Some(row.id)));
+    block.add(Field::Fix, fix::sentences(check, Some(row.id)));
+    block.add(Field::Scope, fix::unfinished(check, Some(row.id)));
     block
 }

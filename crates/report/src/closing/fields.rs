@@ -7,7 +7,7 @@ use crate::Results;
 use crate::closing::{harm, omissions, outcome, pass, verdict, warning};
 use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::scope::reach::{covered, has_bounds};
 use crate::scope::{assumptions, pace, semantic_rules};
 
@@ -35,11 +35,9 @@ pub(crate) fn opening(check: &CheckResult, result: String) -> Block {
             .flatten()
             .filter(|text| !text.is_empty()),
     );
-    Block {
-        tone: outcome::tone_of_result(check),
-        warnings: warning::in_brief(own),
-        ..Block::new(check.conclusion(), sentences.join(" "))
-    }
+    let mut block = Block::new(check.conclusion(), sentences.join(" "));
+    block.tone = outcome::tone_of_result(check);
+    block.with(Field::Warning, warning::in_brief(own))
 }
 
 pub(crate) fn cause(check: &CheckResult, verbose: bool) -> Option<String> {

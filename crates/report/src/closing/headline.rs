@@ -9,8 +9,8 @@ use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
 use crate::closing::omissions;
+use crate::closing::tally::word_of_result;
 use crate::closing::verdict::{self, names_by};
-use crate::output::block::word_of_result;
 
 /// "study-guide, variant fenced".
 pub(crate) fn title(plan: &CheckPlan) -> String {

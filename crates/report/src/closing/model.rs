@@ -9,7 +9,7 @@ use crate::closing::fields::{self, Compare};
 use crate::closing::{conclusion, pass, verdict, warning};
 use crate::counterexample::finding;
 use crate::hints::fix;
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::output::command::Invocation;
 use crate::tables::property_table::violation_in_brief;
 
@@ -21,13 +21,11 @@ pub(crate) fn block(check: &CheckResult, verbose: bool, compare: impl Compare) -
             "The model has an error, so no property has a verdict.",
         );
     }
-    Block {
-        cause: Vec::from_iter(fields::cause(check, verbose)),
-        fix: fields::fix(check, verbose),
-        replay: Vec::from_iter(fields::replay(check, verbose, compare)),
-        scope: fields::scope(check, verbose),
-        ..fields::opening(check, result(check, !fields::is_explained(check, verbose)))
-    }
+    fields::opening(check, result(check, !fields::is_explained(check, verbose)))
+        .with(Field::Cause, fields::cause(check, verbose))
+        .with(Field::Fix, fields::fix(check, verbose))
+        .with(Field::Replay, fields::replay(check, verbose, compare))
+        .with(Field::Scope, fields::scope(check, verbose))
 }
 
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<String> {

@@ -11,7 +11,7 @@ use crate::closing::tally::Tally;
 use crate::closing::{harm, omissions, outcome, verdict, warning};
 use crate::counterexample::explanation;
 use crate::hints::fix;
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::output::options::ReportOptions;
 use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
@@ -91,38 +91,41 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
         .filter(|tally| tally.conclusion != Conclusion::Holds)
         .count()
         == 1;
-    block.cause.extend(
+    block.add(
+        Field::Cause,
         results
             .jobs
             .iter()
             .filter_map(|check| job::summary::problem(check, is_alone)),
     );
-    block
-        .cause
-        .extend(checks.iter().filter_map(|check| problem(check, is_alone)));
-    block.warnings = warning::in_brief(results);
+    block.add(
+        Field::Cause,
+        checks.iter().filter_map(|check| problem(check, is_alone)),
+    );
+    block.add(Field::Warning, warning::in_brief(results));
     block.next = job::summary::commands(results.jobs, &options.invocation);
     // With several models, only an HTML report has asked for fixes.
     if is_one_model && (verbose || !begins_with_fix(&variants)) {
-        block.fix = fixes(&variants);
+        block.add(Field::Fix, fixes(&variants));
     }
-    block
-        .fix
-        .extend(checks.iter().find_map(verdict::way_out_of_vacuity));
+    block.add(
+        Field::Fix,
+        checks.iter().find_map(verdict::way_out_of_vacuity),
+    );
     if !verbose && !expected.is_empty() {
         if is_one_model {
-            block
-                .scope
-                .extend(variant_list::shared_assumptions(&variants));
+            block.add(Field::Scope, variant_list::shared_assumptions(&variants));
         }
         if expected.len() > 1 {
-            block
-                .scope
-                .push("Each variant has its own assumptions and bounds.".to_owned());
+            block.add(
+                Field::Scope,
+                ["Each variant has its own assumptions and bounds.".to_owned()],
+            );
         }
-        block
-            .scope
-            .push("--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned());
+        block.add(
+            Field::Scope,
+            ["--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned()],
+        );
     }
     let unrecorded = variants
         .iter()

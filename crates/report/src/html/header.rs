@@ -13,7 +13,7 @@ use super::parts::prose;
 use super::severity::class_of_tone;
 use crate::closing::answer::Answer;
 use crate::closing::{configuration, omissions, summary};
-use crate::output::block::Block;
+use crate::output::block::{Block, Field, Item};
 use crate::tables::harm_table::HarmTable;
 use crate::{Invocation, ReportOptions, Results, Subject, job, storage};
 use fencepost_check::job::JobCheck;
@@ -156,18 +156,11 @@ pub(super) fn are_variants(checks: &[CheckResult]) -> bool {
     )
 }
 
-/// A line of jobs is printed without backquotes, so that it can be pasted. It ends its item.
-fn with_jobs_as_code(item: &str) -> String {
-    match item
-        .find("--job '")
-        .or(item.starts_with("\"on ").then_some(0))
-    {
-        Some(start) if !item[start..].contains('`') => format!(
-            "{}<code>{}</code>",
-            prose(&item[..start]),
-            markup(&item[start..])
-        ),
-        _ => prose(item),
+fn definition(item: &Item) -> String {
+    match item {
+        Item::Prose(text) => format!("<dd>{}</dd>", prose(text)),
+        Item::Entry(text) => format!("<dd class=\"item\">{}</dd>", prose(text)),
+        Item::Code(code) => format!("<dd><code>{}</code></dd>", markup(code)),
     }
 }
 
@@ -183,18 +176,26 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
         html.extend(answer.details().map(|it| format!("<dd>{}</dd>", prose(it))));
     }
     // The answer names one fix.
-    let folds_fixes = answer.is_some() && !block.fix.is_empty();
-    for (label, items) in block.fields() {
-        if !(items.is_empty() || folds_fixes && label == "Fix") {
-            let _ = write!(html, "<dt>{}</dt>", markup(label));
-            html.extend(items.iter().map(|item| match item.strip_prefix("- ") {
-                Some(entry) => format!("<dd class=\"item\">{}</dd>", prose(entry)),
-                None => format!("<dd>{}</dd>", with_jobs_as_code(item)),
-            }));
+    let fixes = block.items(Field::Fix);
+    let folds_fixes = answer.is_some() && !fixes.is_empty();
+    let _ = write!(
+        html,
+        "<dt>{}</dt><dd>{}</dd>",
+        markup(block.label),
+        prose(&block.result)
+    );
+    for (field, items) in block.fields() {
+        if !(folds_fixes && field == Field::Fix) {
+            let _ = write!(html, "<dt>{}</dt>", field.label());
+            html.extend(items.iter().map(definition));
         }
     }
     if folds_fixes {
-        let all = String::from_iter(block.fix.iter().map(|it| format!("<p>{}</p>", prose(it))));
+        let all = String::from_iter(
+            fixes
+                .iter()
+                .map(|fix| format!("<p>{}</p>", prose(&fix.text()))),
+        );
         let _ = write!(
             html,
             "<dd><details><summary>All fixes</summary>{all}</details></dd>"

@@ -6,25 +6,23 @@ use fencepost_loader::jobs;
 
 use super::fix;
 use super::lines::Lines;
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 
 pub(super) fn add(check: &JobCheck, block: &mut Block) {
     let advice = &check.advice;
-    let mut lines = Lines {
+    let lines = Lines {
         is_option: check
             .plan
             .overrides
             .iter()
             .any(|set| set.key() == jobs::JOBS),
-        written: Vec::new(),
     };
-    block.fix.extend(fix::sentences(check, &mut lines));
-    block.needs = super::needs::listed(check);
+    block.add(Field::Fix, fix::sentences(check, &lines));
+    block.add(Field::Needs, super::needs::listed(check));
     for question in &advice.questions {
-        block.questions.push(with_answer(question));
-        block.questions.extend(lines.of(&question.restatement.jobs));
+        block.add(Field::Or, [with_answer(question)]);
+        block.add(Field::Or, lines.of(&question.restatement.jobs));
     }
-    block.pasted.extend(lines.written);
 }
 
 fn with_answer(question: &JobQuestion) -> String {

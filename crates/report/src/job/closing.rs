@@ -12,7 +12,8 @@ use indexmap::IndexSet;
 
 use super::{JobCase, advice, fix, lines, lock, scope, verdicts, warning};
 use crate::closing::omissions;
-use crate::output::block::{Block, word_of_result};
+use crate::closing::tally::word_of_result;
+use crate::output::block::{Block, Field};
 use crate::output::colour::Tone;
 use crate::{Invocation, Results};
 
@@ -134,20 +135,23 @@ pub(crate) fn tone(check: &JobCheck) -> Tone {
 pub(crate) fn block(check: &JobCheck) -> Block {
     let mut block = Block::new(check.conclusion(), result(check));
     block.tone = tone(check);
-    block
-        .cause
-        .extend(JobCase::first_failure(check).map(|case| case.story.cause()));
-    block.lock.extend(
+    block.add(
+        Field::Cause,
+        JobCase::first_failure(check).map(|case| case.story.cause()),
+    );
+    block.add(
+        Field::Lock,
         check
             .lock
             .as_ref()
             .map(|lost| lock::sentence(lost, &check.plan.jobs.design)),
     );
     advice::add(check, &mut block);
-    block.warnings = warning::all(check)
-        .map(|warning| capital(&warning.message) + ".")
-        .collect();
-    block.scope.push(scope::text(check));
+    block.add(
+        Field::Warning,
+        warning::all(check).map(|warning| capital(&warning.message) + "."),
+    );
+    block.add(Field::Scope, [scope::text(check)]);
     block
 }
 

@@ -6,6 +6,7 @@ use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Revision, Tied};
 use indexmap::IndexSet;
 
 use super::lines::Lines;
+use crate::output::block::Item;
 
 /// What to change. The field `Needs` has the conditions.
 fn instruction(edit: Edit) -> &'static str {
@@ -98,7 +99,7 @@ fn pattern(harm: Harm, design: &Design) -> String {
     .to_owned()
 }
 
-pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
+pub(super) fn sentences(check: &JobCheck, lines: &Lines) -> Vec<Item> {
     let (design, advice) = (&check.plan.jobs.design, &check.advice);
     let failures = check.failures().into_iter().map(|violation| violation.harm);
     let Some(worst) = failures.max().filter(|_| advice.was_sought) else {
@@ -108,16 +109,16 @@ pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
     if let Some(fix) = &advice.fix {
         let instructions = Vec::from_iter(fix.edits().into_iter().map(instruction)).join(" ");
         sentences.extend(lines.of(&fix.jobs));
-        sentences.push(format!(
+        sentences.push(Item::Prose(format!(
             "With this change, the check passes. {instructions}"
-        ));
+        )));
     } else {
         let reason = if advice.is_fix_cut_off {
             "A limit ended the search for a fix, and a higher --max-states lets it continue."
         } else {
             "No edit that was tried prevents every violation."
         };
-        sentences.push(format!("{reason} {}", pattern(worst, design)));
+        sentences.push(Item::Prose(format!("{reason} {}", pattern(worst, design))));
     }
     let receivers = advice.fix.as_ref().map(|fix| newly_keyed(design, fix));
     for (index, choice) in advice.without_key.iter().enumerate() {
@@ -126,11 +127,11 @@ pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
         } else {
             "accept a lost call:"
         };
-        sentences.push(match &receivers {
+        sentences.push(Item::Prose(match &receivers {
             _ if index > 0 => format!("Or {accept}"),
             Some(names) => format!("If {names} does not take an idempotency key, {accept}"),
             None => format!("The check passes if you {accept}"),
-        });
+        }));
         sentences.extend(lines.of(&choice.jobs));
     }
     if !advice.without_key.is_empty() {
@@ -140,11 +141,11 @@ pub(super) fn sentences(check: &JobCheck, lines: &mut Lines) -> Vec<String> {
         } else {
             ""
         };
-        sentences.push(format!(
+        sentences.push(Item::Prose(format!(
             "{caveat}Check your choice again to see what it needs."
-        ));
+        )));
     }
-    sentences.extend(one_database(advice.fix.iter().chain(&advice.without_key)));
+    sentences.extend(one_database(advice.fix.iter().chain(&advice.without_key)).map(Item::Prose));
     sentences
 }
 

@@ -3,22 +3,21 @@
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Job;
 
-use crate::output::block::Block;
+use crate::output::block::{Block, Field, Item};
 
 /// Fills the field `Job` with the lines that were checked.
 pub(crate) fn add_own(check: &JobCheck, block: &mut Block) {
-    block.jobs = Vec::from_iter(check.plan.jobs.design.jobs.iter().map(Job::to_string));
-    block.pasted.extend_from_slice(&block.jobs);
+    let jobs = check.plan.jobs.design.jobs.iter();
+    block.add(Field::Job, jobs.map(|job| Item::Code(job.to_string())));
 }
 
 /// Writes jobs as the user has given them: as options, or as entries of `jobs` in a file.
 pub(super) struct Lines {
     pub is_option: bool,
-    pub written: Vec<String>,
 }
 
 impl Lines {
-    pub(super) fn of(&mut self, jobs: &[Job]) -> Vec<String> {
+    pub(super) fn of(&self, jobs: &[Job]) -> Vec<Item> {
         let line = |job: &Job| {
             if self.is_option {
                 format!("--job '{job}'")
@@ -26,8 +25,6 @@ impl Lines {
                 format!("\"{job}\",")
             }
         };
-        let lines = Vec::from_iter(jobs.iter().map(line));
-        self.written.extend_from_slice(&lines);
-        lines
+        jobs.iter().map(line).map(Item::Code).collect()
     }
 }

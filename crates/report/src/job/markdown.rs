@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 use super::{JobCase, closing, table, variants, verdicts};
 use crate::Invocation;
 use crate::formats::parts::markdown;
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 
 /// The verdicts of each configuration, the tables of faults, what does not pass, and the conditions of a pass.
 /// `is_shown_above` says that the page already has the lines and their advice.
@@ -42,11 +42,10 @@ pub(crate) fn section(
         for (index, verdict) in verdicts::problems(check).iter().enumerate() {
             let mut block = verdicts::block(check, verdict, invocation);
             if is_shown_above || index > 0 {
-                block = Block {
-                    cause: block.cause,
-                    next: block.next,
-                    ..Block::new(block.conclusion, block.result)
-                };
+                let cause = block.items(Field::Cause).to_vec();
+                block = Block::new(block.conclusion, block.result)
+                    .with(Field::Cause, cause)
+                    .with_commands(block.next);
             }
             let case = JobCase::of(check, verdict.harm).filter(|_| index == 0);
             text += &markdown::problem(&block, case.map(|case| case.mermaid()));

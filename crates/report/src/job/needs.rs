@@ -5,6 +5,8 @@ use fencepost_check::job::{Assessment, JobCheck};
 use fencepost_job_line::{Coverage, Fault, Job, Proof};
 use indexmap::IndexSet;
 
+use crate::output::block::Item;
+
 /// The conditions on which the same columns of the table rely. Jobs that pass have one column, which needs no label.
 struct Group {
     label: Option<&'static str>,
@@ -12,10 +14,10 @@ struct Group {
 }
 
 /// A list for people, with a heading for each group.
-pub(super) fn listed(check: &JobCheck) -> Vec<String> {
+pub(super) fn listed(check: &JobCheck) -> Vec<Item> {
     let items = |group: Group| {
-        let heading = group.label.map(|label| format!("{label}:"));
-        let conditions = group.conditions.into_iter().map(|own| format!("- {own}"));
+        let heading = group.label.map(|label| Item::Prose(format!("{label}:")));
+        let conditions = group.conditions.into_iter().map(Item::Entry);
         heading.into_iter().chain(conditions)
     };
     let filled = groups(check)

@@ -6,7 +6,7 @@ use fencepost_trace::escape::printable;
 
 use super::{JobCase, closing, table, timeline, verdicts};
 
-use crate::output::block::Block;
+use crate::output::block::Field;
 use crate::output::options::{ReportOptions, wrapped};
 use crate::output::terminal::{WIDTH, width, with_width};
 use crate::scope::searches;
@@ -85,10 +85,10 @@ pub(crate) fn of_configuration(check: &JobCheck, options: &ReportOptions, verbos
     }
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
     let (above, opening) = (height(&|| opening() + &table), opening());
-    let lock = std::mem::take(&mut block.lock);
+    let lock = block.split_off(&[Field::Lock]);
     // A result without one of its conditions would be false, so they are never cut and do not count.
-    let needs = std::mem::take(&mut block.needs);
-    let for_lock = lock.len() * LOCK_LINES;
+    let needs = block.split_off(&[Field::Needs]);
+    let for_lock = lock.items(Field::Lock).len() * LOCK_LINES;
     let [usual_room, room] =
         [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above + MIN_TIMELINE + for_lock));
     // The commands go before any word of the cause or the fix does.
@@ -101,17 +101,11 @@ pub(crate) fn of_configuration(check: &JobCheck, options: &ReportOptions, verbos
     let middle = first.map(|JobCase { story, .. }| {
         timeline::titled(&story, &timeline::folded(&story, width(), rows), options)
     });
-    let ending = Block {
-        warnings: std::mem::take(&mut block.warnings),
-        scope: std::mem::take(&mut block.scope),
-        next: std::mem::take(&mut block.next),
-        ..Block::new(block.conclusion, "")
-    };
-    let questions = Block {
-        questions: std::mem::take(&mut block.questions),
-        pasted: block.pasted.clone(),
-        ..Block::new(block.conclusion, "")
-    };
+    let next = std::mem::take(&mut block.next);
+    let ending = block
+        .split_off(&[Field::Warning, Field::Scope])
+        .with_commands(next);
+    let questions = block.split_off(&[Field::Or]);
     let below = height(&|| questions.text(false, true) + &ending.text(false, true));
     let room = room.saturating_sub(below);
     Parts {
@@ -119,7 +113,8 @@ pub(crate) fn of_configuration(check: &JobCheck, options: &ReportOptions, verbos
             + &middle.unwrap_or_default()
             + &table
             + &block.text_within(options.color, is_cut.then_some(room))
-            + &Block { needs, ..questions }.text(options.color, true),
-        rest: Block { lock, ..ending }.text(options.color, true),
+            + &needs.text(options.color, true)
+            + &questions.text(options.color, true),
+        rest: lock.text(options.color, true) + &ending.text(options.color, true),
     }
 }

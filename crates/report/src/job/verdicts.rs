@@ -10,7 +10,7 @@ use fencepost_loader::ExpectedVerdict;
 
 pub use super::scope::workers;
 use super::{advice, lines};
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::tables::property_table::verdict_columns;
 use crate::{Invocation, Paint};
 
@@ -98,9 +98,7 @@ pub(super) fn block(check: &JobCheck, verdict: &JobVerdict<'_>, invocation: &Inv
     let mut block = Block::new(verdict.status.conclusion(), sentence(check, verdict));
     lines::add_own(check, &mut block);
     if block.conclusion != Conclusion::Holds {
-        block
-            .cause
-            .extend(story(verdict).map(|story| story.cause()));
+        block.add(Field::Cause, story(verdict).map(|story| story.cause()));
         block
             .next
             .push(invocation.of_jobs("check", &check.plan, verdict.harm.into()));

@@ -1,5 +1,7 @@
 //! The closing block of `check`, `margin`, `test` and `audit`, as text, as a JUnit outcome and as a GitHub annotation.
 
+use std::collections::BTreeMap;
+
 use fencepost_check::Conclusion;
 use fencepost_trace::escape::printable;
 
@@ -12,12 +14,76 @@ use crate::output::test_suite::{Outcome, Problem};
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";
 
-const WARNING: &str = "Warning";
 const MAX_ROWS: usize = 18;
-/// The position of `Fix` among the fields.
-const FIX: usize = 3;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
+
+/// The labelled parts between the result and the commands, in the order in which every format shows them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Field {
+    /// The lines of the checked jobs, for a reader who has not seen the command.
+    Job,
+    Cause,
+    /// A checked remedy, the usual repair of a defect, or the reason why there is none.
+    Fix,
+    /// What a pass or a fix of jobs requires of the real system.
+    Needs,
+    /// Questions that only the user can answer, each with the lines for a yes.
+    Or,
+    /// What the schedule of the counterexample does with the fix, or in another variant.
+    Replay,
+    /// The faults that lose the lock which is named beside jobs.
+    Lock,
+    Warning,
+    /// What the result covers, the most important part first.
+    Scope,
+}
+
+impl Field {
+    pub fn label(self) -> &'static str {
+        match self {
+            Field::Job => "Job",
+            Field::Cause => "Cause",
+            Field::Fix => "Fix",
+            Field::Needs => "Needs",
+            Field::Or => "Or",
+            Field::Replay => "Replay",
+            Field::Lock => "Lock",
+            Field::Warning => "Warning",
+            Field::Scope => "Scope",
+        }
+    }
+}
+
+/// One paragraph of a [`Field`]. A string converts to prose.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Item {
+    Prose(String),
+    /// Prose that is one entry of a list.
+    Entry(String),
+    /// A line that the user pastes, and that is therefore never wrapped.
+    Code(String),
+}
+
+impl Item {
+    /// The item as plain text.
+    pub fn text(&self) -> String {
+        match self {
+            Item::Prose(text) | Item::Code(text) => text.clone(),
+            Item::Entry(text) => format!("- {text}"),
+        }
+    }
+
+    pub fn is_code(&self) -> bool {
+        matches!(self, Item::Code(_))
+    }
+}
+
+impl From<String> for Item {
+    fn from(text: String) -> Item {
+        Item::Prose(text)
+    }
+}
 
 /// The answer of a whole command, or for one property in a CI report.
 ///
@@ -30,26 +96,9 @@ pub struct Block {
     /// The first word, such as `FAILED`.
     pub label: &'static str,
     pub result: String,
-    /// The lines of the checked jobs, for a reader who has not seen the command.
-    pub jobs: Vec<String>,
-    pub cause: Vec<String>,
-    /// A checked remedy, a defect's usual repair, or why there is none.
-    pub fix: Vec<String>,
-    /// What a pass or a fix of jobs requires of the real system.
-    pub needs: Vec<String>,
-    /// Questions that only the user can answer, each with the lines for a yes.
-    pub questions: Vec<String>,
-    /// What the counterexample's schedule does with the fix, or in another variant.
-    pub replay: Vec<String>,
-    /// Which faults lose the lock that is named beside jobs.
-    pub lock: Vec<String>,
-    pub warnings: Vec<String>,
-    /// What the result covers, the most important first.
-    pub scope: Vec<String>,
-    /// Commands, which are never cut.
+    fields: BTreeMap<Field, Vec<Item>>,
+    /// Commands, which are never wrapped or cut.
     pub next: Vec<String>,
-    /// The items of other fields that are to be pasted, and so are never wrapped.
-    pub pasted: Vec<String>,
 }
 
 impl Block {
@@ -64,34 +113,51 @@ impl Block {
                 Conclusion::Mistaken => "ERROR",
             },
             result: result.into(),
-            jobs: Vec::new(),
-            cause: Vec::new(),
-            lock: Vec::new(),
-            fix: Vec::new(),
-            needs: Vec::new(),
-            questions: Vec::new(),
-            replay: Vec::new(),
-            warnings: Vec::new(),
-            scope: Vec::new(),
+            fields: BTreeMap::new(),
             next: Vec::new(),
-            pasted: Vec::new(),
         }
     }
 
-    /// The label and the items of each field of prose, in the order in which every format shows them.
-    pub(crate) fn fields(&self) -> [(&'static str, &[String]); 10] {
-        [
-            (self.label, std::slice::from_ref(&self.result)),
-            ("Job", &self.jobs),
-            ("Cause", &self.cause),
-            ("Fix", &self.fix),
-            ("Needs", &self.needs),
-            ("Or", &self.questions),
-            ("Replay", &self.replay),
-            ("Lock", &self.lock),
-            (WARNING, &self.warnings),
-            ("Scope", &self.scope),
-        ]
+    /// Appends items to a field.
+    pub fn add(&mut self, field: Field, items: impl IntoIterator<Item: Into<Item>>) {
+        for item in items {
+            self.fields.entry(field).or_default().push(item.into());
+        }
+    }
+
+    /// Like [`Block::add`], for a chain of calls.
+    #[must_use]
+    pub fn with(mut self, field: Field, items: impl IntoIterator<Item: Into<Item>>) -> Block {
+        self.add(field, items);
+        self
+    }
+
+    #[must_use]
+    pub fn with_commands(mut self, commands: impl IntoIterator<Item = String>) -> Block {
+        self.next.extend(commands);
+        self
+    }
+
+    pub fn items(&self, field: Field) -> &[Item] {
+        self.fields.get(&field).map_or(&[], Vec::as_slice)
+    }
+
+    /// Moves these fields to a block of their own, which has no result and no commands.
+    pub fn split_off(&mut self, fields: &[Field]) -> Block {
+        Block {
+            fields: self
+                .fields
+                .extract_if(.., |field, _| fields.contains(field))
+                .collect(),
+            ..Block::new(self.conclusion, "")
+        }
+    }
+
+    /// The fields that have items, in order.
+    pub fn fields(&self) -> impl Iterator<Item = (Field, &[Item])> {
+        self.fields
+            .iter()
+            .map(|(field, items)| (*field, &items[..]))
     }
 
     /// Unless `verbose`, the longest fields are cut until the block has 18 rows in a pipe. A narrow terminal
@@ -101,75 +167,39 @@ impl Block {
     }
 
     /// Likewise, for another number of rows.
-    pub(crate) fn text_within(&self, color: bool, max_rows: Option<usize>) -> String {
+    pub fn text_within(&self, color: bool, max_rows: Option<usize>) -> String {
         let paint = Paint { color };
-        let mut fields = self.fields().map(|(_, items)| items.to_vec());
+        let result = (None, vec![Item::Prose(self.result.clone())]);
+        let fields = self
+            .fields()
+            .map(|(field, items)| (Some(field), items.to_vec()));
+        let mut parts = Vec::from_iter([result].into_iter().chain(fields));
         let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
         if let Some(max_rows) = max_rows {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
             let taken = next.iter().map(height).sum();
             with_width(WIDTH, || {
-                self.shorten(&mut fields, max_rows.saturating_sub(taken));
+                shorten(&mut parts, max_rows.saturating_sub(taken));
             });
         }
-        let fields = fields.map(|items| self.rows(&items));
+        let painted = |label: &'static str| (label, paint.strong(label));
+        let labelled = parts.iter().map(|(field, items)| match field {
+            Some(field) => (painted(field.label()), rows(items)),
+            None if self.label == MEASURED => (painted(self.label), rows(items)),
+            None => (
+                (self.label, paint.by_result(self.tone, self.label)),
+                rows(items),
+            ),
+        });
         let mut text = String::new();
-        let labels = self.fields().map(|(label, _)| label).into_iter();
-        for (label, rows) in labels.chain(["Next"]).zip(fields.into_iter().chain([next])) {
-            if rows.is_empty() {
-                continue;
+        for ((label, painted), rows) in labelled.chain([(painted("Next"), next)]) {
+            if !rows.is_empty() {
+                let gap = INDENT.get(label.len()..).filter(|gap| !gap.is_empty());
+                let line_break = format!("\n{INDENT}");
+                text += &(painted + gap.unwrap_or(&line_break) + &rows.join(&line_break) + "\n");
             }
-            text += &match label == self.label && label != MEASURED {
-                true => paint.by_result(self.tone, label),
-                false => paint.strong(label),
-            };
-            match label.len() < INDENT.len() {
-                true => text += &INDENT[label.len()..],
-                false => text += &format!("\n{INDENT}"),
-            }
-            text += &(rows.join(&format!("\n{INDENT}")) + "\n");
         }
         text
-    }
-
-    /// Wrapped to fit beside the labels.
-    fn rows(&self, items: &[String]) -> Vec<String> {
-        let text = |item: &String| {
-            if self.pasted.contains(item) {
-                printable(item)
-            } else {
-                wrapped(&printable(item), INDENT, INDENT)
-            }
-        };
-        let texts = Vec::from_iter(items.iter().map(text));
-        let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
-        Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
-    }
-
-    /// Each field keeps at least its first row, and says that it was cut.
-    fn shorten(&self, fields: &mut [Vec<String>], room: usize) {
-        let mut heights = Vec::from_iter(fields.iter().map(|it| self.rows(it).len()));
-        // Half of a fix cannot be carried out.
-        let fix = std::mem::take(&mut heights[FIX]).min(MAX_ROWS / 2);
-        while heights.iter().sum::<usize>() + fix > room
-            && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
-        {
-            *highest -= 1;
-        }
-        let others: usize = heights.iter().sum();
-        heights[FIX] = room.saturating_sub(others).max(2);
-        for (items, height) in fields.iter_mut().zip(heights) {
-            if self.rows(items).len() > height {
-                let mut left = height - 1;
-                for item in items.iter_mut() {
-                    let mut kept = self.rows(std::slice::from_ref(item));
-                    kept.truncate(left);
-                    left -= kept.len();
-                    *item = kept.join(" ");
-                }
-                items.push(OMISSION.to_owned());
-            }
-        }
     }
 
     /// For a JUnit case. `verdict` is a word or two, and `evidence` is a timeline or empty.
@@ -209,33 +239,60 @@ impl Block {
     }
 
     /// The fields after the result that are not empty. In CI, each warning has an entry of its own.
-    pub(crate) fn detail_fields(&self) -> impl Iterator<Item = (&'static str, &[String])> {
-        let fields = self.fields().into_iter().skip(1);
-        fields.filter(|(label, items)| *label != WARNING && !items.is_empty())
+    pub fn detail_fields(&self) -> impl Iterator<Item = (Field, &[Item])> {
+        self.fields().filter(|(field, _)| *field != Field::Warning)
     }
 
     /// One unwrapped line for each item of the fields after the result.
     fn details(&self) -> String {
-        self.detail_fields()
-            .map(|(label, items)| format!("{label}: {}\n", items.join("\n")))
-            .collect()
+        let line = |(field, items): (Field, &[Item])| {
+            let texts = Vec::from_iter(items.iter().map(Item::text));
+            format!("{}: {}\n", field.label(), texts.join("\n"))
+        };
+        self.detail_fields().map(line).collect()
     }
 }
 
-/// The result in the first line of a report, such as "FAILED" or "as expected".
-pub(crate) fn word_of_result(
-    conclusion: Conclusion,
-    checks_expectations: bool,
-    fails_by_warnings: bool,
-) -> &'static str {
-    match (conclusion, checks_expectations) {
-        _ if fails_by_warnings => "FAILED BY WARNINGS",
-        (Conclusion::Holds, true) => "as expected",
-        (Conclusion::Holds, false) => "passed",
-        (Conclusion::Fails, true) => "NOT AS EXPECTED",
-        (Conclusion::Fails, false) => "FAILED",
-        (Conclusion::Unknown, _) => "UNKNOWN",
-        (Conclusion::Mistaken, _) => "MODEL ERROR",
+/// The items, wrapped to fit beside the labels.
+fn rows(items: &[Item]) -> Vec<String> {
+    let text = |item: &Item| match item {
+        Item::Code(code) => printable(code),
+        Item::Prose(_) | Item::Entry(_) => wrapped(&printable(&item.text()), INDENT, INDENT),
+    };
+    let texts = Vec::from_iter(items.iter().map(text));
+    let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
+    Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
+}
+
+/// Cuts the longest parts, of which the result has no field. Each part keeps at least its first row, and says that it was cut.
+fn shorten(parts: &mut [(Option<Field>, Vec<Item>)], room: usize) {
+    let mut heights = Vec::from_iter(parts.iter().map(|(_, items)| rows(items).len()));
+    // Half of a fix cannot be carried out, so the other parts give way first.
+    let fix = parts
+        .iter()
+        .position(|(field, _)| *field == Some(Field::Fix));
+    let reserved = fix.map_or(0, |fix| std::mem::take(&mut heights[fix]).min(MAX_ROWS / 2));
+    while heights.iter().sum::<usize>() + reserved > room
+        && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
+    {
+        *highest -= 1;
+    }
+    if let Some(fix) = fix {
+        heights[fix] = room.saturating_sub(heights.iter().sum()).max(2);
+    }
+    for ((_, items), height) in parts.iter_mut().zip(heights) {
+        if rows(items).len() > height {
+            let mut left = height - 1;
+            for item in items.iter_mut() {
+                let mut kept = rows(std::slice::from_ref(item));
+                kept.truncate(left);
+                left -= kept.len();
+                if kept.is_empty() || !item.is_code() {
+                    *item = Item::Prose(kept.join(" "));
+                }
+            }
+            items.push(Item::Prose(OMISSION.to_owned()));
+        }
     }
 }
 
@@ -250,12 +307,13 @@ mod tests {
     use super::*;
 
     fn failure() -> Block {
-        Block {
-            cause: vec!["A pauses.".to_owned(), "B\u{1b} writes.".to_owned()],
-            scope: vec!["2 clients".to_owned()],
-            next: vec!["fencepost explore".to_owned()],
-            ..Block::new(Conclusion::Fails, "lost-update")
-        }
+        Block::new(Conclusion::Fails, "lost-update")
+            .with(
+                Field::Cause,
+                ["A pauses.", "B\u{1b} writes."].map(String::from),
+            )
+            .with(Field::Scope, ["2 clients".to_owned()])
+            .with_commands(["fencepost explore".to_owned()])
     }
 
     #[test]
@@ -269,7 +327,8 @@ mod tests {
     #[test]
     fn a_long_block_is_cut_visibly_unless_verbose() {
         let mut block = failure();
-        block.cause = vec!["word ".repeat(500)];
+        block.split_off(&[Field::Cause]);
+        block.add(Field::Cause, ["word ".repeat(500)]);
         let text = block.text(false, false);
         assert_eq!(text.lines().count(), MAX_ROWS);
         assert!(text.ends_with("the rest)\nScope   2 clients\nNext    fencepost explore\n"));

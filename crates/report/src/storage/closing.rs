@@ -14,7 +14,7 @@ use fencepost_trace::capital;
 use super::table::{self, is_harmful, own_rule, rule_in_words};
 use crate::closing::fields::{self, Compare};
 use crate::closing::{harm, model, pass};
-use crate::output::block::Block;
+use crate::output::block::{Block, Field};
 use crate::output::command::Invocation;
 use crate::scope::assumptions;
 
@@ -40,20 +40,20 @@ pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Comp
         let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
         needs.into_iter().chain([scope(check)]).collect()
     };
-    Block {
-        cause: Vec::from_iter(cause.or_else(|| repeated_token(storage.rows()))),
-        fix: fixes(storage, verbose),
-        replay: Vec::from_iter(
+    let result = format!("{} {}", lock(check, storage.advice), data(storage));
+    fields::opening(check, result)
+        .with(
+            Field::Cause,
+            cause.or_else(|| repeated_token(storage.rows())),
+        )
+        .with(Field::Fix, fixes(storage, verbose))
+        .with(
+            Field::Replay,
             has_replay
                 .then(|| fields::replay(check, verbose, compare))
                 .flatten(),
-        ),
-        scope,
-        ..fields::opening(
-            check,
-            format!("{} {}", lock(check, storage.advice), data(storage)),
         )
-    }
+        .with(Field::Scope, scope)
 }
 
 /// What repairs the lock, what protects the data, and how to accept the risk. Without any of these, the fix of the model.
@@ -290,14 +290,10 @@ fn way_out(storage: StorageCheck<'_>) -> Option<String> {
 pub(crate) fn of_table(storage: StorageCheck<'_>, invocation: &Invocation) -> Option<Block> {
     let (check, row) = (storage.check, storage.check.deciding_row()?);
     let result = capital(&table::finding(check, row)) + ".";
-    Some(Block {
-        fix: rule(check, storage.advice)
-            .into_iter()
-            .chain(way_out(storage))
-            .collect(),
-        next: vec![table::command(row, invocation)],
-        ..Block::new(row.conclusion, result)
-    })
+    let block = Block::new(row.conclusion, result)
+        .with(Field::Fix, rule(check, storage.advice))
+        .with(Field::Fix, way_out(storage));
+    Some(block.with_commands([table::command(row, invocation)]))
 }
 
 fn storage_bounds(check: &CheckResult) -> String {

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use fencepost_loader::origin::is_built_in;
 use fencepost_trace::escape::printable;
 
-use crate::output::block::Block;
+use crate::output::block::{Block, Field, Item};
 use crate::tables::harm_table::HarmTable;
 
 /// Indented, because no text can end such a block, as it could a fenced one.
@@ -63,17 +63,20 @@ pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
     if !block.result.is_empty() {
         let _ = write!(text, "\n**{}**\n", prose(&block.result));
     }
-    let is_pasted = |item: &String| block.pasted.contains(item);
-    for (label, items) in block.detail_fields().filter(|(label, _)| *label != "Scope") {
-        let _ = write!(text, "\n{label}:");
-        let groups = items.chunk_by(|one, next| is_pasted(one) && is_pasted(next));
+    for (field, items) in block
+        .detail_fields()
+        .filter(|(field, _)| *field != Field::Scope)
+    {
+        let _ = write!(text, "\n{}:", field.label());
+        let groups = items.chunk_by(|one, next| one.is_code() && next.is_code());
         for (index, group) in groups.enumerate() {
-            text += &match (is_pasted(&group[0]), index) {
-                (true, 0) => format!("\n\n{}", code_block(&group.join("\n"))),
-                (true, _) => format!("\n{}", code_block(&group.join("\n"))),
-                (false, 0) if label == "Needs" => format!("\n\n{}\n", prose(&group[0])),
-                (false, 0) => format!(" {}\n", prose(&group[0])),
-                (false, _) => format!("\n{}\n", prose(&group[0])),
+            let lines = Vec::from_iter(group.iter().map(Item::text)).join("\n");
+            text += &match (group[0].is_code(), index) {
+                (true, 0) => format!("\n\n{}", code_block(&lines)),
+                (true, _) => format!("\n{}", code_block(&lines)),
+                (false, 0) if field == Field::Needs => format!("\n\n{}\n", prose(&lines)),
+                (false, 0) => format!(" {}\n", prose(&lines)),
+                (false, _) => format!("\n{}\n", prose(&lines)),
             };
         }
     }
