@@ -74,10 +74,19 @@ impl Run {
     }
 
     /// Adds how to save the schedule again, if it is a saved counterexample that its own built-in model no longer allows.
-    fn with_upgrade_step(&self, error: SpecError, file: &ScheduleFile) -> SpecError {
-        let summary = file.summary.as_deref().unwrap_or_default();
-        let property = (summary.split_once("counterexample to "))
-            .and_then(|(_, rest)| rest.split([' ', ':', ',']).next());
+    fn with_upgrade_step(
+        &self,
+        error: SpecError,
+        file: &ScheduleFile,
+        subject: &dyn Properties,
+    ) -> SpecError {
+        // A saved schedule names its property only in its summary.
+        let mut words = file
+            .summary
+            .iter()
+            .flat_map(|summary| summary.split([' ', ':', ',']));
+        let property =
+            words.find(|word| subject.check_known((*word).into(), &SpecError::new).is_ok());
         // The user's own options may be what rules the path out.
         if !is_built_in(&file.model.origin) || !file.has_path() || file.run(&[]).is_ok() {
             return error;
@@ -162,11 +171,13 @@ impl Run {
         if file.model.has_jobs() {
             return self.execute_jobs(&file, &overrides, files);
         }
-        self.check_properties(&file, &file.in_model(&overrides).map_err(spec_errors)?)?;
+        let model = file.in_model(&overrides).map_err(spec_errors)?;
+        self.check_properties(&file, &model)?;
         files.start()?;
 
         let mut execution = file.run(&overrides).map_err(|errors| {
-            let explained = (errors.into_iter()).map(|error| self.with_upgrade_step(error, &file));
+            let explained =
+                (errors.into_iter()).map(|error| self.with_upgrade_step(error, &file, &model));
             spec_errors(explained.collect())
         })?;
         print_problems(&execution.model);

@@ -126,7 +126,7 @@ fn entry(topic: &Topic) -> String {
             topic.field("label"),
             topic.field("section")
         ),
-        Kind::TestFault if meaning.contains("2.5 leases") => {
+        Kind::TestFault if topic.field("length") == "long" => {
             meaning + ". For an application, it lasts until a rival can finish the work."
         }
         Kind::SeededFault | Kind::TestFault => meaning + ".",

@@ -5,6 +5,7 @@ use std::time::Duration;
 use jiff::fmt::friendly::SpanParser;
 
 use crate::fraction::Fraction;
+use crate::help::{Cause, Help};
 use crate::wording::quoted;
 
 /// A duration or an instant, in nanoseconds.
@@ -14,8 +15,13 @@ pub type Nanos = i64;
 pub const MAX_DURATION: Nanos = 365 * 24 * 3600 * 1_000_000_000;
 
 /// The fix for a unit in a model that counts ticks.
-pub const NEEDS_STEP: &str =
-    "set the longest time that a step takes: `[time]` with `step = \"10ms\"`";
+#[must_use]
+pub fn needs_step() -> Help {
+    Help::with_cause(
+        Cause::NeedsStep,
+        "set the longest time that a step takes: `[time]` with `step = \"10ms\"`",
+    )
+}
 
 const UNITS: &str = "the units are ns, us, ms, s, m, h and d";
 

@@ -10,7 +10,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 
-use crate::help::{Help, Suggestion};
+use crate::help::{Cause, Help, Suggestion};
 use crate::text::{Location, SourceText, harmless, harmless_line};
 
 /// An error in a file, an override or a model name.
@@ -31,6 +31,7 @@ struct Details {
     notes: Vec<String>,
     help: Vec<String>,
     changes: Vec<Suggestion>,
+    cause: Option<Cause>,
 }
 
 impl SpecError {
@@ -44,6 +45,7 @@ impl SpecError {
             notes: Vec::new(),
             help: Vec::new(),
             changes: Vec::new(),
+            cause: None,
         }))
     }
 
@@ -90,17 +92,22 @@ impl SpecError {
     /// Adds suggested fixes.
     pub fn help(mut self, help: impl IntoIterator<Item = impl Into<Help>>) -> SpecError {
         for line in help {
-            let Help { text, suggestions } = line.into();
+            let Help {
+                text,
+                suggestions,
+                cause,
+            } = line.into();
+            self.0.cause = self.0.cause.or(cause);
             self.0.help.push(text);
             self.0.changes.extend(suggestions);
         }
         self
     }
 
-    /// Whether this is one of its suggested fixes.
+    /// Whether its help is for this cause.
     #[must_use]
-    pub fn suggests(&self, help: &str) -> bool {
-        self.0.help.iter().any(|it| it == help)
+    pub fn has_cause(&self, cause: Cause) -> bool {
+        self.0.cause == Some(cause)
     }
 
     /// The one-line message.

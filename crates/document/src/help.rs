@@ -28,6 +28,15 @@ pub struct Suggestion {
     pub code: String,
 }
 
+/// A cause of an error, about which a caller may know more than the code that has found the error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// A duration has a unit, but the model counts ticks.
+    NeedsStep,
+    /// `--fencing` is given for a model that has no rule to set.
+    NoFencingRule,
+}
+
 /// One line of help. A string converts to help without suggestions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Help {
@@ -35,6 +44,8 @@ pub struct Help {
     pub text: String,
     /// Alternatives to each other.
     pub suggestions: Vec<Suggestion>,
+    /// The cause that it helps with, if callers ask for that cause.
+    pub cause: Option<Cause>,
 }
 
 impl Help {
@@ -56,6 +67,14 @@ impl Help {
         Help::new(Change::Replace, sentence, codes)
     }
 
+    /// A sentence that helps with this cause.
+    pub fn with_cause(cause: Cause, sentence: &str) -> Help {
+        Help {
+            cause: Some(cause),
+            ..Help::from(sentence)
+        }
+    }
+
     /// "write `code`".
     pub fn write(code: &str) -> Help {
         Help::replace("write `{}`", &[code])
@@ -67,6 +86,7 @@ impl<T: Into<String>> From<T> for Help {
         Help {
             text: text.into(),
             suggestions: Vec::new(),
+            cause: None,
         }
     }
 }

@@ -37,6 +37,12 @@ pub struct Expectation {
 }
 
 impl Expectation {
+    /// Whether it is the proof of a property that is not a goal.
+    #[must_use]
+    pub fn is_proof(&self) -> bool {
+        self.holds() && !self.is_goal
+    }
+
     /// Whether it is a proof, or a goal that is reached.
     #[must_use]
     pub fn holds(&self) -> bool {

@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use fencepost_document::duration::NEEDS_STEP;
+use fencepost_document::help::Cause;
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::wording::{did_you_mean, for_a_shell, listed, quoted};
 use fencepost_document::{Errors, SourceText, SpecError, read, toml};
@@ -316,7 +316,7 @@ impl ModelFile {
             .then_some("or pass `--storage sql` or `--job`, without a variant, to check the client as it ships");
         let attributed = errors.iter().cloned().map(|error| {
             let ways = [flag.as_str()].into_iter().chain(of_storage);
-            let help = Vec::from_iter(ways.filter(|_| error.suggests(NEEDS_STEP)));
+            let help = Vec::from_iter(ways.filter(|_| error.has_cause(Cause::NeedsStep)));
             match cause {
                 Some(change) => error.because_of(&overrides[change].entry().node.place),
                 None => error,
@@ -472,7 +472,7 @@ impl ModelFile {
         self.configured(variant, &[], overrides).map_err(|error| {
             let is_fenced = |it: &&Variant| it.name.split('-').any(|it| it == "fenced");
             let fenced = self.variants.iter().find(is_fenced);
-            let help = fenced.filter(|_| error.suggests(super::overrides::NO_FENCING_RULE));
+            let help = fenced.filter(|_| error.has_cause(Cause::NoFencingRule));
             error.help(help.map(|it| format!("try `--variant {}`", it.name)))
         })
     }
@@ -586,7 +586,7 @@ fn set_flags(overrides: &[Override]) -> impl Iterator<Item = (&'static str, Stri
 }
 
 fn needs_step(errors: &[SpecError]) -> bool {
-    errors.iter().any(|error| error.suggests(NEEDS_STEP))
+    errors.iter().any(|error| error.has_cause(Cause::NeedsStep))
 }
 
 /// Builds a document that may leave `time.step` to a variant, a schedule or the command line. The missing step is then an omission.

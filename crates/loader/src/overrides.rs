@@ -9,6 +9,7 @@ use std::ops::RangeInclusive;
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
+use fencepost_document::help::{Cause, Help};
 use fencepost_document::keys::names;
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::wording::{ask_if_meant, did_you_mean, listed, quoted};
@@ -19,7 +20,7 @@ use super::library::{Component, MAX_PARAMETER};
 use super::times::has_unit;
 use super::{comments, faults, keys, storage};
 
-pub(super) const NO_FENCING_RULE: &str =
+const NO_FENCING_RULE: &str =
     "`--fencing` needs a model with a parameter `fencing`, or one that uses `library/store`";
 
 /// Tables whose keys may be new to the file.
@@ -203,9 +204,11 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
                     root.get("storage"),
                     storage::table::text(root, "not-separate"),
                 ) {
-                    (_, Some(reason)) => reason,
-                    (Some(_), None) => "name your storage too: `--storage sql`, `s3` or `api`",
-                    (None, None) => NO_FENCING_RULE,
+                    (_, Some(reason)) => Help::from(reason),
+                    (Some(_), None) => {
+                        Help::from("name your storage too: `--storage sql`, `s3` or `api`")
+                    }
+                    (None, None) => Help::with_cause(Cause::NoFencingRule, NO_FENCING_RULE),
                 },
             ]));
         }

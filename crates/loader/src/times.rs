@@ -211,7 +211,8 @@ pub(crate) fn needs_step(field: &Field<'_>) -> SpecError {
         "{} has a unit, which requires `time.step`",
         quoted(&field.path)
     );
-    SpecError::at(&field.node.place, title, "this model counts ticks").help([duration::NEEDS_STEP])
+    SpecError::at(&field.node.place, title, "this model counts ticks")
+        .help([duration::needs_step()])
 }
 
 pub(crate) fn invalid(field: &Field<'_>, cause: &str) -> SpecError {

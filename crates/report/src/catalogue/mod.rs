@@ -112,7 +112,12 @@ fn expected(variant: &Variant) -> String {
         .into_iter()
         .map(|(word, _)| word)
         .filter(|word| !names(word).is_empty());
-    let (proofs, others): (Vec<_>, Vec<_>) = words.partition(|word| word.starts_with("proved"));
+    let (proofs, others): (Vec<_>, Vec<_>) = words.partition(|word| {
+        variant
+            .expectations
+            .values()
+            .any(|own| own.word == *word && own.is_proof())
+    });
     let rest = if others.is_empty() { "all" } else { "all else" };
     let others = others
         .iter()

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Variant, path_of};
+use fencepost_loader::{ExpectedVerdict, ModelFile, Variant, path_of};
 use indexmap::IndexMap;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
@@ -217,7 +217,7 @@ fn variant_list(model: &ModelFile) -> String {
     descriptions(model, |variant| {
         let mut by_verdict = IndexMap::<_, Vec<_>>::new();
         for (property, verdict) in &variant.expectations {
-            if !verdict.word.starts_with("proved") && verdict.word != "reached" {
+            if !verdict.is_proof() && verdict.expected.verdict != ExpectedVerdict::Reached {
                 by_verdict
                     .entry(verdict.word)
                     .or_default()

@@ -70,8 +70,7 @@ pub fn cause(row: &PropertyResult) -> Option<String> {
 /// Like [`cause`], and defines the variable of the built-in store if the cause quotes it. The user has not written that store.
 pub(crate) fn cause_with_terms(row: &PropertyResult) -> Option<String> {
     let explanation = of_row(row, &row.trace()?);
-    let quotes_bar = explanation.cause.contains(" bar`");
-    if quotes_bar && row.plan.model.fencing().is_some() {
+    if explanation.quoted_names.contains("bar") && row.plan.model.fencing().is_some() {
         return Some(explanation.cause + " `bar` is the highest token that the store has seen.");
     }
     Some(explanation.cause)

@@ -74,16 +74,23 @@ impl Assignment {
 
     pub(super) fn fact(&self, context: &Context<'_>, rank: Rank) -> Fact {
         let (name, value) = self.binding(context);
-        let text = match context.trace.steps[self.position].event {
-            Event::Begin { .. } => format!("`{name}` starts as {value}"),
-            _ => format!(
+        let is_initial = matches!(
+            context.trace.steps[self.position].event,
+            Event::Begin { .. }
+        );
+        let text = if is_initial {
+            format!("`{name}` starts as {value}")
+        } else {
+            format!(
                 "{} sets `{name}` to {value} at {}{}",
                 context.accessor(self.position, &self.location),
                 context.time(self.position),
                 context.cite(self.at)
-            ),
+            )
         };
-        Fact::new(rank, self.position, text).of_access(context.reaches_storage(self.position))
+        Fact::new(rank, self.position, text)
+            .naming_times((!is_initial).then_some(self.position))
+            .of_access(context.reaches_storage(self.position))
     }
 }
 

@@ -89,7 +89,7 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
     } else {
         return party.thread.and(refusal(context, party, lock, lost..until));
     };
-    Some(Fact::new(Rank::Reason, position, text))
+    Some(Fact::new(Rank::Reason, position, text).naming_times([position]))
 }
 
 /// The timer of the party's `hold while`, if time ends it in the first of these steps, and whether the party's thread
@@ -147,7 +147,7 @@ fn refusal(
     );
     context
         .all_answer(position, Response::No)
-        .then(|| Fact::new(Rank::Reason, position, text))
+        .then(|| Fact::new(Rank::Reason, position, text).naming_times([position]))
 }
 
 /// The party's own timer that runs when it acts as holder without the lock, or without any lease: that of its
@@ -199,17 +199,19 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
     let is_restart = timers::outlasting_restarts(context.trace)
         .iter()
         .any(|restart| restart.position == started && restart.timer == timer);
-    let rest = match (&program.timing, program.adversary.clocks.all.is_empty()) {
-        // A timer in ticks counts on its own clock.
-        (None, false) => format!(
+    // A timer in ticks counts on its own clock.
+    let has_own_clock = program.timing.is_none() && !program.adversary.clocks.all.is_empty();
+    let rest = if has_own_clock {
+        format!(
             "has {} left at {}",
             time::duration(program, left),
             context.time(position)
-        ),
-        _ => format!(
+        )
+    } else {
+        format!(
             "is due at {}",
             time::instant(program, context.tick(position) + left)
-        ),
+        )
     };
     let (name, timer) = (context.name(client), changes::part(program, &timer).0);
     let takes_answer =
@@ -224,7 +226,14 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
         "{name}'s timer `{timer}`, {set}{when} at {}, {rest}",
         context.time(started)
     );
-    Some(Fact::new(rank, position, text).about(is_restart.then_some(Subject::TimerRestart)))
+    let times = [started]
+        .into_iter()
+        .chain(has_own_clock.then_some(position));
+    Some(
+        Fact::new(rank, position, text)
+            .naming_times(times)
+            .about(is_restart.then_some(Subject::TimerRestart)),
+    )
 }
 
 /// That the code which ends a party's lease notifies it too late, or could notify it but does not.
@@ -258,7 +267,7 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
         Some(taken) => format!("{name} gets {notice} at {}", context.time(taken)),
         None => format!("{name} does not get {notice} in time"),
     };
-    Some(Fact::new(Rank::Reason, taken.unwrap_or(lost), text))
+    Some(Fact::new(Rank::Reason, taken.unwrap_or(lost), text).naming_times(taken))
 }
 
 /// "the notice `lost` (line 18)", which this step sends.

@@ -146,7 +146,7 @@ fn time_test(context: &Context<'_>, position: usize) -> Option<Fact> {
             context.initiator(position)
         );
         // The test comes before what the step does.
-        Some(Fact::new(Rank::Reason, position.saturating_sub(1), text))
+        Some(Fact::new(Rank::Reason, position.saturating_sub(1), text).naming_times([position]))
     })
 }
 
@@ -160,7 +160,8 @@ fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -
         "reads the copy for its write"
     };
     let request = *context.executed(read).first()?;
-    let when = match party.acquired.filter(|it| read < *it) {
+    let acquired = party.acquired.filter(|it| read < *it);
+    let when = match acquired {
         Some(acquired) => format!(
             "before {} acquires the lock at {}",
             context.name(party.client),
@@ -174,5 +175,9 @@ fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -
         context.cite(context.call_site(request)),
     );
     let text = format!("{reader} {reads}{line} {when}");
-    Some(Fact::new(Rank::Reason, read, text).of_access(true))
+    Some(
+        Fact::new(Rank::Reason, read, text)
+            .naming_times([acquired.unwrap_or(read)])
+            .of_access(true),
+    )
 }

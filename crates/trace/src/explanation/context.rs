@@ -34,8 +34,8 @@ pub(super) struct Context<'a> {
     cited: RefCell<BTreeMap<usize, String>>,
     /// The times that have a row, if the timeline is the outline of a storage.
     shown_times: Option<BTreeSet<u64>>,
-    /// The other times that any fact has named.
-    hidden_times: RefCell<BTreeSet<String>>,
+    /// The statements that any fact has quoted.
+    quoted: RefCell<BTreeSet<String>>,
 }
 
 impl<'a> Context<'a> {
@@ -55,7 +55,7 @@ impl<'a> Context<'a> {
             view,
             cited: RefCell::default(),
             shown_times: outline_times(trace, property),
-            hidden_times: RefCell::default(),
+            quoted: RefCell::default(),
         }
     }
 
@@ -113,11 +113,7 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn time(&self, position: usize) -> String {
-        let time = time::instant(self.program, self.tick(position));
-        if !self.shows(position) {
-            self.hidden_times.borrow_mut().insert(time.clone());
-        }
-        time
+        time::instant(self.program, self.tick(position))
     }
 
     /// Whether the timeline shows the time of a step.
@@ -132,12 +128,6 @@ impl<'a> Context<'a> {
         } else {
             String::new()
         }
-    }
-
-    /// Whether a text names the time of a step that the timeline leaves out.
-    pub(super) fn has_hidden_time(&self, text: &str) -> bool {
-        let text = text.replace(',', " ") + " ";
-        (self.hidden_times.borrow().iter()).any(|time| text.contains(&format!(" {time} ")))
     }
 
     /// "at tick 2", "from tick 2 to 5", or without an end "from tick 2 on".
@@ -294,9 +284,7 @@ impl<'a> Context<'a> {
         let code = &self.program.codes[code];
         let span = code.spans.get(usize::from(pc))?;
         let line = source_line(self.view.sources, code.source, span)?;
-        let is_separator = |char: char| !char.is_alphanumeric() && !"-_".contains(char);
-        let words = line.text.split('#').next()?.split(is_separator);
-        Some(words.map(String::from).collect())
+        Some(words(line.text.split('#').next()?).collect())
     }
 
     /// The last such instruction that a step runs.
@@ -341,6 +329,7 @@ impl<'a> Context<'a> {
         let text = line.text.split('#').next()?.trim();
         let labelled = text.split_once(": ").filter(|it| !it.0.contains(' '));
         let text = labelled.map_or(text, |it| it.1.trim());
+        self.quoted.borrow_mut().insert(text.to_owned());
         let Some(number) = self.cite_span(source, span) else {
             return Some(format!("`{text}`"));
         };
@@ -375,12 +364,26 @@ impl<'a> Context<'a> {
         lines
     }
 
+    /// The names in the statements that a text quotes in full.
+    pub(super) fn quoted_names(&self, text: &str) -> BTreeSet<String> {
+        let quoted = self.quoted.borrow();
+        let statements = quoted
+            .iter()
+            .filter(|statement| text.contains(&format!("`{statement}`")));
+        statements.flat_map(|statement| words(statement)).collect()
+    }
+
     /// The last step before `end` that writes a location.
     pub(super) fn last_store(&self, target: &Location, end: usize) -> Option<usize> {
         let writes =
             |it: &Entry| matches!(it, Entry::Store { location, .. } if location.overlaps(target));
         (0..end).rfind(|it| self.trace.journal(*it).iter().any(writes))
     }
+}
+
+fn words(statement: &str) -> impl Iterator<Item = String> {
+    let is_separator = |char: char| !char.is_alphanumeric() && !"-_".contains(char);
+    statement.split(is_separator).map(String::from)
 }
 
 fn citation(line: usize) -> String {

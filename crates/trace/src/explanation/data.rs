@@ -118,7 +118,11 @@ pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
         context.time(race.read),
         context.accessor(race.write, &race.location),
     );
-    Some(Fact::new(Rank::Reason, race.read, text).of_access(context.reaches_storage(race.read)))
+    Some(
+        Fact::new(Rank::Reason, race.read, text)
+            .naming_times([race.read])
+            .of_access(context.reaches_storage(race.read)),
+    )
 }
 
 /// The last message between servers that is refused or has not arrived, if its receiver later serves a client.

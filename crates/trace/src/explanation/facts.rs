@@ -57,6 +57,8 @@ pub(super) struct Fact {
     subject: Option<Subject>,
     /// Whether it tells of a read or write of the protected data, and not of the lock.
     is_access: bool,
+    /// The steps whose times it names. Unless it is essential, it is left out if the timeline does not show them.
+    times: Vec<usize>,
 }
 
 impl Fact {
@@ -67,6 +69,7 @@ impl Fact {
             text,
             subject: None,
             is_access: false,
+            times: Vec::new(),
         }
     }
 
@@ -78,8 +81,15 @@ impl Fact {
         Fact { is_access, ..self }
     }
 
-    pub(super) fn text(&self) -> &str {
-        &self.text
+    pub(super) fn naming_times(self, steps: impl IntoIterator<Item = usize>) -> Fact {
+        Fact {
+            times: steps.into_iter().collect(),
+            ..self
+        }
+    }
+
+    pub(super) fn times(&self) -> impl Iterator<Item = usize> {
+        self.times.iter().copied()
     }
 
     /// Whether an explanation would be incomplete without it.

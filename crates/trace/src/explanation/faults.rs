@@ -198,7 +198,9 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
             Stage::ReplyLost => Subject::LostAnswer,
             _ => Subject::LostRequest,
         };
-        Fact::new(rank, first.position, text).about(is_fault.then_some(kind))
+        Fact::new(rank, first.position, text)
+            .naming_times([first.position, last.position])
+            .about(is_fault.then_some(kind))
     };
     losses(context).map(fact).collect()
 }

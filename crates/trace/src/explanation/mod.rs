@@ -24,7 +24,7 @@ mod user;
 mod waiting;
 mod work;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
@@ -55,6 +55,8 @@ pub struct Explanation {
     pub loss_of_lock: String,
     /// The lines of the model file that the cause names, by number.
     pub lines: BTreeMap<usize, String>,
+    /// The names in the statements that the cause quotes.
+    pub quoted_names: BTreeSet<String>,
     /// Further sentences, such as what to write if the model does not say what its author means.
     pub notes: Vec<String>,
     /// The defects of the design that the trace shows.
@@ -71,6 +73,7 @@ impl Explanation {
             cause,
             loss_of_lock: String::new(),
             lines: BTreeMap::new(),
+            quoted_names: BTreeSet::new(),
             notes: Vec::new(),
             symptoms: Vec::new(),
             names_in_test: Vec::new(),
@@ -125,12 +128,13 @@ impl Explanation {
         } else {
             facts.extend(data::harmful_write(&context, &variables));
         }
-        facts.retain(|fact| fact.is_essential() || !context.has_hidden_time(fact.text()));
+        facts.retain(|fact| fact.is_essential() || fact.times().all(|step| context.shows(step)));
         let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
         let paragraph = facts::paragraph(&facts, room);
         let cause = paragraph.whole + &harm;
         Explanation {
             lines: context.lines_in(&cause),
+            quoted_names: context.quoted_names(&cause),
             cause,
             loss_of_lock: paragraph.before_access.trim_end().to_owned(),
             notes,

@@ -188,7 +188,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
             context.quote(place)?
         ),
     };
-    Some(Fact::new(Rank::Reason, position - 1, text))
+    Some(Fact::new(Rank::Reason, position - 1, text).naming_times([since].into_iter().chain(until)))
 }
 
 /// Who has last stopped a thread in the steps `from..to`.
@@ -213,5 +213,5 @@ fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Opti
         context.time(position),
         context.cite(line)
     );
-    Some(Fact::new(Rank::Reason, position, text))
+    Some(Fact::new(Rank::Reason, position, text).naming_times([position]))
 }

@@ -136,7 +136,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
             .journal(acquired)
             .iter()
             .any(is_endless)
-            .then(|| Fact::new(Rank::Reason, acquired, text));
+            .then(|| Fact::new(Rank::Reason, acquired, text).naming_times([acquired]));
     };
     // A release that frees some servers has not failed.
     if trace.before(position).holders != trace.steps[position].after.holders {

@@ -1,8 +1,42 @@
 //! The wordings of one action of a client.
 
+/// What an action does, for the code that treats some actions differently.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum ActionKind {
+    /// A request for a lock that fails or waits.
+    Attempt,
+    Acquisition,
+    /// The client gets some leases, but too few for the lock.
+    PartialGrant,
+    Renewal,
+    Release,
+    Read,
+    Write,
+    #[default]
+    Other,
+}
+
+impl ActionKind {
+    pub(super) fn verb(self) -> &'static str {
+        match self {
+            ActionKind::Attempt => "asks",
+            ActionKind::Acquisition => "acquires",
+            ActionKind::PartialGrant => "gets",
+            ActionKind::Renewal => "renews",
+            ActionKind::Release => "releases",
+            ActionKind::Read => "reads",
+            ActionKind::Write => "writes",
+            ActionKind::Other => "",
+        }
+    }
+}
+
 /// One thing that a client does, as a verb phrase.
 #[derive(Default)]
 pub(super) struct Action {
+    pub kind: ActionKind,
+    /// The end of `lane` that says how a request has failed, such as ", denied".
+    pub outcome: &'static str,
     /// Its wording, by which schedules select it.
     pub lane: String,
     /// The text in the client's lane, if it says more.
@@ -17,6 +51,15 @@ impl Action {
         Action {
             lane: lane.into(),
             ..Action::default()
+        }
+    }
+
+    /// An action that is worded by its effect. The `object` follows the verb of its kind.
+    pub(super) fn of_kind(kind: ActionKind, object: &str, outcome: &'static str) -> Action {
+        Action {
+            kind,
+            outcome,
+            ..Action::new(format!("{}{object}{outcome}", kind.verb()))
         }
     }
 

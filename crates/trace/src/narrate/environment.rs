@@ -9,6 +9,7 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use super::{Narration, Narrator, grouped};
 use crate::phrase::{self, listed, plain};
 use crate::timeline::cell::TextStyle;
+use crate::timeline::row::Row;
 use crate::{clocks, queries, time, variables};
 
 impl Narrator<'_> {
@@ -21,8 +22,8 @@ impl Narrator<'_> {
         let (mut cut_off, mut rejoined) = (Vec::new(), Vec::new());
         for seen in &self.step.seen {
             match *seen {
-                Observation::Paused(target) => self.pause(out, target, "pauses"),
-                Observation::Resumed(target) => self.pause(out, target, "resumes"),
+                Observation::Paused(target) => self.pause(out, target, true),
+                Observation::Resumed(target) => self.pause(out, target, false),
                 Observation::CutOff(machine) => cut_off.push(machine),
                 Observation::Rejoined(machine) => rejoined.push(machine),
                 Observation::Believes { client, lock, now } => {
@@ -64,7 +65,8 @@ impl Narrator<'_> {
         });
     }
 
-    fn pause(&self, out: &mut Narration, target: PauseTarget, verb: &str) {
+    fn pause(&self, out: &mut Narration, target: PauseTarget, begins: bool) {
+        let verb = if begins { "pauses" } else { "resumes" };
         let thread = phrase::part_of(self.program, target);
         for client in queries::paused_by(self.program, target) {
             let (possessive, text) = match &thread {
@@ -77,7 +79,12 @@ impl Narrator<'_> {
                 .map(|it| format!(" before {it}"));
             let next = next.unwrap_or_default();
             out.summary.push(summary);
-            out.row.act(client, &(text + &next), TextStyle::Plain);
+            let add = if begins && thread.is_none() {
+                Row::announce_pause
+            } else {
+                Row::act
+            };
+            add(&mut out.row, client, &(text + &next), TextStyle::Plain);
         }
     }
 

@@ -4,7 +4,7 @@ use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
 
-use super::action::Action;
+use super::action::{Action, ActionKind};
 use super::service::LeaseChange;
 use super::{Narration, Narrator, grouped, refusal};
 use crate::calls::{Call, Stage};
@@ -71,7 +71,7 @@ impl Narrator<'_> {
             // Releasing nothing after a denial is part of the failed attempt.
             let follows_denial = actions
                 .last()
-                .is_some_and(|it| it.1.lane.starts_with("asks"));
+                .is_some_and(|it| it.1.kind == ActionKind::Attempt);
             if follows_denial
                 && request.only_releases()
                 && self.lease_events(request.seen).is_empty()
@@ -90,6 +90,26 @@ impl Narrator<'_> {
             );
         }
         actions
+    }
+}
+
+/// Why a call has too few positive answers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Shortfall {
+    Waits,
+    NoAnswer,
+    TooFew,
+    Refused,
+}
+
+impl Shortfall {
+    fn words(self) -> &'static str {
+        match self {
+            Shortfall::Waits => "waits",
+            Shortfall::NoAnswer => "no answer",
+            Shortfall::TooFew => "too few",
+            Shortfall::Refused => "refused",
+        }
     }
 }
 
@@ -166,13 +186,10 @@ impl Request<'_> {
     /// Adds the arguments to an action that is worded by its effect, and the operation unless the verb names it.
     fn naming_call(&self, action: Action) -> Action {
         let (operation, arguments) = (self.operation(), self.arguments());
-        let (deed, outcome) = [": refused", ", denied", ", waits", ", nobody answers"]
-            .into_iter()
-            .find_map(|it| Some((action.lane.strip_suffix(it)?, it)))
-            .unwrap_or((&action.lane, ""));
-        let verb = deed.split(' ').next().unwrap_or_default();
-        let is_named =
-            verb == self.verb() || operation == "acquire" && ["asks", "gets"].contains(&verb);
+        let (kind, outcome) = (action.kind, action.outcome);
+        let deed = &action.lane[..action.lane.len() - outcome.len()];
+        let is_request_for_lock = matches!(kind, ActionKind::Attempt | ActionKind::PartialGrant);
+        let is_named = kind.verb() == self.verb() || operation == "acquire" && is_request_for_lock;
         let via = if is_named {
             String::new()
         } else {
@@ -208,7 +225,7 @@ impl Request<'_> {
     }
 
     /// Why the client does not have enough positive answers; `None` if it does.
-    fn failure(&self) -> Option<&'static str> {
+    fn failure(&self) -> Option<Shortfall> {
         let is_lost = |server| {
             self.calls
                 .iter()
@@ -229,11 +246,11 @@ impl Request<'_> {
         let is_open = line.enough == 0 || !line.is_decided_by(yes, later);
         match yes {
             1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
-            _ if later > 0 && is_open => Some("waits"),
-            _ if finds_timeout(line, yes, no, silent) => Some("no answer"),
-            1.. => Some("too few"),
-            0 if no > 0 => Some("refused"),
-            0 => Some("no answer"),
+            _ if later > 0 && is_open => Some(Shortfall::Waits),
+            _ if finds_timeout(line, yes, no, silent) => Some(Shortfall::NoAnswer),
+            1.. => Some(Shortfall::TooFew),
+            0 if no > 0 => Some(Shortfall::Refused),
+            0 => Some(Shortfall::NoAnswer),
         }
     }
 
@@ -281,9 +298,9 @@ impl Request<'_> {
         let share =
             |lock, count: usize| format!("{count} of {}", phrase::servers_of(program, lock));
         for (lock, servers) in grouped(released) {
-            let lane = format!("releases{}", lock_suffix(program, lock));
-            let summary = format!("{lane}: {}", share(lock, servers.len()));
-            actions.push(Action::new(lane).summary(summary));
+            let action = Action::of_kind(ActionKind::Release, &lock_suffix(program, lock), "");
+            let summary = format!("{}: {}", action.lane, share(lock, servers.len()));
+            actions.push(action.summary(summary));
         }
         for ((lock, client, change), servers) in self.narrator.lease_events(self.seen) {
             if client != self.client || !matches!(change, LeaseChange::Until(_)) {
@@ -296,17 +313,18 @@ impl Request<'_> {
                     .token
                     .map(|it| format!(", token {it}"))
                     .unwrap_or_default();
-                Action::new(format!("acquires{which}")).summary(format!(
+                Action::of_kind(ActionKind::Acquisition, &which, "").summary(format!(
                     "acquires{which}: {}{token}",
                     share(lock, grant.servers.len())
                 ))
             } else if servers.iter().any(had_lease) {
-                Action::new(format!("renews{which}"))
+                Action::of_kind(ActionKind::Renewal, &which, "")
                     .summary(format!("renews {}", phrase::lock(program, lock)))
             } else {
                 let share = share(lock, servers.len());
                 out.aliases.push(format!("is promised{which} {share}"));
-                Action::new(format!("gets {share} leases{}", of_lock(program, lock)))
+                let leases = format!(" {share} leases{}", of_lock(program, lock));
+                Action::of_kind(ActionKind::PartialGrant, &leases, "")
             };
             actions.push(action);
         }
@@ -334,13 +352,20 @@ impl Request<'_> {
             _ => None,
         }));
         let ((is_accepted, is_write), all) = accesses.into_iter().max()?;
-        let (data, verb) = (all[0], if is_write { "writes" } else { "reads" });
+        let (data, kind) = (
+            all[0],
+            if is_write {
+                ActionKind::Write
+            } else {
+                ActionKind::Read
+            },
+        );
         let field = &program.data[data];
         if let Some(lock) = field.guard.filter(|_| is_write) {
             self.show_holders(out, lock);
         }
         if !is_accepted {
-            return Some(self.refused_access(out, is_write, &all));
+            return Some(self.refused_access(out, kind, &all));
         }
         let value = |data| {
             trace
@@ -360,31 +385,30 @@ impl Request<'_> {
             .map(|it| format!("{} {}", phrase::data_suffix(program, *it), value(*it)))
             .collect();
         let on = phrase::some(program, " on server ", field.service, &self.servers);
-        let summary = if is_write { "writes: accepted" } else { verb };
-        Some(
-            Action::new(format!("{verb}{}{on}", values.join(",")))
-                .summary(format!("{summary}{on}")),
-        )
+        let summary = if is_write {
+            "writes: accepted"
+        } else {
+            kind.verb()
+        };
+        Some(Action::of_kind(kind, &(values.join(",") + &on), "").summary(format!("{summary}{on}")))
     }
 
-    fn refused_access(&self, out: &mut Narration, is_write: bool, all: &[DataId]) -> Action {
+    fn refused_access(&self, out: &mut Narration, kind: ActionKind, all: &[DataId]) -> Action {
         let (trace, position) = (self.narrator.trace, self.narrator.position);
-        let (data, verb) = (all[0], if is_write { "writes" } else { "reads" });
-        let reason = self.refusal(out);
-        let mut lane = verb.to_string();
+        let (data, reason) = (all[0], self.refusal(out));
+        let mut object = String::new();
         // A refusal is observed for every value that the operation could have accessed.
         if all.len() == 1 {
-            lane += &phrase::data_suffix(trace.program(), data);
-            if is_write {
+            object += &phrase::data_suffix(trace.program(), data);
+            if kind == ActionKind::Write {
                 let value = trace.written(position, self.calls[0].thread, data);
-                lane = format!("{lane} {}", trace.show(&value));
+                object = format!("{object} {}", trace.show(&value));
                 let stays = format!("stays {}", self.narrator.value(data));
                 out.cell(self.calls[0].service, stays);
             }
         }
-        let summary = format!("{verb}: refused{}", prefixed(", ", &reason));
-
-        Action::new(lane + ": refused")
+        let summary = format!("{}: refused{}", kind.verb(), prefixed(", ", &reason));
+        Action::of_kind(kind, &object, ": refused")
             .summary(summary)
             .failing(true)
     }
@@ -402,21 +426,21 @@ impl Request<'_> {
         let lock = wanted.or_else(|| (asked.len() == 1).then(|| asked[0]))?;
         let failure = self.failure()?;
         let (short, long) = match failure {
-            "waits" => ("waits", "waits for the answer"),
-            "no answer" => ("nobody answers", "nobody answers"),
-            _ => ("denied", "is denied"),
+            Shortfall::Waits => (", waits", "waits for the answer"),
+            Shortfall::NoAnswer => (", nobody answers", "nobody answers"),
+            Shortfall::TooFew | Shortfall::Refused => (", denied", "is denied"),
         };
-        if failure != "no answer" {
+        if failure != Shortfall::NoAnswer {
             self.show_holders(out, lock);
         }
         let has_no_effect =
             |it: &Observation| matches!(it, Observation::Wanted(..) | Observation::Called { .. });
-        out.row.is_poll = failure == "refused" && step.seen.iter().all(has_no_effect);
+        out.row.is_poll = failure == Shortfall::Refused && step.seen.iter().all(has_no_effect);
         let which = lock_suffix(program, lock);
         Some(
-            Action::new(format!("asks{which}, {short}"))
+            Action::of_kind(ActionKind::Attempt, &which, short)
                 .summary(format!("asks{} and {long}", prefixed(" for", &which)))
-                .failing(failure != "waits"),
+                .failing(failure != Shortfall::Waits),
         )
     }
 
@@ -427,7 +451,7 @@ impl Request<'_> {
         let [lock] = call.callee(program).can_clear[..] else {
             return None;
         };
-        let is_answered = matches!(self.failure(), None | Some("refused"));
+        let is_answered = matches!(self.failure(), None | Some(Shortfall::Refused));
         if !self.only_releases()
             || !is_answered
             || !self.narrator.lease_events(self.seen).is_empty()
@@ -439,10 +463,10 @@ impl Request<'_> {
             false => "has no lease",
         };
         out.cell(call.service, format!("{} {result}", self.name()));
-        let lane = format!("releases{}", lock_suffix(program, lock));
+
         let calls = format!("calls {}{}", self.operation(), self.arguments());
         Some(
-            Action::new(lane)
+            Action::of_kind(ActionKind::Release, &lock_suffix(program, lock), "")
                 .summary(format!("{calls}: it {result}"))
                 .shown(calls),
         )
@@ -468,7 +492,7 @@ impl Request<'_> {
             return None;
         };
         let is_accurate = queries::holders(program, before, lock).contains(&self.client) == yes;
-        let is_yes_or_no = call.results.is_empty() && self.failure() != Some("no answer");
+        let is_yes_or_no = call.results.is_empty() && self.failure() != Some(Shortfall::NoAnswer);
         if !is_accurate
             || !is_yes_or_no
             || !program.asks_for_the_holder(call.service, call.operation)
@@ -526,8 +550,9 @@ impl Request<'_> {
             .seen
             .iter()
             .any(|it| matches!(it, Observation::WriteRefused(..)));
-        let failure = self
-            .failure()
+        let kind = self.failure();
+        let failure = kind
+            .map(Shortfall::words)
             .or(skips_write.then_some("writes nothing"))
             .unwrap_or("");
         if let Some(text) = self.library_call() {
@@ -539,7 +564,7 @@ impl Request<'_> {
         out.cell(call.service, results.clone());
         outcome.extend(narrator.changes(call.service, true));
         outcome.push(failure.to_string());
-        if failure == "refused" {
+        if kind == Some(Shortfall::Refused) {
             outcome.push(self.refusal(out));
         }
         outcome.retain(|it| !it.is_empty());
@@ -553,6 +578,6 @@ impl Request<'_> {
         Action::new(calls.clone() + &prefixed(": ", failure))
             .shown(shown + &prefixed(": ", failure))
             .summary(calls.clone() + &prefixed(": ", &outcome.join(", ")))
-            .failing(!matches!(failure, "" | "waits"))
+            .failing(kind.map_or(skips_write, |kind| kind != Shortfall::Waits))
     }
 }

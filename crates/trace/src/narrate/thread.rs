@@ -6,7 +6,7 @@ use fencepost_semantics::interpreter::{
     DeliveryStage, Observation, ObservedValue, Reply, awaits_lost_call,
 };
 
-use super::action::Action;
+use super::action::{Action, ActionKind};
 use super::request::finds_timeout;
 use super::{Narration, Narrator};
 use crate::phrase::{self, plain, prefixed};
@@ -92,9 +92,7 @@ impl Narrator<'_> {
     fn actions(&self, out: &mut Narration, client: ClientId) -> Vec<Action> {
         let mut actions = self.requests(out, client);
         // Acquiring implies `hold`, releasing implies `drop`, and a call implies what led to it.
-        let releases = actions
-            .iter()
-            .any(|(_, it)| it.lane.starts_with("releases"));
+        let releases = actions.iter().any(|(_, it)| it.kind == ActionKind::Release);
         for (at, seen) in self.step.seen.iter().enumerate() {
             let is_implied = match *seen {
                 Observation::Held { lock, now, .. } => now && self.grant(lock, client).is_some(),

@@ -61,11 +61,12 @@ impl Layout {
         }
     }
 
-    pub(super) fn draw(&self, trace: &Trace, rows: &[Line]) -> String {
+    /// Draws a table, or a list if that is much shorter. Returns the layout that it has chosen, and the text.
+    pub(super) fn draw(self, trace: &Trace, rows: &[Line]) -> (Layout, String) {
         let table = self.table(trace, rows);
         let height = table.lines().count();
         if height <= LONG_TABLE {
-            return table;
+            return (self, table);
         }
         let mut list = Layout {
             is_list: true,
@@ -75,11 +76,11 @@ impl Layout {
         if trace.program().timing.is_some() {
             list.clocks.clear();
         }
-        let list = list.table(trace, rows);
-        if list.lines().count() * 4 <= height * 3 {
-            list
+        let text = list.table(trace, rows);
+        if text.lines().count() * 4 <= height * 3 {
+            (list, text)
         } else {
-            table
+            (self, table)
         }
     }
 
@@ -137,6 +138,11 @@ impl Layout {
 
     pub(super) fn has_source(&self) -> bool {
         !self.source_lines.is_empty()
+    }
+
+    pub(super) fn has_pause_sign(&self, row: &Row) -> bool {
+        !self.is_list
+            && (self.clients.iter()).any(|client| row.has_pause_sign(*client, self.has_words))
     }
 
     fn gap(&self) -> usize {
@@ -209,9 +215,9 @@ impl Layout {
 
     fn lane(&self, row: &Row, client: ClientId) -> Cell {
         let summary = row.actions.iter().find(|(actor, ..)| *actor == client);
-        let paused = row.paused.contains(&client);
+        let paused = row.has_pause_sign(client, self.has_words);
         match summary {
-            Some((_, text, style)) if self.has_words && paused && !text.starts_with("pauses") => {
+            Some((_, text, style)) if self.has_words && paused => {
                 Cell::new(format!("zzz {text}"), *style)
             }
             Some((_, text, style)) if self.has_words => Cell::new(text.clone(), *style),

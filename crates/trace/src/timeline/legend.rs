@@ -1,6 +1,7 @@
 //! The timeline's legend, limited to the symbols that occur.
 
 use super::cell::assignment;
+use super::layout::Layout;
 use super::row::Row;
 use super::rows::Line;
 use crate::rounding::{Precision, precision};
@@ -8,15 +9,13 @@ use crate::value::is_abridged;
 use crate::wrap::fill;
 use crate::{LeaseEnd, Trace, time, variables};
 
-pub(super) fn draw(
-    trace: &Trace,
-    lines: &[Line],
-    has_source: bool,
-    drawing: &str,
-    width: usize,
-) -> String {
-    let mut entries = entries(trace, lines, drawing);
-    entries.extend(has_source.then(|| "line: in the model file".to_string()));
+pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize) -> String {
+    let mut entries = entries(trace, lines, layout);
+    entries.extend(
+        layout
+            .has_source()
+            .then(|| "line: in the model file".to_string()),
+    );
     entries.extend(
         precision(trace.program())
             .is_some_and(Precision::changes_instants)
@@ -29,7 +28,7 @@ pub(super) fn draw(
     fill(&format!("{text}."), options) + "\n"
 }
 
-fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
+fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
     let program = trace.program();
     let mut entries = vec![time::legend(program)];
     if let Some(lease) = trace.leases.first() {
@@ -46,21 +45,22 @@ fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
             None => format!("{interval}: a lease without a fixed expiry"),
         });
     }
-    if drawing.contains("zzz") {
-        entries.push("zzz: paused".to_string());
-    }
-    let has_row = |is_it: fn(&Row) -> bool| {
+
+    let has_row = |is_it: &dyn Fn(&Row) -> bool| {
         lines
             .iter()
             .any(|it| matches!(it, Line::Row(row) if is_it(row)))
     };
-    if has_row(|row| !row.down.is_empty()) {
+    if has_row(&|row| layout.has_pause_sign(row)) {
+        entries.push("zzz: paused".to_string());
+    }
+    if has_row(&|row| !row.down.is_empty()) {
         entries.push("down: crashed".to_string());
     }
-    if has_row(|row| row.folded.is_some() && !row.is_repetition) {
+    if has_row(&|row| row.folded.is_some() && !row.is_repetition) {
         entries.push("⋮: time passes".to_string());
     }
-    if has_row(|row| row.is_repetition) {
+    if has_row(&|row| row.is_repetition) {
         entries.push("×N: N similar steps, with the values of the last".to_string());
     }
     if trace.grants().any(|grant| grant.token.is_some()) {
@@ -74,7 +74,7 @@ fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
         let mut texts = cells.chain(row.actions.iter().map(|it| &it.1));
         texts.any(|it| it.contains(&assignment("", "now")))
     };
-    if has_row(has_instant) {
+    if has_row(&has_instant) {
         entries.push("now: the true time of the row".to_string());
     }
     if trace

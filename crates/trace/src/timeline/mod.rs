@@ -89,7 +89,7 @@ impl View<'_> {
         let width = style.width.max(NARROWEST);
         let layout = Layout::new(trace, &lines, width, style.color, BTreeMap::new());
         let table = layout.without_clocks().table(trace, &lines);
-        self.with_appendices(table, trace, &lines, false, style)
+        self.with_appendices(table, trace, &lines, &layout, style)
     }
 
     /// [`draw_marked`] in this view.
@@ -131,14 +131,14 @@ impl View<'_> {
             style.color,
             self.source_lines(trace, &lines),
         );
-        let mut text = layout.draw(trace, &lines);
+        let (layout, mut text) = layout.draw(trace, &lines);
         if let Some(folded) = selection.folded() {
             text += &(fill(
                 &folded,
                 textwrap::Options::new(width).subsequent_indent("  "),
             ) + "\n");
         }
-        self.with_appendices(text, trace, &lines, layout.has_source(), style)
+        self.with_appendices(text, trace, &lines, &layout, style)
     }
 
     /// Adds the lease table, the legend and the listing to a table.
@@ -147,7 +147,7 @@ impl View<'_> {
         mut text: String,
         trace: &Trace,
         lines: &[Line],
-        has_source: bool,
+        layout: &Layout,
         style: Style,
     ) -> String {
         let width = style.width.max(NARROWEST);
@@ -157,7 +157,7 @@ impl View<'_> {
         }
         if style.legend {
             text.push('\n');
-            text.push_str(&legend::draw(trace, lines, has_source, &text, width));
+            text.push_str(&legend::draw(trace, lines, layout, width));
         }
         if self.verbose {
             text.push('\n');

@@ -35,6 +35,8 @@ pub(crate) struct Row {
     /// Who holds the locks throughout an idle row.
     pub holders: Vec<String>,
     pub paused: Vec<ClientId>,
+    /// The clients whose text begins with their own pause, and so needs no further sign of it.
+    pub pausing: Vec<ClientId>,
     /// Clients that have crashed and not recovered.
     pub down: Vec<ClientId>,
     pub delivery: Option<Delivery>,
@@ -81,6 +83,19 @@ impl Row {
             Some((_, earlier, _)) => *earlier += &format!("; {text}"),
             None => self.actions.push((client, text.to_string(), style)),
         }
+    }
+
+    /// Like [`Row::act`], for a text that announces a pause of the whole client.
+    pub(crate) fn announce_pause(&mut self, client: ClientId, text: &str, style: TextStyle) {
+        if self.actions.iter().all(|(actor, ..)| *actor != client) {
+            self.pausing.push(client);
+        }
+        self.act(client, text, style);
+    }
+
+    /// Whether the lane of a client has the sign of a pause. A lane without words has only signs.
+    pub(crate) fn has_pause_sign(&self, client: ClientId, has_words: bool) -> bool {
+        self.paused.contains(&client) && !(has_words && self.pausing.contains(&client))
     }
 
     pub(crate) fn is_empty(&self) -> bool {

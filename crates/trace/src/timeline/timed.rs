@@ -94,7 +94,12 @@ fn repetition(selection: &Selection<'_>, episode: Range<usize>) -> Row {
         let one = Narration::of(trace, last).row;
         let counted = |text: &str| format!("{}{NBSP}×{count}", text.replace("; ", ", "));
         for (client, text, style) in &one.actions {
-            row.act(*client, &counted(text), *style);
+            let add = if one.pausing.contains(client) {
+                Row::announce_pause
+            } else {
+                Row::act
+            };
+            add(&mut row, *client, &counted(text), *style);
         }
         if one.actions.is_empty() || trace.steps[last].faults > 0 {
             for (all, cell) in row.services.iter_mut().zip(&one.services) {

@@ -23,7 +23,7 @@ fn step(span: &Span, parameters: &Parameters<'_>) -> Result<Nanos, NotConstant> 
     let step = named(STEP_KEY, parameters).and_then(|it| it.value.duration());
     step.ok_or_else(|| {
         NotConstant::new(span, "a duration with a unit requires `time.step`")
-            .help(duration::NEEDS_STEP)
+            .help(duration::needs_step())
     })
 }
 

@@ -59,13 +59,10 @@ impl Outline<'_> {
                             .filter(|length| *length > 0);
                         let length =
                             length.map(|length| format!(" for {}", time::roughly(program, length)));
-                        self.add_pause(
-                            at,
-                            target,
-                            &format!("pauses{}", length.unwrap_or_default()),
-                        );
+                        let text = format!("pauses{}", length.unwrap_or_default());
+                        self.add_pause(at, target, &text, true);
                     }
-                    Observation::Resumed(target) => self.add_pause(at, target, "resumes"),
+                    Observation::Resumed(target) => self.add_pause(at, target, "resumes", false),
                     Observation::Doubled { message, .. } => {
                         let column = Column::Client(program.client_of(message));
                         self.add(at, column, "its request is duplicated").style =
@@ -81,12 +78,13 @@ impl Outline<'_> {
         }
     }
 
-    fn add_pause(&mut self, at: Moment, target: PauseTarget, verb: &str) {
+    fn add_pause(&mut self, at: Moment, target: PauseTarget, verb: &str, begins: bool) {
         let thread =
             phrase::part_of(self.program, target).map(|name| format!("its {name} thread "));
+        let is_pause = begins && thread.is_none();
         let text = thread.unwrap_or_default() + verb;
         for client in queries::paused_by(self.program, target) {
-            self.add(at, Column::Client(client), &text);
+            self.add(at, Column::Client(client), &text).is_pause = is_pause;
         }
     }
 

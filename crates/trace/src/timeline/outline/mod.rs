@@ -54,6 +54,8 @@ struct Note {
     style: TextStyle,
     /// Whether it happens beside a client's work or wait, as a renewal does.
     is_background: bool,
+    /// Whether it announces a pause of the whole client.
+    is_pause: bool,
     /// What the text calls the request that takes effect here, as in "its write arrives".
     request: Option<&'static str>,
 }
@@ -133,6 +135,7 @@ impl Outline<'_> {
             text: text.into(),
             style: TextStyle::Plain,
             is_background: false,
+            is_pause: false,
             request: None,
         });
         self.notes.last_mut().expect("it has just been added")
@@ -212,6 +215,9 @@ impl Outline<'_> {
                 .entry(position)
                 .or_insert_with(|| Row::at(self.trace, position));
             match note.column {
+                Column::Client(client) if note.is_pause => {
+                    row.announce_pause(client, &note.text, note.style)
+                }
                 Column::Client(client) => row.act(client, &note.text, note.style),
                 Column::Service(service) => {
                     row.services[service].push(&note.text, note.style);
