@@ -24,6 +24,7 @@
 mod atomic_file;
 mod cli;
 mod explain;
+mod pages;
 mod resolve;
 
 // Only a benchmark uses this dependency, which Cargo would report as unused.

@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use fencepost_audit::command::{Request, ci, json, text};
 use fencepost_audit::{
     Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Restart, Unit, Zone,
 };
-use fencepost_audit_report::{Request, ci, html, json, text};
 use fencepost_check::Conclusion;
 use fencepost_document::SpecError;
-use fencepost_report::output::block::Block;
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::block::Block;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
 use super::failure::{Failure, Outcome};
@@ -182,7 +182,7 @@ impl Audit {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
                     text::report(&audit, color, self.verbose)
                 }),
-                Format::Html => Sanitised::plain(&html::report(&audit)),
+                Format::Html => Sanitised::plain(&crate::pages::audit::page_of(&audit)),
                 Format::Markdown => as_markdown(&text::report(&audit, false, self.verbose)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
                 Format::Junit => junit_xml(&[ci::suite(&audit, began.elapsed())])?,

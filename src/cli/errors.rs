@@ -2,9 +2,9 @@
 
 use fencepost_check::{PlanError, SearchError, rendered};
 use fencepost_document::SpecError;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_pipeline::Error;
 use fencepost_report::formats::text;
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::{Cause, Failure};
 
 use super::CliError;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use fencepost_check::LoadError;
+use fencepost_output::test_suite::Suite;
 use fencepost_report::formats::{github, junit};
-use fencepost_report::output::test_suite::Suite;
 
 use super::CliError;
 use super::errors::spec_errors;

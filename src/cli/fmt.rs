@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use fencepost_document::read;
 use fencepost_loader::formatted::{self, Formatted};
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
 use super::errors::{spec_error, spec_errors};

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::ValueEnum;
+use fencepost_output::sanitise::Sanitised;
+use fencepost_output::test_suite::{self, Suite};
 use fencepost_report::formats::parts::markdown;
-use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::output::test_suite::{self, Suite};
 
 use super::CliError;
 

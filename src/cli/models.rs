@@ -7,8 +7,8 @@ use clap::{ArgGroup, Args, ValueEnum};
 use fencepost_catalogue as catalogue;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_report::catalogue as report;
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};

@@ -10,9 +10,10 @@ use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
 use fencepost_document::encoding::Encoding;
-use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::output::terminal;
-use fencepost_report::{ReportOptions, WIDTH};
+use fencepost_output::sanitise::Sanitised;
+use fencepost_output::terminal;
+use fencepost_output::terminal::WIDTH;
+use fencepost_report::ReportOptions;
 use terminal_size::terminal_size_of;
 
 use super::invocation::report_options;

@@ -12,8 +12,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
+use fencepost_output::sanitise::Sanitised;
 use fencepost_report::formats::files::{File, PAGE, REPORT};
-use fencepost_report::output::sanitise::Sanitised;
 
 use super::failure::{Failure, Outcome};
 use super::format::Format;

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use fencepost_check::WantedFixes;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_pipeline::Reports;
 use fencepost_report::formats::text;
-use fencepost_report::output::sanitise::Sanitised;
 
 use super::format::{Format, base, name};
 use super::invocation::invocation;

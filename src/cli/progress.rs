@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use fencepost_check::Notice;
 use fencepost_memory::resident;
+use fencepost_output::terminal::wrapped;
 use fencepost_report::counterexample::explanation::cause;
-use fencepost_report::wrapped;
 use fencepost_search::{Limits, ProgressHandle};
 use fencepost_trace::escape::printable;
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};

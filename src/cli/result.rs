@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use fencepost_check::Conclusion;
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
 

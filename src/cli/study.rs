@@ -3,7 +3,7 @@
 use clap::Args;
 use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary, work};
 use fencepost_check::Conclusion;
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_search::Limit;
 
 use super::invocation::report_options;

@@ -9,7 +9,7 @@ use fencepost_analyses::sweep::{
     self, Axis, CellError, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport,
     picture,
 };
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_search::Limits;
 use fencepost_semantics::property::PropertyId;
 

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use fencepost_document::read;
+use fencepost_harness::formats::{self, Case};
 use fencepost_harness::{Options, Report};
-use fencepost_harness_report::{self as real_code, Case};
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 
 use super::failure::{Failure, Outcome};
 use super::format::{Format, as_markdown, base, junit_xml};
@@ -139,12 +139,12 @@ impl Test {
         let report = result.map_err(|error| self.failure(&error, began.elapsed()))?;
         self.write_files(files, &report)?;
         let without_timeout = invocation::without_option("--timeout");
-        let text = |color| real_code::text(&report, &without_timeout, color, self.verbose);
-        let suite = || real_code::suite(self.subject(), &Case::all(&report), began.elapsed());
+        let text = |color| formats::text(&report, &without_timeout, color, self.verbose);
+        let suite = || formats::suite(self.subject(), &Case::all(&report), began.elapsed());
         self.outputs.write_each(files, |format, to_file| {
             Ok(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), text),
-                Format::Html => Sanitised::plain(&real_code::html::of_test(&report)),
+                Format::Html => Sanitised::plain(&crate::pages::test::page_of(&report)),
                 Format::Markdown => as_markdown(&text(false)),
                 Format::Json => Sanitised::json(&report.json()),
                 Format::Junit => junit_xml(&[suite()])?,
@@ -235,7 +235,7 @@ impl Test {
         let cases = [Case::of_error(&error.to_string())];
         Failure::with_details(
             CliError::InvalidInput(format!("error: {error}\n")),
-            vec![real_code::suite(self.subject(), &cases, time)],
+            vec![formats::suite(self.subject(), &cases, time)],
             self.annotations(&cases),
         )
     }

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_check::Plans;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_report::formats::{files, schedules};
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, Results, TraceFormat};
 
 use super::output::{emit, emit_stderr};

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use fencepost_check::Conclusion;
+use fencepost_output::block::Block;
+use fencepost_output::sanitise::Sanitised;
+use fencepost_output::test_suite::{Case, Suite};
 use fencepost_report::html::findings::of_error;
-use fencepost_report::output::block::Block;
-use fencepost_report::output::sanitise::Sanitised;
-use fencepost_report::output::test_suite::{Case, Suite};
 use serde_json::{Value, json};
 
 use super::CliError;

@@ -6,7 +6,7 @@ mod spelling;
 mod topics;
 
 use fencepost_document::wording::{listed, nearest, quoted};
-use fencepost_report::wrapped;
+use fencepost_output::terminal::wrapped;
 
 use topics::{COMMANDS, Kind, Topic};
 

@@ -3,7 +3,7 @@
 //! The first section of a page applies to all its recipes. Each other section is a group of recipes, with a
 //! subsection for each recipe.
 
-use fencepost_report::wrapped;
+use fencepost_output::terminal::wrapped;
 
 use super::spelling::as_name;
 

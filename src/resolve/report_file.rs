@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
 
-use fencepost_report::output::sanitise::ANNOTATIONS;
+use fencepost_output::sanitise::ANNOTATIONS;
 use serde::de::IgnoredAny;
 
 /// How many bytes at each end of a file are read to find its format. The file may be a log of any size.

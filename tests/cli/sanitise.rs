@@ -159,7 +159,7 @@ fn injection(text: &str) -> Option<String> {
     }
     let is_command = |line: &&str| {
         let line = line.trim_start();
-        let ours = fencepost_report::output::sanitise::ANNOTATIONS
+        let ours = fencepost_output::sanitise::ANNOTATIONS
             .iter()
             .any(|it| line.starts_with(it));
         line.starts_with("::") && !ours && !line.starts_with(":: ")

@@ -31,6 +31,7 @@
 //! ```
 
 mod check;
+pub mod command;
 mod date;
 mod error;
 mod event;

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
+use fencepost_output::sanitise::Sanitised;
 use fencepost_report::counterexample::trace_format;
 use fencepost_report::job::JobCase;
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, Replayed};
 use fencepost_trace::timeline;
 

@@ -4,9 +4,9 @@ use std::fmt;
 
 use fencepost_check::{PlanError, RequestError};
 use fencepost_document::SpecError;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_pipeline::Error as PipelineError;
 use fencepost_report::formats::text;
-use fencepost_report::output::sanitise::Sanitised;
 
 /// Why a check produced no verdicts. A violated property is not an error.
 ///

@@ -4,9 +4,9 @@ use std::fmt;
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion};
+use fencepost_output::sanitise::Sanitised;
 use fencepost_pipeline::Reports;
 use fencepost_report::Invocation;
-use fencepost_report::output::sanitise::Sanitised;
 
 use crate::subject::Subject;
 use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};

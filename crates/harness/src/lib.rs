@@ -17,6 +17,7 @@ mod fault;
 mod fault_kind;
 mod findings;
 mod fork;
+pub mod formats;
 mod ignored_requests;
 mod names;
 mod options;

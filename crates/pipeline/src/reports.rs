@@ -5,8 +5,8 @@ use std::path::Path;
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion};
+use fencepost_output::sanitise::Sanitised;
 use fencepost_report::formats::{github, json, junit, markdown, text};
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, ReportOptions, Results, html};
 
 /// Serialisation fails only through a bug.

@@ -4,9 +4,9 @@ use std::convert::Infallible;
 
 use fencepost_check::{Backend, PlanError, Plans, Session};
 use fencepost_loader::ModelFile;
+use fencepost_output::sanitise::Sanitised;
 use fencepost_pipeline::{Error, Reports, Stage};
 use fencepost_report::formats::text;
-use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{ReportOptions, Results};
 use fencepost_search::{Fast, Limits};
 use serde_json::{Value, json};

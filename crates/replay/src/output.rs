@@ -4,7 +4,7 @@
 
 use std::io::Write;
 
-use fencepost_report::output::sanitise::Sanitised;
+use fencepost_output::sanitise::Sanitised;
 
 const MODEL_WIDTH: usize = 46;
 

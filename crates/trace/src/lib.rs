@@ -49,7 +49,7 @@ mod value;
 mod variables;
 pub mod view;
 mod witness;
-pub mod wrap;
+
 pub(crate) mod writes;
 
 #[cfg(test)]

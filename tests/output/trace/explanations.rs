@@ -17,7 +17,7 @@ fn report(model: &Model, property: Property) -> String {
         ..View::default()
     };
     let explanation = Explanation::of(&trace, property.into(), view).paragraph();
-    let explanation = fencepost_trace::wrap::fill(&explanation, textwrap::Options::new(80));
+    let explanation = fencepost_output::wrap::fill(&explanation, textwrap::Options::new(80));
     format!("{timeline}\nFaults: {}\n\n{explanation}\n", trace.faults())
 }
 

@@ -3,12 +3,14 @@
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
 use fencepost_loader::PartialOption;
+use fencepost_output::block::{Block, Field, MEASURED};
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::{ruled, wrapped};
+use fencepost_report::ReportOptions;
 use fencepost_report::closing::warning;
 use fencepost_report::counterexample::explanation;
 use fencepost_report::formats::brief;
-use fencepost_report::output::block::{Block, Field, MEASURED};
 use fencepost_report::storage::assumptions::without_table;
-use fencepost_report::{Paint, ReportOptions, ruled, wrapped};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;

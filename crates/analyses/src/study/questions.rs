@@ -1,7 +1,7 @@
 //! Study guide 9: computes the answers to its seven review questions.
 
 use fencepost_loader::Fencing;
-use fencepost_report::wrapped;
+use fencepost_output::terminal::wrapped;
 use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;

@@ -1,8 +1,9 @@
 //! Text tables, paragraphs and cell formatting shared by the study-guide sections.
 
 use fencepost_language::program::ClientId;
-use fencepost_report::output::colour::Paint;
-use fencepost_report::{ReportOptions, ruled, wrapped};
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::{ruled, wrapped};
+use fencepost_report::ReportOptions;
 use fencepost_schedule::Execution;
 use fencepost_trace::timeline;
 
@@ -75,7 +76,7 @@ pub(super) fn lease_of(execution: &Execution, client: ClientId) -> String {
 
 pub(super) fn timeline_of(execution: &Execution, color: bool, legend: bool) -> String {
     let style = timeline::Style {
-        width: fencepost_report::width(),
+        width: fencepost_output::terminal::width(),
         color,
         legend,
     };

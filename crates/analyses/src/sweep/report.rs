@@ -4,7 +4,8 @@ use std::fmt::Write as _;
 
 use fencepost_check::Conclusion;
 use fencepost_document::wording::{counted, grouped};
-use fencepost_report::{Paint, width, wrapped};
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::{width, wrapped};
 
 use super::{Comparison, Grid, sentences};
 

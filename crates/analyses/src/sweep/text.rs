@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use fencepost_report::Paint;
+use fencepost_output::colour::Paint;
 
 use super::{Grid, Kind, ticks};
 

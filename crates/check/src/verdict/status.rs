@@ -1,6 +1,7 @@
-//! What a verdict means for its check, and a check for the exit code. `passing` decides the first, and `decide` the second.
+//! [`Status`]: what a verdict means for its check. `passing` decides it.
 
 use fencepost_loader::Expected;
+pub use fencepost_output::Conclusion;
 
 /// How a verdict affects the result of the check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,32 +18,6 @@ pub enum Status {
     Unknown,
     /// The model file expects a different verdict.
     Unexpected(Expected),
-}
-
-/// The overall result of a check, ordered by severity.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Conclusion {
-    /// Every required property holds, or every expectation is met.
-    Holds,
-    /// The evidence has a gap.
-    Unknown,
-    /// A required property is violated, or an expectation is not met.
-    Fails,
-    /// A model has a runtime error.
-    Mistaken,
-}
-
-impl Conclusion {
-    /// The process exit code.
-    #[must_use]
-    pub fn exit_code(self) -> u8 {
-        match self {
-            Conclusion::Holds => 0,
-            Conclusion::Fails => 1,
-            Conclusion::Mistaken => 2,
-            Conclusion::Unknown => 3,
-        }
-    }
 }
 
 impl Status {

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::closing::verdict::VERDICTS;
 use crate::formats::json::FORMAT;
-use crate::output::options::wrapped;
+use fencepost_output::terminal::wrapped;
 
 pub use self::page::{markdown, pages};
 
@@ -193,7 +193,7 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::WIDTH;
+    use fencepost_output::terminal::WIDTH;
 
     #[test]
     fn the_list_for_a_terminal_only_counts_what_is_no_system() {

@@ -9,8 +9,8 @@ use indexmap::IndexMap;
 
 use crate::closing::outcome::{Severity, VariantOutcome, trigger, worst_row};
 use crate::hints::fix;
-use crate::output::colour::Tone;
 use crate::tables::variant_table::name;
+use fencepost_output::colour::Tone;
 
 /// Its texts are not escaped.
 pub struct Answer {

@@ -7,9 +7,9 @@ use crate::closing::fields::{self, Compare};
 use crate::closing::{model, verdict};
 use crate::counterexample::explanation;
 use crate::hints::fix;
-use crate::output::block::{Block, Field};
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::storage;
+use fencepost_output::block::{Block, Field};
 
 /// `compare` gives the comparison of the counterexample that the block explains. Without an `invocation`, the block has no commands.
 pub(crate) fn block(

@@ -7,9 +7,9 @@ use crate::Results;
 use crate::closing::{harm, omissions, outcome, pass, verdict, warning};
 use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
-use crate::output::block::{Block, Field};
 use crate::scope::reach::{covered, has_bounds};
 use crate::scope::{assumptions, pace, semantic_rules};
+use fencepost_output::block::{Block, Field};
 
 /// Gives the comparison of the counterexample that a block explains.
 pub(crate) trait Compare: FnOnce(&PropertyResult) -> Option<Comparison> {}

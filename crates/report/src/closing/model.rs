@@ -9,9 +9,9 @@ use crate::closing::fields::{self, Compare};
 use crate::closing::{conclusion, pass, verdict, warning};
 use crate::counterexample::finding;
 use crate::hints::fix;
-use crate::output::block::{Block, Field};
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::tables::property_table::violation_in_brief;
+use fencepost_output::block::{Block, Field};
 
 /// The block without its commands.
 pub(crate) fn block(check: &CheckResult, verbose: bool, compare: impl Compare) -> Block {

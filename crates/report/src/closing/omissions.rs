@@ -5,7 +5,7 @@ use fencepost_document::SpecError;
 use fencepost_document::wording::counted;
 
 use crate::Results;
-use crate::output::annotation::Place;
+use fencepost_output::annotation::Place;
 
 /// The omissions of these checks, each with the place of its variant. An omission that several variants share comes only once.
 pub fn distinct(results: Results<'_>) -> Vec<(Place<'_>, &SpecError)> {

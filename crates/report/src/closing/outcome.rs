@@ -8,8 +8,8 @@ use fencepost_search::Verdict;
 
 use crate::closing::harm;
 use crate::closing::verdict::names_by;
-use crate::output::colour::Tone;
 use crate::storage;
+use fencepost_output::colour::Tone;
 
 /// How bad the verdicts of a check are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

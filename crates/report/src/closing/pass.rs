@@ -10,7 +10,7 @@ use fencepost_trace::capital;
 
 use crate::closing::{conclusion, harm};
 use crate::hints::fix;
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::tables::property_table::needs_no_accept;
 
 /// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".

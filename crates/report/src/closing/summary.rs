@@ -11,11 +11,11 @@ use crate::closing::tally::Tally;
 use crate::closing::{harm, omissions, outcome, verdict, warning};
 use crate::counterexample::explanation;
 use crate::hints::fix;
-use crate::output::block::{Block, Field};
-use crate::output::options::ReportOptions;
+use crate::options::ReportOptions;
 use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
 use crate::{Results, job, storage};
+use fencepost_output::block::{Block, Field};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]

@@ -2,7 +2,7 @@
 
 use fencepost_check::{Conclusion, Status};
 
-use crate::output::colour::Tone;
+use fencepost_output::colour::Tone;
 
 pub(crate) struct Tally<'a> {
     pub origin: &'a str,

@@ -6,9 +6,10 @@ use fencepost_document::wording::counted;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
-use crate::output::annotation::is_option;
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::{Results, job};
+use fencepost_output::annotation::is_option;
+use fencepost_output::terminal::wrapped;
 
 /// The cause and the fix, without a full stop.
 pub(crate) fn message(warning: Warning<'_>) -> String {

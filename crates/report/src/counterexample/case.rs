@@ -6,7 +6,7 @@ use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, mermaid, timeline};
 
 use crate::counterexample::explanation::explain_row;
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 
 /// A counterexample, or the example of a note or goal.
 #[derive(Debug)]

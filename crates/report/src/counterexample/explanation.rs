@@ -9,7 +9,7 @@ use fencepost_trace::explanation::{Explanation, Symptom};
 use fencepost_trace::timeline::View;
 
 use crate::hints::annotations::advice;
-use crate::output::options::wrapped;
+use fencepost_output::terminal::wrapped;
 
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
     let view = View {

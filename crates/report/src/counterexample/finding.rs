@@ -10,8 +10,9 @@ use crate::counterexample::address;
 use crate::counterexample::case::{Replayed, drawing};
 use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
-use crate::output::options::{ReportOptions, ruled, wrapped};
-use crate::output::terminal::width;
+use crate::options::ReportOptions;
+use fencepost_output::terminal::width;
+use fencepost_output::terminal::{ruled, wrapped};
 
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {

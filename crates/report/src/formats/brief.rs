@@ -4,8 +4,9 @@ use fencepost_check::CheckResult;
 
 use crate::counterexample::finding::{self, Detail};
 use crate::formats::text;
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::scope::assumptions::{self, Assumptions};
+use fencepost_output::terminal::wrapped;
 
 /// The main assumptions and all bounds.
 pub fn scope(check: &CheckResult) -> String {

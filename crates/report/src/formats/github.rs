@@ -11,11 +11,11 @@ use indexmap::IndexSet;
 use crate::closing::omissions::variant_place;
 use crate::closing::{configuration, harm, omissions, pass, warning};
 use crate::counterexample::explanation;
-use crate::output::annotation::{
-    Annotation, Place, Severity, is_option, with_command, workflow_command,
-};
 use crate::storage;
 use crate::{Invocation, Results, job};
+use fencepost_output::annotation::{
+    Annotation, Place, Severity, is_option, with_command, workflow_command,
+};
 
 /// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks. A model that
 /// passes, although every variant harms the data, gets a notice. So does each tolerated harm.

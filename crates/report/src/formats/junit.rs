@@ -11,9 +11,10 @@ use quick_junit::SerializeError;
 use super::parts::junit::{class, empty_check, of_warnings, omitted};
 use crate::closing::{configuration, pass, warning};
 use crate::counterexample::finding;
-use crate::output::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::storage;
-use crate::{Invocation, Results, job, wrapped};
+use crate::{Invocation, Results, job};
+use fencepost_output::terminal::wrapped;
+use fencepost_output::test_suite::{Case, Outcome, Problem, Suite, xml};
 
 /// Renders the report, with a trailing newline.
 ///

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use fencepost_search::Counterexample;
 
 use crate::counterexample::address;
-use crate::output::options::ReportOptions;
+use crate::options::ReportOptions;
 
 /// The address to open, set apart from those of the timeline page and of each property's path.
 #[must_use]

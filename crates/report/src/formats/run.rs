@@ -13,9 +13,10 @@ use fencepost_trace::{time, timeline};
 use crate::Invocation;
 use crate::counterexample::explanation::explain;
 use crate::hints::advice::advice;
-use crate::output::options::{ReportOptions, ruled, wrapped};
-use crate::output::terminal::width;
+use crate::options::ReportOptions;
 use crate::tables::property_table::verdict_columns;
+use fencepost_output::terminal::width;
+use fencepost_output::terminal::{ruled, wrapped};
 
 /// The `check` command for the configuration in which the schedule ran.
 ///

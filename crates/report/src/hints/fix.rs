@@ -12,7 +12,7 @@ use crate::closing::outcome;
 use crate::counterexample::explanation;
 use crate::hints::repair;
 
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::tables::property_table::brief_violation;
 
 /// The checked fix of all violations of the check, or of `only` one.

@@ -13,10 +13,10 @@ use super::parts::prose;
 use super::severity::class_of_tone;
 use crate::closing::answer::Answer;
 use crate::closing::{configuration, omissions, summary};
-use crate::output::block::{Block, Field, Item};
 use crate::tables::harm_table::HarmTable;
 use crate::{Invocation, ReportOptions, Results, Subject, job, storage};
 use fencepost_check::job::JobCheck;
+use fencepost_output::block::{Block, Field, Item};
 
 /// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
 pub fn of_check(

@@ -4,7 +4,7 @@ use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_semantics::property::PropertyId;
 
 use crate::closing::harm;
-use crate::output::colour::Tone;
+use fencepost_output::colour::Tone;
 
 /// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock.
 pub fn notes(check: &CheckResult) -> Vec<PropertyId> {

@@ -6,7 +6,7 @@ use fencepost_loader::jobs;
 
 use super::fix;
 use super::lines::Lines;
-use crate::output::block::{Block, Field};
+use fencepost_output::block::{Block, Field};
 
 pub(super) fn add(check: &JobCheck, block: &mut Block) {
     let advice = &check.advice;

@@ -10,7 +10,7 @@ use fencepost_trace::mermaid;
 
 use super::{drawing, timeline};
 use crate::Invocation;
-use crate::output::terminal::WIDTH;
+use fencepost_output::terminal::WIDTH;
 
 #[derive(Debug)]
 pub struct JobCase<'a> {

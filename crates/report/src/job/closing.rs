@@ -13,9 +13,9 @@ use indexmap::IndexSet;
 use super::{JobCase, advice, fix, lines, lock, scope, verdicts, warning};
 use crate::closing::omissions;
 use crate::closing::tally::word_of_result;
-use crate::output::block::{Block, Field};
-use crate::output::colour::Tone;
 use crate::{Invocation, Results};
+use fencepost_output::block::{Block, Field};
+use fencepost_output::colour::Tone;
 
 /// What the checked faults do to the jobs.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@ use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Revision, Tied};
 use indexmap::IndexSet;
 
 use super::lines::Lines;
-use crate::output::block::Item;
+use fencepost_output::block::Item;
 
 /// What to change. The field `Needs` has the conditions.
 fn instruction(edit: Edit) -> &'static str {

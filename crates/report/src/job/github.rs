@@ -7,7 +7,7 @@ use fencepost_check::{Conclusion, Status};
 
 use super::{closing, verdicts, warning};
 use crate::Invocation;
-use crate::output::annotation::{Annotation, Severity};
+use fencepost_output::annotation::{Annotation, Severity};
 
 /// An annotation for each verdict that keeps a check from passing, for each empty check and for each warning.
 /// A check that passes gets a notice with its conditions.

@@ -9,8 +9,8 @@ use fencepost_trace::escape::printable;
 
 use super::{JobCase, summary, table, verdicts, warning};
 use crate::formats::parts::junit::{class, empty_check, of_warnings, omitted};
-use crate::output::test_suite::{Case, Suite};
 use crate::{Invocation, Results};
+use fencepost_output::test_suite::{Case, Suite};
 
 /// One case for each configuration and property. A check that has failed has no case for the properties that it has left open.
 pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) -> Suite {

@@ -3,7 +3,7 @@
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Job;
 
-use crate::output::block::{Block, Field, Item};
+use fencepost_output::block::{Block, Field, Item};
 
 /// Fills the field `Job` with the lines that were checked.
 pub(crate) fn add_own(check: &JobCheck, block: &mut Block) {

@@ -5,7 +5,7 @@ use fencepost_check::job::{Assessment, JobCheck};
 use fencepost_job_line::{Coverage, Fault, Job, Proof};
 use indexmap::IndexSet;
 
-use crate::output::block::Item;
+use fencepost_output::block::Item;
 
 /// The conditions on which the same columns of the table rely. Jobs that pass have one column, which needs no label.
 struct Group {

@@ -13,7 +13,8 @@ use serde_json::json;
 
 use crate::formats::run::{CAVEAT, changes, document, heading};
 use crate::tables::property_table::verdict_columns;
-use crate::{Invocation, ReportOptions, ruled, wrapped};
+use crate::{Invocation, ReportOptions};
+use fencepost_output::terminal::{ruled, wrapped};
 
 /// A schedule of jobs that has been executed.
 pub struct JobRun<'a> {

@@ -6,8 +6,8 @@ use fencepost_job_story::Story;
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
-use crate::output::colour::Tone;
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
+use fencepost_output::colour::Tone;
 
 /// "the lock is lost".
 pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use fencepost_document::wording::counted;
 use fencepost_job_story::{Line, Story};
 
-use crate::output::options::{ReportOptions, ruled, wrapped};
-use crate::output::terminal::width;
+use crate::options::ReportOptions;
+use fencepost_output::terminal::width;
+use fencepost_output::terminal::{ruled, wrapped};
 
 /// Cells are never wrapped to less than this.
 const NARROWEST: usize = 12;

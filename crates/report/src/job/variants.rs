@@ -8,9 +8,10 @@ use fencepost_trace::escape::printable;
 
 use super::{JobCase, closing, scope, timeline, verdicts, warning};
 use crate::closing::warning::paragraph;
-use crate::output::colour::Tone;
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::tables::symbol_table::{margin, row_heading};
+use fencepost_output::colour::Tone;
+use fencepost_output::terminal::wrapped;
 
 pub(crate) fn name(check: &JobCheck) -> String {
     check

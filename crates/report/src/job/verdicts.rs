@@ -10,9 +10,10 @@ use fencepost_loader::ExpectedVerdict;
 
 pub use super::scope::workers;
 use super::{advice, lines};
-use crate::output::block::{Block, Field};
+use crate::Invocation;
 use crate::tables::property_table::verdict_columns;
-use crate::{Invocation, Paint};
+use fencepost_output::block::{Block, Field};
+use fencepost_output::colour::Paint;
 
 /// Why the check cannot pass, if it has no property.
 pub fn empty_check(check: &JobCheck) -> Option<&'static str> {

@@ -3,7 +3,7 @@
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Harm;
 
-use crate::output::annotation::Place;
+use fencepost_output::annotation::Place;
 
 #[derive(PartialEq)]
 pub(crate) struct Warning<'a> {

@@ -5,7 +5,7 @@ use fencepost_document::wording::{counted, grouped};
 use fencepost_search::meter::{End, Entry, Purpose, Unit, Work};
 use fencepost_trace::escape::printable;
 
-use crate::output::options::wrapped;
+use fencepost_output::terminal::wrapped;
 
 /// The searches for the verdicts.
 pub(crate) fn lines(check: &CheckResult) -> Vec<String> {

@@ -14,9 +14,9 @@ use fencepost_trace::capital;
 use super::table::{self, is_harmful, own_rule, rule_in_words};
 use crate::closing::fields::{self, Compare};
 use crate::closing::{harm, model, pass};
-use crate::output::block::{Block, Field};
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::scope::assumptions;
+use fencepost_output::block::{Block, Field};
 
 /// The block without its commands.
 pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Compare) -> Block {

@@ -10,9 +10,9 @@ use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
 use super::assumptions;
-use crate::output::colour::Tone;
-use crate::output::command::Invocation;
+use crate::invocation::Invocation;
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
+use fencepost_output::colour::Tone;
 
 /// "a version column".
 pub(crate) fn rule_in_words(rule: &str) -> &'static str {

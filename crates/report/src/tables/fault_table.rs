@@ -7,8 +7,9 @@ use fencepost_document::wording::counted;
 use fencepost_trace::escape::printable;
 use serde::Serialize;
 
-use crate::output::command::Invocation;
-use crate::output::options::{ReportOptions, wrapped};
+use crate::invocation::Invocation;
+use crate::options::ReportOptions;
+use fencepost_output::terminal::wrapped;
 
 pub(crate) const TITLES: [&str; 4] = ["Fault", "Result", "Details", "Command"];
 

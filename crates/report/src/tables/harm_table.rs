@@ -2,8 +2,8 @@
 
 use fencepost_trace::escape::printable;
 
-use crate::output::colour::Tone;
-use crate::output::options::wrapped;
+use fencepost_output::colour::Tone;
+use fencepost_output::terminal::wrapped;
 
 /// The heading of the column for a design without a rule or an edit.
 pub(crate) const AS_IT_IS: &str = "As it is";

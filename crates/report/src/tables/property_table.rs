@@ -12,7 +12,8 @@ use crate::closing::verdict;
 use crate::counterexample::explanation;
 use crate::hints::annotations;
 use crate::scope::clients;
-use crate::{Paint, wrapped};
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 
 const NOT_ASKED: &str = "not asked";
 

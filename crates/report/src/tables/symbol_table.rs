@@ -7,7 +7,7 @@ use fencepost_semantics::property::PropertyId;
 use textwrap::core::display_width;
 
 use crate::closing::verdict::VERDICTS;
-use crate::{width, wrapped};
+use fencepost_output::terminal::{width, wrapped};
 
 /// A longer variant name gets a line of its own.
 const MAX_NAME_WIDTH: usize = 32;

@@ -6,11 +6,11 @@ use fencepost_trace::escape::printable;
 use crate::closing::harm;
 use crate::closing::outcome::{VariantOutcome, remarks};
 use crate::closing::verdict::names_by;
-use crate::output::colour::Paint;
-use crate::output::options::wrapped;
 use crate::scope::{assumptions, clients};
 use crate::tables::symbol_table::{margin, row_heading};
 use crate::tables::variant_table::name;
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 
 pub(crate) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     let names = variants.iter().map(|variant| name(variant));

@@ -13,7 +13,8 @@ use crate::closing::verdict::{names_by, qualified};
 use crate::scope::assumptions::Assumptions;
 use crate::scope::clients;
 use crate::tables::symbol_table::{self, legend, margin, row_heading, symbol};
-use crate::{Paint, wrapped};
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');

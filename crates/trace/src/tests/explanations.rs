@@ -37,7 +37,7 @@ fn report(model: &str, property: Property, expected: &[&str]) -> String {
     }
     format!(
         "{timeline}\n{}",
-        crate::wrap::fill(&explanation, textwrap::Options::new(100))
+        fencepost_output::wrap::fill(&explanation, textwrap::Options::new(100))
     )
 }
 

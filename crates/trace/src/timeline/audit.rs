@@ -3,8 +3,8 @@
 
 use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
-use crate::wrap::fill;
 use crate::{LeaseEnd, LeaseInterval, Trace, phrase, time};
+use fencepost_output::wrap::fill;
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";

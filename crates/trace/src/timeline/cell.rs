@@ -3,8 +3,8 @@
 use anstyle::{AnsiColor, Style as Ansi};
 use textwrap::{Options, WordSplitter};
 
-pub(crate) use crate::wrap::NBSP;
-use crate::wrap::join_units;
+pub(crate) use fencepost_output::wrap::NBSP;
+use fencepost_output::wrap::join_units;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum TextStyle {

@@ -6,8 +6,8 @@ use super::row::Row;
 use super::rows::Line;
 use crate::rounding::{Precision, precision};
 use crate::value::is_abridged;
-use crate::wrap::fill;
 use crate::{LeaseEnd, Trace, time, variables};
+use fencepost_output::wrap::fill;
 
 pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize) -> String {
     let mut entries = entries(trace, lines, layout);

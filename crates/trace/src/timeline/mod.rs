@@ -20,8 +20,8 @@ use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::rounding::rounded;
-use super::wrap::fill;
 use super::{Trace, time};
+use fencepost_output::wrap::fill;
 use layout::Layout;
 use rows::Line;
 use selection::Selection;

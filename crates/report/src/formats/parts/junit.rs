@@ -5,7 +5,7 @@ use fencepost_trace::escape::printable;
 
 use crate::Results;
 use crate::closing::{omissions, warning};
-use crate::output::test_suite::{Outcome, Problem};
+use fencepost_output::test_suite::{Outcome, Problem};
 
 pub(crate) fn empty_check(message: &str) -> Outcome {
     Outcome::Error(Problem {

@@ -11,10 +11,11 @@ use crate::closing::headline::{result, title};
 use crate::closing::outcome::tone_of_result;
 use crate::closing::warning;
 use crate::counterexample::finding::{Detail, findings};
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{clients, coverage, reach, searches};
 use crate::tables::property_table;
+use fencepost_output::terminal::wrapped;
 
 pub(crate) fn report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
     let title = title(&check.plan);

@@ -15,10 +15,11 @@ use fencepost_trace::Trace;
 
 use crate::closing::{self, headline, omissions};
 use crate::counterexample::finding::Detail;
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::scope::searches;
 use crate::tables::fault_table::Table;
 use crate::{Results, Subject, job, storage};
+use fencepost_output::terminal::wrapped;
 
 pub use crate::closing::summary::summary;
 

@@ -13,11 +13,12 @@ use crate::closing::outcome::tone_of_result;
 use crate::closing::verdict::{VERDICTS, names_by};
 use crate::closing::{verdict, warning};
 use crate::counterexample::finding::{Detail, findings};
-use crate::output::colour::{Paint, Tone};
-use crate::output::options::{ReportOptions, wrapped};
+use crate::options::ReportOptions;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{coverage, searches};
 use crate::tables::{variant_list, variant_table};
+use fencepost_output::colour::{Paint, Tone};
+use fencepost_output::terminal::wrapped;
 
 /// "as expected in 9 of 9 variants", and its tone.
 fn expectations(variants: &[&CheckResult]) -> (Tone, String) {

@@ -216,7 +216,7 @@ impl Outline<'_> {
                 .or_insert_with(|| Row::at(self.trace, position));
             match note.column {
                 Column::Client(client) if note.is_pause => {
-                    row.announce_pause(client, &note.text, note.style)
+                    row.announce_pause(client, &note.text, note.style);
                 }
                 Column::Client(client) => row.act(client, &note.text, note.style),
                 Column::Service(service) => {

@@ -5,11 +5,10 @@ use fencepost_report::html::findings::{page, section};
 use fencepost_trace::escape::printable;
 use fencepost_trace::svg::recorded::{Kind, Step};
 
-use crate::{Audit, findings, text};
+use fencepost_audit::command::{Audit, findings, text};
 
 /// A page with a sequence diagram for each finding that the text report shows.
-#[must_use]
-pub fn report(audit: &Audit) -> String {
+pub(crate) fn page_of(audit: &Audit) -> String {
     let mut sections = String::new();
     for result in audit.asked() {
         for finding in &result.findings {
@@ -36,7 +35,7 @@ fn overlap(audit: &Audit, events: &[usize]) -> Vec<Step> {
         let mut step = step(audit, index);
         let is_first = steps.iter().all(|it| it.client != step.client);
         if matches!(
-            audit.history.event(index).op,
+            audit.history().event(index).op,
             Op::Release | Op::Drop | Op::Lost
         ) {
             step.ends_hold = true;
@@ -49,7 +48,7 @@ fn overlap(audit: &Audit, events: &[usize]) -> Vec<Step> {
 }
 
 fn step(audit: &Audit, index: usize) -> Step {
-    let event = audit.history.event(index);
+    let event = audit.history().event(index);
     let kind = match event.result {
         Outcome::Ok => Kind::Plain,
         Outcome::Refused => Kind::Refused,

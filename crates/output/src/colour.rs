@@ -1,7 +1,7 @@
 //! ANSI styles for text reports. Colour never carries information on its own.
 
+use crate::conclusion::Conclusion;
 use anstyle::{AnsiColor, Style};
-use fencepost_check::Conclusion;
 
 /// Whether a text is good news: green, yellow or red.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

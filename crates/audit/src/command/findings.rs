@@ -1,13 +1,11 @@
 //! The findings of an audit and their events, in words.
 
-use fencepost_audit::{
-    FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration,
-};
+use crate::{FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration};
 use fencepost_document::wording::counted;
-use fencepost_report::wrapped;
-use fencepost_trace::escape::printable;
+use fencepost_escape::printable;
+use fencepost_output::terminal::wrapped;
 
-use crate::Audit;
+use super::Audit;
 
 pub(super) fn duration(nanos: Nanos) -> String {
     match nanos {
@@ -51,7 +49,8 @@ pub(super) fn counts(result: &PropertyResult) -> String {
     }
 }
 
-pub(super) fn title(result: &PropertyResult) -> String {
+/// The heading of the findings about one property.
+pub fn title(result: &PropertyResult) -> String {
     let total = match result.verdict {
         Verdict::Violated => result.violations,
         _ => result.possible,
@@ -72,7 +71,8 @@ pub(super) fn all(audit: &Audit, result: &PropertyResult, cause: Option<&Finding
     Vec::from_iter(findings).join("\n")
 }
 
-pub(super) fn summary(finding: &Finding) -> String {
+/// The sentences that describe a finding.
+pub fn summary(finding: &Finding) -> String {
     let mut summary = format!("{}.", with_spaced_units(&printable(&finding.message)));
     if let Some(skew) = finding.skew {
         summary += &format!(" A skew of {} would explain it.", duration(skew));
@@ -101,11 +101,13 @@ pub(super) fn lines(audit: &Audit, finding: &Finding) -> String {
     lines.collect()
 }
 
-pub(super) fn place(audit: &Audit, index: usize) -> String {
+/// The file and the line of the event with this index.
+pub fn place(audit: &Audit, index: usize) -> String {
     printable(&audit.history.place(index).to_string())
 }
 
-pub(super) fn interval(audit: &Audit, index: usize) -> String {
+/// When the event with this index has happened. The text is empty in a history without times.
+pub fn interval(audit: &Audit, index: usize) -> String {
     let (event, show) = (audit.history.event(index), |it| time(audit, it));
     match event.end {
         _ if audit.origin.is_none() => String::new(),
@@ -115,7 +117,8 @@ pub(super) fn interval(audit: &Audit, index: usize) -> String {
     }
 }
 
-pub(super) fn call(audit: &Audit, index: usize) -> String {
+/// What the event with this index does.
+pub fn call(audit: &Audit, index: usize) -> String {
     let event = audit.history.event(index);
     let mut text = event.op.name().to_owned();
     if event.result != Outcome::Ok {

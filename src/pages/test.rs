@@ -5,8 +5,7 @@ use fencepost_report::html::findings::{page, section};
 use fencepost_trace::svg::recorded::{Kind, Step};
 
 /// The page of a test.
-#[must_use]
-pub fn of_test(report: &Report) -> String {
+pub(crate) fn page_of(report: &Report) -> String {
     let timelines = report.timelines().into_iter();
     let sections =
         timelines.map(|(title, rows)| section(&title, &Vec::from_iter(rows.into_iter().map(step))));

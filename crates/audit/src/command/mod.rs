@@ -2,19 +2,18 @@
 
 mod answer;
 pub mod ci;
-mod findings;
-pub mod html;
+pub mod findings;
 pub mod json;
 mod terms;
 pub mod text;
 
 use std::path::{Path, PathBuf};
 
-use fencepost_audit::{
+use crate::{
     Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
     Unit, Verdict,
 };
-use fencepost_check::Conclusion;
+use fencepost_output::Conclusion;
 
 /// The file name that stands for standard input.
 const STANDARD_INPUT: &str = "-";
@@ -88,7 +87,7 @@ impl Request {
         };
         let ttl = self.ttl.as_deref();
         let summary = Summary::of(&history, ttl)?;
-        let mut report = fencepost_audit::check_likely_readings(&history, &options, ttl)?;
+        let mut report = crate::check_likely_readings(&history, &options, ttl)?;
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
         if let Some(property) = self.properties.iter().find(is_not_asked) {
             return Err(Error::new(format!(
@@ -161,9 +160,16 @@ impl Audit {
         })
     }
 
-    fn asked(&self) -> impl Iterator<Item = &PropertyResult> {
+    /// The results of the properties that the history has the fields for.
+    pub fn asked(&self) -> impl Iterator<Item = &PropertyResult> {
         let results = self.report.properties.iter();
         results.filter(|it| it.verdict != Verdict::NotAsked)
+    }
+
+    /// The events that were checked.
+    #[must_use]
+    pub fn history(&self) -> &History {
+        &self.history
     }
 
     /// The error message if no property could be asked.

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::time::Duration;
 
-use fencepost_audit::{Error, Place, PropertyResult};
-use fencepost_check::Conclusion;
-use fencepost_report::output::block::Block;
-use fencepost_report::output::test_suite::{Case, Outcome, Suite};
+use crate::{Error, Place, PropertyResult};
+use fencepost_output::Conclusion;
+use fencepost_output::block::Block;
+use fencepost_output::test_suite::{Case, Outcome, Suite};
 
-use crate::{Audit, answer, findings};
+use super::{Audit, answer, findings};
 
 /// One case for each property that was asked.
 #[must_use]

@@ -3,12 +3,12 @@
 use textwrap::Options;
 
 /// Not a place to break a line, and printed as an ordinary space.
-pub(crate) const NBSP: char = '\u{a0}';
+pub const NBSP: char = '\u{a0}';
 
 const UNITS: [&str; 5] = ["ns", "us", "ms", "s", "h"];
 
 /// The text with a no-break space inside each time, such as `30 ms`.
-pub(crate) fn join_units(text: &str) -> String {
+pub fn join_units(text: &str) -> String {
     let is_inside_time = |at: usize| {
         let word = text[at + 1..].split(|c: char| !c.is_alphanumeric()).next();
         text[..at].ends_with(|c: char| c.is_ascii_digit())

@@ -3,7 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use fencepost_document::SpecError;
-use fencepost_trace::escape::printable;
+use fencepost_escape::printable;
 
 /// The runner truncates a message to this many UTF-16 code units.
 const MAX_MESSAGE: usize = 4096;
@@ -70,7 +70,7 @@ impl<'a> Annotation<'a> {
 }
 
 /// `name` is `error`, `warning` or `notice`. An option or a built-in model is not a file, and gets no place.
-pub(crate) fn workflow_command(
+pub fn workflow_command(
     name: &str,
     (origin, line, column): (&str, usize, usize),
     title: &str,
@@ -90,12 +90,12 @@ pub(crate) fn workflow_command(
 }
 
 /// Whether an origin is a command-line option, such as `--set`, and not a file.
-pub(crate) fn is_option(origin: &str) -> bool {
+pub fn is_option(origin: &str) -> bool {
     origin.starts_with("--")
 }
 
 /// Appends the command, and shortens the text so that both fit. The command is never cut.
-pub(crate) fn with_command(text: &str, command: Option<&str>) -> String {
+pub fn with_command(text: &str, command: Option<&str>) -> String {
     const ELLIPSIS: &str = " […]";
     let length = |text: &str| text.encode_utf16().count();
     let ending = command.map_or_else(String::new, |it| format!("\n\nShow it again:  {it}"));

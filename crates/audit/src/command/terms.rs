@@ -1,13 +1,13 @@
 //! The table of who held each lock when.
 
-use fencepost_audit::{Nanos, Term};
+use crate::{Nanos, Term};
 use fencepost_document::collections::OrderBy;
 use fencepost_document::wording::counted;
-use fencepost_report::ruled;
-use fencepost_trace::escape::printable;
+use fencepost_escape::printable;
+use fencepost_output::terminal::ruled;
 
-use crate::Audit;
-use crate::findings::{rounded, time};
+use super::Audit;
+use super::findings::{rounded, time};
 
 /// Without `--verbose`, the report has this many locks, and the last rows of each.
 const MOST_LOCKS: usize = 3;

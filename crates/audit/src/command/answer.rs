@@ -1,12 +1,12 @@
 //! The closing block of an audit, and that of each property in a CI report.
 
-use fencepost_audit::{Finding, PropertyResult};
-use fencepost_check::Conclusion;
+use crate::{Finding, PropertyResult};
 use fencepost_document::wording::counted;
-use fencepost_report::output::block::{Block, Field};
+use fencepost_output::Conclusion;
+use fencepost_output::block::{Block, Field};
 
-use crate::Audit;
-use crate::findings::{counts, place, rounded, summary, with_spaced_units};
+use super::Audit;
+use super::findings::{counts, place, rounded, summary, with_spaced_units};
 
 /// A longer assumption is shown only beside a pass, or with `--verbose`.
 const SHORT_ASSUMPTION: usize = 60;

@@ -1,12 +1,13 @@
 //! The text report of an audit.
 
-use fencepost_audit::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
-use fencepost_check::Conclusion;
-use fencepost_report::{Paint, ruled, wrapped};
-use fencepost_trace::escape::printable;
+use crate::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
+use fencepost_escape::printable;
+use fencepost_output::Conclusion;
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::{ruled, wrapped};
 
-use crate::findings::{self, counts, duration, place, with_spaced_units};
-use crate::{Audit, answer, terms};
+use super::findings::{self, counts, duration, place, with_spaced_units};
+use super::{Audit, answer, terms};
 
 /// The verdicts, the findings, and the closing block, with every detail if `verbose`.
 #[must_use]

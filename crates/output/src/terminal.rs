@@ -7,7 +7,7 @@ use std::cell::Cell;
 
 use textwrap::core::display_width;
 
-use crate::output::sanitise::Sanitised;
+use crate::sanitise::Sanitised;
 
 /// The width of text reports in a pipe or a file, in columns.
 pub const WIDTH: usize = 100;
@@ -30,6 +30,23 @@ pub fn with_width<T>(columns: usize, render: impl FnOnce() -> T) -> T {
     let result = render();
     CURRENT.set(outer);
     result
+}
+
+/// A heading with a rule up to the [`width`].
+pub fn ruled(title: &str) -> String {
+    let heading = wrapped(title, "── ", "   ");
+    let last = heading.lines().last().unwrap_or_default();
+    let rule = "─".repeat(width().saturating_sub(last.chars().count() + 1));
+    format!("{heading} {rule}").trim_end().to_owned()
+}
+
+/// A paragraph of this [`width`], with the indentation of its first line and of the other lines.
+pub fn wrapped(text: &str, first: &str, rest: &str) -> String {
+    let options = textwrap::Options::new(width())
+        .initial_indent(first)
+        .subsequent_indent(rest)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    crate::wrap::fill(text, options)
 }
 
 /// Folds the lines that are wider than a terminal. A word, such as a link, is never split.

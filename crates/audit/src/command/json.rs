@@ -1,11 +1,11 @@
 //! The JSON report of an audit.
 
-use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
+use crate::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
 use fencepost_document::collections::IntoTree;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::Audit;
+use super::Audit;
 
 /// Increases when a field is removed or changes meaning.
 const FORMAT: u32 = 1;

@@ -1,15 +1,13 @@
 //! The closing blocks of `fencepost test`: one for the text report, and one for each case of a CI report.
 
-pub mod html;
-
 use std::time::Duration;
 
-use fencepost_check::Conclusion;
-use fencepost_harness::{Diagnosis, Report, Status};
-use fencepost_report::output::annotation::{Annotation, Severity};
-use fencepost_report::output::block::{Block, Field};
-use fencepost_report::output::colour::Paint;
-use fencepost_report::output::test_suite::{self, Suite};
+use crate::{Diagnosis, Report, Status};
+use fencepost_output::Conclusion;
+use fencepost_output::annotation::{Annotation, Severity};
+use fencepost_output::block::{Block, Field};
+use fencepost_output::colour::Paint;
+use fencepost_output::test_suite::{self, Suite};
 
 /// `without_timeout` is the user's command without `--timeout`.
 pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {
@@ -73,7 +71,7 @@ pub struct Case {
 impl Case {
     /// The cases of a test, in report order.
     pub fn all(report: &Report) -> Vec<Case> {
-        let case = |case: fencepost_harness::Case| {
+        let case = |case: crate::Case| {
             let diagnosis = report.diagnosis_of(&case);
             Case {
                 name: case.name,

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_check::Conclusion;
-use fencepost_trace::escape::printable;
+use crate::conclusion::Conclusion;
+use fencepost_escape::printable;
 
-use crate::output::annotation::{Annotation, Severity};
-use crate::output::colour::{Paint, Tone};
-use crate::output::options::wrapped;
-use crate::output::terminal::{WIDTH, with_width};
-use crate::output::test_suite::{Outcome, Problem};
+use crate::annotation::{Annotation, Severity};
+use crate::colour::{Paint, Tone};
+use crate::terminal::wrapped;
+use crate::terminal::{WIDTH, with_width};
+use crate::test_suite::{Outcome, Problem};
 
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";

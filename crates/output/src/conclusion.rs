@@ -1,0 +1,27 @@
+//! [`Conclusion`]: the result of a command, and its exit code.
+
+/// The overall result of a command, ordered by severity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Conclusion {
+    /// Every required property holds, or every expectation is met.
+    Holds,
+    /// The evidence has a gap.
+    Unknown,
+    /// A required property is violated, or an expectation is not met.
+    Fails,
+    /// A model has a runtime error.
+    Mistaken,
+}
+
+impl Conclusion {
+    /// The process exit code.
+    #[must_use]
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Conclusion::Holds => 0,
+            Conclusion::Fails => 1,
+            Conclusion::Mistaken => 2,
+            Conclusion::Unknown => 3,
+        }
+    }
+}
