@@ -15,7 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use command::{Fallible, Fencepost, Run};
 use figures::rounded;
 
-const WORKERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/harness/tests/workers");
+const WORKERS: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/crates/real-code/harness/tests/workers"
+);
 const LIBRARIES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/target/libraries");
 /// A name, a directory, and the arguments. The first three have traced servers.
 const SERVERS: [(&str, &str, &str); 5] = [

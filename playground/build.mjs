@@ -27,7 +27,7 @@ if (library.status !== 0 || !existsSync(library.stdout.trim())) {
   process.exit(2);
 }
 
-cargo("../crates/playground", "build", "--release", "--target", TARGET);
+cargo("../crates/front-ends/playground", "build", "--release", "--target", TARGET);
 cargo("bindgen", "run", resolve(builds, TARGET, "release/fencepost_playground.wasm"), resolve("generated"));
 
 const { metafile } = await build({

@@ -33,11 +33,11 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         "tests",
         "tests.rs",
         "test-support",
-        "crates/harness",
-        "crates/replay",
+        "crates/real-code/harness",
+        "crates/real-code/replay",
         "profile/builtin.rs",
         "property/fixtures.rs",
-        "crates/catalogue",
+        "crates/model-checker/catalogue",
     ];
     if exempt.iter().any(|name| path.ends_with(name)) {
         return;
@@ -60,6 +60,17 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
     }
 }
 
+/// The directories of the crates in this directory and in its folders.
+fn crates_in(directory: PathBuf) -> Vec<PathBuf> {
+    if directory.join("Cargo.toml").exists() {
+        return vec![directory];
+    }
+    let entries = fs::read_dir(directory).expect("a readable directory");
+    entries
+        .flat_map(|entry| crates_in(entry.expect("a readable entry").path()))
+        .collect()
+}
+
 fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
     move |_, word| parts.iter().any(|it| word.to_lowercase().contains(it))
 }
@@ -69,13 +80,13 @@ fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
 fn core_crates_name_no_protocol_step() {
     let steps = ["acquire", "fencing", "redlock", "renew"];
     for name in [
-        "document",
-        "language",
-        "semantics",
-        "ir",
-        "compiler",
-        "search",
-        "promela",
+        "shared/document",
+        "model-checker/language",
+        "model-checker/semantics",
+        "model-checker/ir",
+        "model-checker/compiler",
+        "model-checker/search",
+        "model-checker/promela",
     ] {
         assert_never_mentions(&Path::new("crates").join(name), &containing(&steps));
     }
@@ -111,7 +122,7 @@ fn no_crate_names_a_catalogue_system() {
 /// A guard that depends on the subject belongs in `Subject`, which every subject must then implement.
 #[test]
 fn the_runner_and_the_servers_know_no_subject_and_no_command_line() {
-    let source = Path::new("crates/harness/src");
+    let source = Path::new("crates/real-code/harness/src");
     let is_above_runner = |_: &Path, word: &str| {
         let is_identifier = !word.contains('"');
         is_identifier && word.to_lowercase().contains("application")
@@ -123,14 +134,14 @@ fn the_runner_and_the_servers_know_no_subject_and_no_command_line() {
     });
 }
 
-/// These targets have `test = false`, which saves compiling them twice. `crates/test-engines` runs the tests of some.
+/// These targets have `test = false`, which saves compiling them twice. `crates/testing/test-engines` runs the tests of some.
 #[test]
 fn no_unit_test_is_in_a_target_that_runs_none() {
-    let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
-    let elsewhere = fs::read_to_string("crates/test-engines/Cargo.toml").unwrap();
+    let crates = crates_in("crates".into()).into_iter();
+    let elsewhere = fs::read_to_string("crates/testing/test-engines/Cargo.toml").unwrap();
     let runs_none = |it: &PathBuf| {
         let manifest = fs::read_to_string(it.join("Cargo.toml")).unwrap();
-        let source = format!("\"../{}/src/lib.rs\"", it.file_name().unwrap().display());
+        let source = format!("/{}/src/lib.rs\"", it.file_name().unwrap().display());
         manifest.contains("[lib]\ntest = false") && !elsewhere.contains(&source)
     };
     let mut paths = Vec::from_iter(crates.filter(runs_none).map(|it| it.join("src")));
@@ -171,9 +182,9 @@ fn the_checker_needs_no_command_line_server_allocator_or_harness() {
 #[test]
 #[ignore = "slow"]
 fn no_files_import_each_other() {
-    let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
+    let crates = crates_in("crates".into()).into_iter();
     let sources = crates.chain([PathBuf::new()]).map(|it| it.join("src"));
-    let sources = sources.filter(|source| !source.starts_with("crates/test-engines"));
+    let sources = sources.filter(|source| !source.starts_with("crates/testing/test-engines"));
     let found = Vec::from_iter(sources.flat_map(|source| imports::in_cycles(&source)));
     assert!(
         found.is_empty(),

@@ -1,1 +1,1 @@
-../../crates/harness/templates/fencepost_job.py
+../../crates/real-code/harness/templates/fencepost_job.py

@@ -1,4 +1,4 @@
-// The data that the page, the worker and crates/playground exchange.
+// The data that the page, the worker and crates/front-ends/playground exchange.
 
 /**
  * A model with its settings. Links hold this, so a field keeps its meaning in every release.

@@ -9,7 +9,7 @@ let nextProgress = 0;
 /** @param {Reply} message */
 const reply = (message) => postMessage(message);
 
-// See crates/playground/src/host.rs.
+// See crates/front-ends/playground/src/host.rs.
 const fencepostHost = {
   /** @param {string} command */
   started: (command) => reply({ progress: { command } }),

@@ -215,8 +215,8 @@ mod tests {
     fn the_inputs_of_other_commands_are_recognised() {
         for (directory, noun) in [
             ("examples/applications/billing", "application file"),
-            ("crates/harness/servers", "server file"),
-            ("crates/audit/profiles", "log profile"),
+            ("crates/real-code/harness/servers", "server file"),
+            ("crates/real-code/audit/profiles", "log profile"),
             ("models/schedules", "schedule"),
             ("tests/cli/released/format-4/schedules", "schedule"),
         ] {

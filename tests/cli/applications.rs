@@ -1,4 +1,4 @@
-//! `fencepost test FILE` as a command. The tests of `crates/harness` cover what it finds.
+//! `fencepost test FILE` as a command. The tests of `crates/real-code/harness` cover what it finds.
 
 use crate::process::{command, stderr, stdout};
 

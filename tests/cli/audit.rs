@@ -1,4 +1,4 @@
-//! `fencepost audit`: its reports and exit codes. The rules are tested in `crates/audit`.
+//! `fencepost audit`: its reports and exit codes. The rules are tested in `crates/real-code/audit`.
 
 use std::fs::File;
 use std::process::{Output, Stdio};

@@ -1,4 +1,4 @@
-//! `fencepost test` as a command. The tests of `crates/harness` cover what it finds.
+//! `fencepost test` as a command. The tests of `crates/real-code/harness` cover what it finds.
 
 use crate::process::{command, fencepost, stderr, stdout};
 
@@ -81,7 +81,7 @@ mod with_servers {
 
     const WORKER: &str = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/crates/harness/tests/workers/seeded.py"
+        "/crates/real-code/harness/tests/workers/seeded.py"
     );
 
     fn test(options: &str, directory: &Path) -> Command {

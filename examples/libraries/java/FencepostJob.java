@@ -1,1 +1,1 @@
-../../../crates/harness/templates/FencepostJob.java
+../../../crates/real-code/harness/templates/FencepostJob.java

@@ -89,7 +89,10 @@ fn formatting_preserves_the_syntax_tree_of_all_repository_code() {
 
 /// Sample files that together use the whole syntax, including the resolver's test models.
 fn whole_files() -> Vec<PathBuf> {
-    let directories = ["tests/language/fmt", "crates/language/src/resolve/tests"];
+    let directories = [
+        "tests/language/fmt",
+        "crates/model-checker/language/src/resolve/tests",
+    ];
     let files = directories.map(|path| formatted::files(&in_repository(path)).unwrap());
     files.concat()
 }

@@ -1,5 +1,5 @@
 //! Trace formats, checked with third-party parsers, hostile names and long traces. Formats that need a browser
-//! are tested in `crates/test-interop`.
+//! are tested in `crates/testing/test-interop`.
 
 mod itf_types;
 mod names;

@@ -104,7 +104,7 @@ fn the_schemas_reject_missing_keys() {
 #[ignore = "needs python3-jsonschema and Redis"]
 fn the_report_of_a_test_matches_its_schema() {
     let arguments = "test --format json --schedule short,short/A:3:pause-until-read \
-                     -- python3 crates/harness/tests/workers/seeded.py plain-delete";
+                     -- python3 crates/real-code/harness/tests/workers/seeded.py plain-delete";
     let mut test = crate::process::command(&arguments.split(' ').collect::<Vec<_>>());
     let output = test
         .current_dir(env!("CARGO_MANIFEST_DIR"))

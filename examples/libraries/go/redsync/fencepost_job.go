@@ -1,1 +1,1 @@
-../../../../crates/harness/templates/fencepost_job.go
+../../../../crates/real-code/harness/templates/fencepost_job.go
