@@ -175,9 +175,10 @@ fn compare(options: &Options, (name, arguments, new_options): &(&str, &str, &str
         own.cells(),
         other.cells()
     );
-    match own.failed_checks() == other.failed_checks() {
-        true => Ok(()),
-        false => Err(format!("the releases have different findings for {name}").into()),
+    if own.failed_checks() == other.failed_checks() {
+        Ok(())
+    } else {
+        Err(format!("the releases have different findings for {name}").into())
     }
 }
 

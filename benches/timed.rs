@@ -105,9 +105,10 @@ impl Run {
     /// The size of a `check`.
     fn zones(&self) -> String {
         let run = &self.report["runs"][0];
-        match run["complete"] == true {
-            true => run["states"].as_u64().map(count).unwrap_or_default(),
-            false => "cut off".into(),
+        if run["complete"] == true {
+            run["states"].as_u64().map(count).unwrap_or_default()
+        } else {
+            "cut off".into()
         }
     }
 

@@ -11,9 +11,10 @@ pub(crate) const SAFETY: &str = "--property grant-overlap --property double-gran
 
 /// Adds [`SAFETY`] to a model's arguments, unless they name a property.
 pub(crate) fn with_safety(model: &str) -> String {
-    match model.contains("--property") {
-        true => model.to_owned(),
-        false => format!("{model} {SAFETY}"),
+    if model.contains("--property") {
+        model.to_owned()
+    } else {
+        format!("{model} {SAFETY}")
     }
 }
 

@@ -166,9 +166,10 @@ impl Check {
             .jobs
             .before(self.model_args.overrides_with_any_clients()?);
         let cluster = self.search.validate()?;
-        let outputs = match destinations.take_standard_output() {
-            true => self.outputs.without_stdout()?,
-            false => self.outputs.clone(),
+        let outputs = if destinations.take_standard_output() {
+            self.outputs.without_stdout()?
+        } else {
+            self.outputs.clone()
         };
         let (files, skipped) = self.load(Input::load)?;
         let files = Vec::from_iter(&files);

@@ -244,9 +244,10 @@ impl Explore {
             };
             let file = saved.as_ref().unwrap_or(&file);
             let reports = check_one(file, &options, start, |_, _| Ok(()))?;
-            match reports.results().was_interrupted() {
-                true => Err(CliError::invalid("the check was stopped")),
-                false => start_stateright(reports.results()),
+            if reports.results().was_interrupted() {
+                Err(CliError::invalid("the check was stopped"))
+            } else {
+                start_stateright(reports.results())
             }
         };
         Arc::new(move |request| serve(request).map_err(|it| plain_text(&it)))

@@ -64,11 +64,12 @@ pub(super) struct ModelArgs {
 
 fn client_count(text: &str) -> Result<String, String> {
     let is_count = text.parse().is_ok_and(|it| (1..=MAX_CLIENTS).contains(&it));
-    match is_count || text == "any" {
-        true => Ok(text.to_owned()),
-        false => Err(format!(
+    if is_count || text == "any" {
+        Ok(text.to_owned())
+    } else {
+        Err(format!(
             "expected a number from 1 to {MAX_CLIENTS}, or `any`"
-        )),
+        ))
     }
 }
 
@@ -103,11 +104,12 @@ impl OverrideArgs {
         let is_any = |it: &Override| {
             [CLIENT_COUNT, "clients"].contains(&it.key()) && it.entry().node.text() == Some("any")
         };
-        match overrides.iter().any(is_any) {
-            true => Err(CliError::invalid(
+        if overrides.iter().any(is_any) {
+            Err(CliError::invalid(
                 "only `check` takes any number of clients; give a number, such as `--clients 3`",
-            )),
-            false => Ok(overrides),
+            ))
+        } else {
+            Ok(overrides)
         }
     }
 

@@ -91,9 +91,10 @@ impl Models {
         let format = self.format.or(self.verbose.then_some(Format::Human));
         match (self.name.as_deref(), format) {
             (None, None | Some(Format::Human)) if !self.verbose => {
-                let list = match self.all || !stdout_is_terminal() {
-                    true => report::list,
-                    false => report::systems,
+                let list = if self.all || !stdout_is_terminal() {
+                    report::list
+                } else {
+                    report::systems
                 };
                 emit_report(|| Sanitised::plain(&list(&catalogue::models())))
             }

@@ -66,9 +66,10 @@ pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), CliError> {
 
 /// As [`emit`], for a filter that keeps the encoding of its input. A terminal gets UTF-8.
 pub(super) fn emit_encoded(text: &Sanitised, encoding: Encoding) -> Result<(), CliError> {
-    match stdout_is_terminal() {
-        true => write(text.as_str().as_bytes()),
-        false => write(&encoding.encode(text.as_str())),
+    if stdout_is_terminal() {
+        write(text.as_str().as_bytes())
+    } else {
+        write(&encoding.encode(text.as_str()))
     }
 }
 
@@ -105,15 +106,19 @@ pub(super) fn emit_stderr(message: impl Into<Sanitised>) {
 /// Prints clap's help or usage error and returns the exit code.
 pub(super) fn print_clap_error(usage: &clap::Error) -> ExitCode {
     let text = usage.render();
-    let color = match usage.use_stderr() {
-        true => wants_color_in_errors(),
-        false => wants_color(),
+    let color = if usage.use_stderr() {
+        wants_color_in_errors()
+    } else {
+        wants_color()
     };
     // clap echoes arguments verbatim but strips escapes from its plain text, where `painted` looks for them.
     let escapes = std::env::args_os().any(|it| it.to_string_lossy().contains('\u{1b}'));
-    let shown = Sanitised::painted(color && !escapes, |color| match color {
-        true => text.ansi().to_string(),
-        false => text.to_string(),
+    let shown = Sanitised::painted(color && !escapes, |color| {
+        if color {
+            text.ansi().to_string()
+        } else {
+            text.to_string()
+        }
     });
     if usage.use_stderr() {
         emit_stderr(shown);

@@ -185,11 +185,12 @@ impl OutputFiles {
     }
 
     fn require_start(&self) -> Result<(), CliError> {
-        match self.has_started {
-            true => Ok(()),
-            false => Err(CliError::internal(
+        if self.has_started {
+            Ok(())
+        } else {
+            Err(CliError::internal(
                 "the command has a result, but it has not checked its outputs",
-            )),
+            ))
         }
     }
 

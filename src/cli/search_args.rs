@@ -266,9 +266,10 @@ impl SearchArgs {
     }
 
     fn reductions(&self) -> Reductions {
-        match self.no_reductions {
-            true => Reductions::NONE,
-            false => Reductions::ALL,
+        if self.no_reductions {
+            Reductions::NONE
+        } else {
+            Reductions::ALL
         }
     }
 

@@ -90,15 +90,17 @@ fn advice(settings: impl Iterator<Item = Override>, given: &[Override]) -> Strin
     let option = |it: &Override| format!("--set {}", it.argument());
     let options: Vec<_> = settings.iter().map(option).collect();
     let is_given = |it: &Override| given.iter().any(|old| old.key() == it.key());
-    let replacing = match settings.iter().any(is_given) {
-        true => ", in place of your `--set` of the same key",
-        false => "",
+    let replacing = if settings.iter().any(is_given) {
+        ", in place of your `--set` of the same key"
+    } else {
+        ""
     };
-    match options.is_empty() {
-        true => String::new(),
-        false => format!(
+    if options.is_empty() {
+        String::new()
+    } else {
+        format!(
             "\n  to shrink the search, try {}{replacing}\n  that changes the model: verdicts can differ, and a shorter timeout can even add states",
             listed(&options, "or")
-        ),
+        )
     }
 }

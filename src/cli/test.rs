@@ -113,11 +113,12 @@ pub(super) fn explain_conflict(mut error: clap::Error) -> clap::Error {
 }
 
 fn application_file(text: &str) -> Result<PathBuf, &'static str> {
-    match text.to_lowercase().ends_with(".toml") {
-        true => Ok(text.into()),
-        false => Err(
+    if text.to_lowercase().ends_with(".toml") {
+        Ok(text.into())
+    } else {
+        Err(
             "an application file ends in .toml. The command of a worker follows `--`, as in `fencepost test -- python3 worker.py`",
-        ),
+        )
     }
 }
 

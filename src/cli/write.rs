@@ -43,9 +43,12 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     if !directory_of(first).is_dir() {
         return Err(cannot_create("a file is in the way"));
     }
-    atomic_file::probe(first).map_err(|cause| match first == place {
-        true => error(file, &cause.to_string()),
-        false => cannot_create(&cause.kind().to_string()),
+    atomic_file::probe(first).map_err(|cause| {
+        if first == place {
+            error(file, &cause.to_string())
+        } else {
+            cannot_create(&cause.kind().to_string())
+        }
     })?;
     check_editable(file)
 }

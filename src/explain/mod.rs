@@ -80,9 +80,10 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
     if similar.is_empty() {
         similar.extend(nearest(word, names.iter().copied()));
     }
-    let hint = match similar.is_empty() {
-        true => String::new(),
-        false => format!("; did you mean {}?", listed(similar, "or")),
+    let hint = if similar.is_empty() {
+        String::new()
+    } else {
+        format!("; did you mean {}?", listed(similar, "or"))
     };
     format!(
         "error: {} is not a built-in property, defect, fault, step, storage rule or term{hint}\n\

@@ -45,9 +45,10 @@ pub(crate) enum FileKind {
 
 impl FileKind {
     pub(super) fn of(path: &Path) -> FileKind {
-        match is_hidden(path) {
-            true => FileKind::Hidden,
-            false => FileKind::of_content(path),
+        if is_hidden(path) {
+            FileKind::Hidden
+        } else {
+            FileKind::of_content(path)
         }
     }
 

@@ -71,9 +71,10 @@ fn the_study_guide_has_the_same_verdicts_for_any_number() {
         ));
         for (name, holds) in ["stale-overwrite", "lost-update"].into_iter().zip(expected) {
             let found = property(&run, name);
-            let expected = match holds {
-                true => ["proved", "any number of clients"],
-                false => ["violated", "2 clients"],
+            let expected = if holds {
+                ["proved", "any number of clients"]
+            } else {
+                ["violated", "2 clients"]
             };
             assert_eq!(
                 [&found["verdict"], &found["scope"]],

@@ -148,9 +148,10 @@ fn random_settings(inequality: &Value, runner: &mut TestRunner) -> Option<Vec<St
         if let Some(key) = term["key"].as_str() {
             // Multiples of 3 ns keep thirds exact.
             value = value / 3000 * 3 * (800..=1200_i64).new_tree(runner).unwrap().current();
-            all.push(match key.ends_with(".delay") {
-                true => format!("{key}=['1ms','{value}ns']"),
-                false => format!("{key}={value}ns"),
+            all.push(if key.ends_with(".delay") {
+                format!("{key}=['1ms','{value}ns']")
+            } else {
+                format!("{key}={value}ns")
             });
         }
         value -= value % number("/multiple_of");

@@ -210,9 +210,10 @@ fn a_proof_without_accepted_writes_is_marked_vacuous() {
     let found = run(SHUT, &[]);
     for row in found["properties"].as_array().unwrap() {
         let name = row["name"].as_str().unwrap();
-        let expected = match WRITE_PROPERTIES.contains(&name) {
-            true => Value::from(VACUOUS),
-            false => Value::Null,
+        let expected = if WRITE_PROPERTIES.contains(&name) {
+            Value::from(VACUOUS)
+        } else {
+            Value::Null
         };
         assert_eq!(row["hollow"], expected, "{name}");
         if WRITE_PROPERTIES.contains(&name) {

@@ -255,9 +255,10 @@ mod with_servers {
             assert!(page.contains(billing), "{path}");
             let directory = copy_of(billing);
             let codes = follow(page, |line| {
-                let line = match line.ends_with("--fork") {
-                    true => format!("{line} --kinds pause --yields 0"),
-                    false => line.to_owned(),
+                let line = if line.ends_with("--fork") {
+                    format!("{line} --kinds pause --yields 0")
+                } else {
+                    line.to_owned()
                 };
                 shell_with_libraries(directory.path(), &line)
             });

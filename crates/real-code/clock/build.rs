@@ -49,10 +49,11 @@ fn main() {
         std::fs::write(image, []).expect("OUT_DIR is writable");
     }
     // An old compiler lacks C23, and an old glibc some of the functions. The other commands need neither.
-    match status.is_ok_and(|it| it.success()) {
-        true => println!("cargo::rustc-cfg=virtual_time\ncargo::metadata=supported=1"),
-        false => println!(
+    if status.is_ok_and(|it| it.success()) {
+        println!("cargo::rustc-cfg=virtual_time\ncargo::metadata=supported=1");
+    } else {
+        println!(
             "cargo::warning=the preloaded library does not compile, so `fencepost test` will not run; it needs GCC 16"
-        ),
+        );
     }
 }

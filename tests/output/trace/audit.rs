@@ -120,10 +120,7 @@ proptest! {
         clients in 1..5u8,
         choices in prop::collection::vec(any::<u8>(), 0..120),
     ) {
-        let model = match is_defective {
-            true => with_fault("grants-while-held"),
-            false => with_clients(Fencing::Off, clients, ttl),
-        };
+        let model = if is_defective { with_fault("grants-while-held") } else { with_clients(Fencing::Off, clients, ttl) };
         let overlaps = agrees(&replayed(&model, &choices));
         prop_assert!(is_defective || !overlaps);
     }

@@ -114,13 +114,14 @@ impl Menu {
 
     /// A variant has no overrides: with `--fencing off`, the variant `fenced` would not be what its name says.
     pub(super) fn variant(&self, name: &str) -> Result<Selection, String> {
-        match self.variants.iter().any(|it| it.0 == name) {
-            true => Ok(Selection {
+        if self.variants.iter().any(|it| it.0 == name) {
+            Ok(Selection {
                 variant: Some(name.to_owned()),
                 name: format!("variant {name}"),
                 ..Selection::default()
-            }),
-            false => Err(format!("The model has no variant \"{name}\".")),
+            })
+        } else {
+            Err(format!("The model has no variant \"{name}\"."))
         }
     }
 
@@ -147,14 +148,16 @@ impl Menu {
         if self.variants.is_empty() {
             return html;
         }
-        html += match first.own.overrides.is_empty() {
-            true => "<p class=\"variants\">Variants: ",
-            false => "<p class=\"variants\">Variants, without your settings: ",
+        html += if first.own.overrides.is_empty() {
+            "<p class=\"variants\">Variants: "
+        } else {
+            "<p class=\"variants\">Variants, without your settings: "
         };
         for (name, summary) in &self.variants {
-            let to = match first.own.is_variant(name) {
-                true => Mount::default(),
-                false => Mount::of_variant(name),
+            let to = if first.own.is_variant(name) {
+                Mount::default()
+            } else {
+                Mount::of_variant(name)
             };
             let (summary, is_current) = (markup(summary), self.own.is_variant(name));
             let attributes = format!("title=\"{summary}\" aria-current=\"{is_current}\"");

@@ -219,14 +219,15 @@ impl Routes<'_> {
 /// In place of a page, serves one that has the configuration checked.
 fn unchecked(mount: &Mount, path: &str) -> Response {
     let page = path.split_once(PATH_OF).map_or(path, |it| it.0);
-    match PAGES.contains(&page) {
-        true => http::ok(http::HTML, page::waiting(mount, page)),
-        false => http::message(
+    if PAGES.contains(&page) {
+        http::ok(http::HTML, page::waiting(mount, page))
+    } else {
+        http::message(
             StatusCode::SERVICE_UNAVAILABLE,
             &format!(
                 "This configuration has not been checked. Load its page, or POST {mount}{CHECK}."
             ),
-        ),
+        )
     }
 }
 

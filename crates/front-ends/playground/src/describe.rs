@@ -149,9 +149,10 @@ fn settings(
     };
     let mut fields = Vec::from_iter(parameters.chain(short).chain(faults).map(field));
     if let Ok(model) = file.model(variant, storage) {
-        let count = match file.asks_for_any_clients(variant, storage) {
-            true => "any".to_owned(),
-            false => model.client_count().to_string(),
+        let count = if file.asks_for_any_clients(variant, storage) {
+            "any".to_owned()
+        } else {
+            model.client_count().to_string()
         };
         fields.push((CLIENT_COUNT.to_owned(), count));
     }

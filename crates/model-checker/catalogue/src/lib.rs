@@ -183,9 +183,12 @@ pub fn suggestion(word: &str) -> Option<Help> {
     if let Some((_, name)) = other_names.iter().find(|(other, _)| *other == lower) {
         return Some(ask_if_meant(&[name]));
     }
-    let has_word = |name: &&str| match lower.len() < MIN_LETTERS {
-        true => name.split('-').any(|part| part == lower),
-        false => name.contains(&lower),
+    let has_word = |name: &&str| {
+        if lower.len() < MIN_LETTERS {
+            name.split('-').any(|part| part == lower)
+        } else {
+            name.contains(&lower)
+        }
     };
     match &Vec::from_iter(names.clone().filter(has_word))[..] {
         [] => did_you_mean(word, names),

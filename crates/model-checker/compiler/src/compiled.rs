@@ -95,11 +95,11 @@ impl Compiled {
         Compiled {
             findings: Findings::new(&system.program),
             // Weak fairness names threads.
-            symmetric_clients: match !relaxed.is_empty()
-                && weak_fairness(&system, 0).next().is_some()
+            symmetric_clients: if !relaxed.is_empty() && weak_fairness(&system, 0).next().is_some()
             {
-                true => Vec::new(),
-                false => symmetry::clients(&system.program, &system.monitors, &system.unpermuted),
+                Vec::new()
+            } else {
+                symmetry::clients(&system.program, &system.monitors, &system.unpermuted)
             },
             symmetric_services: symmetry::services(&system.program, &system.unpermuted),
             derived: system.derived.iter().map(|it| it.slot).collect(),

@@ -231,9 +231,10 @@ impl Part {
 
     /// How many values a slot can have in a source state.
     fn values(&self, slot: u16) -> i32 {
-        match self.restriction.slots.iter().any(|it| it.0 == slot) {
-            true => 1,
-            false => i32::from(self.compiled.system().slots[usize::from(slot)].most) + 1,
+        if self.restriction.slots.iter().any(|it| it.0 == slot) {
+            1
+        } else {
+            i32::from(self.compiled.system().slots[usize::from(slot)].most) + 1
         }
     }
 

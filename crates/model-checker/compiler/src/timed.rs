@@ -269,9 +269,10 @@ impl Countdowns<'_> {
             }
             self.variables(&layout.shared[usize::from(id)], shared);
             for rule in layout.actions.iter().filter(|it| it.instance.service == id) {
-                let owner = match rule.instance.per_server {
-                    true => ClockOwner::Server(id, rule.instance.server),
-                    false => shared,
+                let owner = if rule.instance.per_server {
+                    ClockOwner::Server(id, rule.instance.server)
+                } else {
+                    shared
                 };
                 self.add(rule.deadline, Site::Action(id), Some(owner), Some(0));
             }

@@ -598,12 +598,13 @@ fn selectors(alternatives: &[Expr]) -> impl Iterator<Item = (Values, &Expr)> {
     (0..)
         .zip(alternatives)
         .enumerate()
-        .map(
-            |(position, (index, alternative))| match position + 1 == alternatives.len() {
-                true => (Values::range(0, index - 1).complement(), alternative),
-                false => (Values::of(index), alternative),
-            },
-        )
+        .map(|(position, (index, alternative))| {
+            if position + 1 == alternatives.len() {
+                (Values::range(0, index - 1).complement(), alternative)
+            } else {
+                (Values::of(index), alternative)
+            }
+        })
 }
 
 fn may_be_written(expr: &Expr, state: &State) -> bool {

@@ -190,9 +190,10 @@ pub struct Derived {
 impl Derived {
     #[inline]
     fn value(&self, state: &[u16]) -> u16 {
-        match state[usize::from(self.key.0)] == self.key.1 {
-            true => self.source.map_or(1, |it| state[usize::from(it)]),
-            false => 0,
+        if state[usize::from(self.key.0)] == self.key.1 {
+            self.source.map_or(1, |it| state[usize::from(it)])
+        } else {
+            0
         }
     }
 }

@@ -70,9 +70,12 @@ impl ModelBuilder {
         if let Some(short) = &model.short {
             let text = short::expanded(root, short, &model.requirements_when_expanded());
             let text = SourceText::file(origin::in_full(&self.origin), text);
-            let moved = |it: &Source| match it.origin() == text.origin {
-                true => it.moved_to(&text),
-                false => it.clone(),
+            let moved = |it: &Source| {
+                if it.origin() == text.origin {
+                    it.moved_to(&text)
+                } else {
+                    it.clone()
+                }
             };
             model.sources = model.sources.iter().map(moved).collect();
         }

@@ -95,13 +95,14 @@ pub(super) fn expectations(is_long: bool) -> Value {
     };
     let properties: Map<_, _> = PropertyId::predefined().map(predefined).collect();
     let words = ExpectedVerdict::ALL.into_iter().map(ExpectedVerdict::word);
-    let declared = match is_long {
-        true => one_of(
+    let declared = if is_long {
+        one_of(
             words
                 .chain(["unreachable", "unreachable within bounds"])
                 .chain(others),
-        ),
-        false => json!(false),
+        )
+    } else {
+        json!(false)
     };
     json!({ "type": "object", "properties": properties, "additionalProperties": declared })
 }

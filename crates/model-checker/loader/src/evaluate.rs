@@ -176,9 +176,10 @@ fn numeral(characters: &[char]) -> usize {
     let run = characters
         .iter()
         .take_while(|c| c.is_alphanumeric() || ".% ".contains(**c));
-    match run.clone().any(|c| c.is_alphabetic() || *c == '%') {
-        true => run.count(),
-        false => run.take_while(|c| **c != ' ').count(),
+    if run.clone().any(|c| c.is_alphabetic() || *c == '%') {
+        run.count()
+    } else {
+        run.take_while(|c| **c != ' ').count()
     }
 }
 

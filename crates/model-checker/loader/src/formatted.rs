@@ -61,9 +61,10 @@ impl Formatted {
     /// If it cannot be read, is longer than 1 MiB or not text, or cannot be parsed.
     pub fn read(path: &Path) -> Result<Formatted, Vec<SpecError>> {
         let is_model = has_extension(path, "toml");
-        let what = match is_model {
-            true => "the model file",
-            false => "the code file",
+        let what = if is_model {
+            "the model file"
+        } else {
+            "the code file"
         };
         let text = read::text(path, what).map_err(|error| vec![error])?;
         Formatted::of(&path.display().to_string(), text, is_model)

@@ -52,8 +52,9 @@ impl Source {
 #[must_use]
 pub fn line_number(source: &Source, span: &Span) -> String {
     let (line, _) = source.line_and_column(span);
-    match source.is_whole() || source.is_expansion() {
-        true => format!("{line} of {}", source.file_to_open()),
-        false => line.to_string(),
+    if source.is_whole() || source.is_expansion() {
+        format!("{line} of {}", source.file_to_open())
+    } else {
+        line.to_string()
     }
 }

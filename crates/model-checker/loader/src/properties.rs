@@ -86,9 +86,10 @@ impl Model {
     pub fn not_asked(&self, property: Property) -> Option<String> {
         let reason = property.not_asked(&self.program)?;
         let is_off = property == Property::FalseRejection && self.fencing() == Some(Fencing::Off);
-        Some(match is_off {
-            true => "with fencing `off` the resource refuses nothing".to_string(),
-            false => reason,
+        Some(if is_off {
+            "with fencing `off` the resource refuses nothing".to_string()
+        } else {
+            reason
         })
     }
 

@@ -133,9 +133,10 @@ impl Times {
         ticks: RangeInclusive<u16>,
         parameters: &mut [Parameter],
     ) -> Result<Bound, SpecError> {
-        match field.node.text() != Some("any") && (self.is_timed() || is_duration(field.node)) {
-            true => self.time(field, ticks, parameters).map(Some),
-            false => field.bound(ticks),
+        if field.node.text() != Some("any") && (self.is_timed() || is_duration(field.node)) {
+            self.time(field, ticks, parameters).map(Some)
+        } else {
+            field.bound(ticks)
         }
     }
 

@@ -180,9 +180,12 @@ impl<'a> Grants<'a> {
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
             let hold = (self.leases.action(lock, client, at, grant), token);
-            let conflict = earlier().find_map(|&(_, other, its, was_first)| match other < grant {
-                true => (token <= its.1).then_some([its, hold]),
-                false => (was_first && its.1 <= token).then_some([hold, its]),
+            let conflict = earlier().find_map(|&(_, other, its, was_first)| {
+                if other < grant {
+                    (token <= its.1).then_some([its, hold])
+                } else {
+                    (was_first && its.1 <= token).then_some([hold, its])
+                }
             });
             if is_first && let Some(holds) = conflict {
                 return Some(Witness::TokenOrder(holds));

@@ -100,9 +100,10 @@ impl<'a> Leases<'a> {
 
     /// Whether a client has a live quorum just before a position. Without a `grant`, its belief stands for one.
     pub(super) fn holds(&self, lock: LockId, client: ClientId, at: Position) -> bool {
-        match self.history.program.sharing.is_implicit() {
-            true => self.history.believes(client, lock, at),
-            false => self.servers(lock, client, at) >= self.quorum(lock),
+        if self.history.program.sharing.is_implicit() {
+            self.history.believes(client, lock, at)
+        } else {
+            self.servers(lock, client, at) >= self.quorum(lock)
         }
     }
 
@@ -151,9 +152,12 @@ impl<'a> Leases<'a> {
             program.services[known.service].servers
         };
         let is_free = |server: &ServerId| {
-            let claim = |client, lock| match program.sharing.is_implicit() {
-                true => history.belief(client, lock, at),
-                false => self.lease(lock, *server, client, at),
+            let claim = |client, lock| {
+                if program.sharing.is_implicit() {
+                    history.belief(client, lock, at)
+                } else {
+                    self.lease(lock, *server, client, at)
+                }
             };
             history.conflict(new, claim).is_none()
         };

@@ -169,9 +169,10 @@ fn events_of(
         node = checked.step(&node, &event).map_err(|error| error.message)?;
         events.push(event);
     }
-    match entry.is_none_or(|entry| entry == node.state) {
-        true => Ok(events),
-        false => Err("the loop does not return to its first state".to_owned()),
+    if entry.is_none_or(|entry| entry == node.state) {
+        Ok(events)
+    } else {
+        Err("the loop does not return to its first state".to_owned())
     }
 }
 

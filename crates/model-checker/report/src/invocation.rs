@@ -73,9 +73,10 @@ impl Invocation {
         let options = options(plan.variant.as_deref(), &plan.overrides);
         let properties = Vec::from_iter(properties.iter().map(|it| it.name())).join(",");
         let command = format!("{} margin {model} {key} {options}", self.program);
-        match properties.is_empty() {
-            true => command.trim_end().to_owned(),
-            false => format!("{command}--property {properties}"),
+        if properties.is_empty() {
+            command.trim_end().to_owned()
+        } else {
+            format!("{command}--property {properties}")
         }
     }
 

@@ -45,9 +45,10 @@ impl Executor<'_> {
             let stops_all = program
                 .clients_paused_by(node)
                 .all(|it| matches!(self.intent(it), Intent::Paused(_) | Intent::Gap));
-            match !program.allows_pause(&[alone]) || stops_all && program.allows_pause(&[node]) {
-                true => node,
-                false => alone,
+            if !program.allows_pause(&[alone]) || stops_all && program.allows_pause(&[node]) {
+                node
+            } else {
+                alone
             }
         })
     }

@@ -237,11 +237,12 @@ impl ScheduleFile {
                 }
             }
         }
-        let written = match model.program.clients.is_empty() {
-            true => errors
+        let written = if model.program.clients.is_empty() {
+            errors
                 .take(fields.required("happens"))
-                .and(fields.optional("client")),
-            false => errors.take(fields.required("client")),
+                .and(fields.optional("client"))
+        } else {
+            errors.take(fields.required("client"))
         };
         let written = written.map(|field| clients(&field, model, &mut errors));
         for written in written.unwrap_or_default() {

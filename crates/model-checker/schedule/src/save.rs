@@ -107,9 +107,10 @@ fn list(
                 .then(|| TIME_PASSES.to_string()),
         };
         walk.fire(&step.event)?;
-        let time = match is_timed {
-            true => duration::literal(step.seen_at().cast_signed()),
-            false => step.seen_at().to_string(),
+        let time = if is_timed {
+            duration::literal(step.seen_at().cast_signed())
+        } else {
+            step.seen_at().to_string()
         };
         entries.extend(name.map(|name| {
             let comment = Some(describe_event(trace, position))

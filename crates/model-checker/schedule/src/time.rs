@@ -19,9 +19,10 @@ pub(super) fn read(field: &Field<'_>, min: u16, program: &Program) -> Result<u64
         (_, Some(text)) => nanos(text, field.node)?,
         _ => return Err(field.must_be("a duration such as `\"30s\"`")),
     };
-    match time < min.into() {
-        true => Err(field.must_be("longer than 0")),
-        false => Ok(time),
+    if time < min.into() {
+        Err(field.must_be("longer than 0"))
+    } else {
+        Ok(time)
     }
 }
 

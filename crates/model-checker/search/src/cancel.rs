@@ -135,9 +135,10 @@ pub(super) fn is_pending() -> bool {
 
 /// For code that catches panics: returns a panic's payload, and lets a cancellation unwind further.
 pub(super) fn pass_through(payload: Box<dyn Any + Send>) -> Box<dyn Any + Send> {
-    match payload.is::<Cancelled>() {
-        true => resume_unwind(payload),
-        false => payload,
+    if payload.is::<Cancelled>() {
+        resume_unwind(payload)
+    } else {
+        payload
     }
 }
 

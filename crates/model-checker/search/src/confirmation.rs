@@ -104,11 +104,12 @@ mod tests {
             ..Findings::default()
         };
         let result = confirm_in_time(&mut findings, limits, |property, _| {
-            match property == long {
-                true => loop {
+            if property == long {
+                loop {
                     crate::cancel::checkpoint();
-                },
-                false => Ok::<(), ()>(()),
+                }
+            } else {
+                Ok::<(), ()>(())
             }
         });
         assert_eq!(result, Ok(()));

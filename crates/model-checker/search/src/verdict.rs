@@ -59,9 +59,10 @@ impl Findings {
     pub fn verdict(&self, property: impl Into<CheckId>, model_bounds: &[String]) -> Verdict {
         let property = property.into();
         if let Some(found) = self.violations.get(&property) {
-            return match property.built_in().is_some_and(Property::is_note) {
-                true => Verdict::Reached(found.clone()),
-                false => Verdict::Violated(Some(found.clone())),
+            return if property.built_in().is_some_and(Property::is_note) {
+                Verdict::Reached(found.clone())
+            } else {
+                Verdict::Violated(Some(found.clone()))
             };
         }
         let bounds = self.all_bounds(model_bounds);

@@ -106,10 +106,13 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
                 thread,
                 server,
                 answer,
-            } => match answer {
-                true => (Stage::ReplyLost, thread, server),
-                false => (Stage::RequestLost, thread, server),
-            },
+            } => {
+                if answer {
+                    (Stage::ReplyLost, thread, server)
+                } else {
+                    (Stage::RequestLost, thread, server)
+                }
+            }
             _ => continue,
         };
         let (mut request, mut results) = (None, Vec::new());

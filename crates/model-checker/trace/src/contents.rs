@@ -133,9 +133,10 @@ impl Tracker<'_> {
             }
             Signal::Starts(Agent::Handler(client), thread) => {
                 let known = self.memory(first(client)).clone();
-                match thread == first(client) {
-                    true => self.suspended = known,
-                    false => *self.memory(thread) = known,
+                if thread == first(client) {
+                    self.suspended = known;
+                } else {
+                    *self.memory(thread) = known;
                 }
             }
             Signal::HandlerBegins(client) => {

@@ -209,9 +209,10 @@ impl LeaseTracker {
             Observation::Joined { .. } => self.joined(tick, key),
             Observation::Expired { .. } => {
                 if let Some(outstanding) = self.outstanding(key) {
-                    outstanding.ended = Some(match outstanding.covers(tick) {
-                        true => LeaseEnd::TooEarly(tick),
-                        false => LeaseEnd::Expired,
+                    outstanding.ended = Some(if outstanding.covers(tick) {
+                        LeaseEnd::TooEarly(tick)
+                    } else {
+                        LeaseEnd::Expired
                     });
                 }
             }

@@ -164,9 +164,10 @@ impl Diagram<'_> {
         let readings: Vec<_> = differing
             .map(|clock| format!("{} {}", shown[clock].0, shown[clock].1))
             .collect();
-        match readings.is_empty() {
-            true => String::new(),
-            false => format!(" ({})", text(&readings.join(", "))),
+        if readings.is_empty() {
+            String::new()
+        } else {
+            format!(" ({})", text(&readings.join(", ")))
         }
     }
 

@@ -100,9 +100,10 @@ pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
 /// The number of servers that can grant a lock.
 pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     let it = &program.locks[lock];
-    match it.shared {
-        true => 1,
-        false => program.services[it.service].servers,
+    if it.shared {
+        1
+    } else {
+        program.services[it.service].servers
     }
 }
 

@@ -37,9 +37,10 @@ impl InFlight<'_> {
                 ..
             } => {
                 let values: Vec<_> = operation.answers.iter().zip(values).map(describe).collect();
-                match values.is_empty() {
-                    true => format!("answer to {name}: accepted"),
-                    false => format!("answer to {name}: {}", values.join(", ")),
+                if values.is_empty() {
+                    format!("answer to {name}: accepted")
+                } else {
+                    format!("answer to {name}: {}", values.join(", "))
                 }
             }
             _ => format!("answer to {name}: refused"),
@@ -59,9 +60,10 @@ impl InFlight<'_> {
                 format!("{service} {}", phrase::numbers(servers))
             }
         };
-        match self.is_reply() {
-            true => format!("{callee} → {caller}"),
-            false => format!("{caller} → {callee}"),
+        if self.is_reply() {
+            format!("{callee} → {caller}")
+        } else {
+            format!("{caller} → {callee}")
         }
     }
 }

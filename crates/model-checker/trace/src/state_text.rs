@@ -170,9 +170,12 @@ impl StepDetails {
 
 impl fmt::Display for StateDescription {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = |cell: &Cell| match cell.changed {
-            true => format!("*{}", cell.text),
-            false => cell.text.clone(),
+        let text = |cell: &Cell| {
+            if cell.changed {
+                format!("*{}", cell.text)
+            } else {
+                cell.text.clone()
+            }
         };
         let texts = |row: &Row| {
             let cells = row.cells.iter().map(text);

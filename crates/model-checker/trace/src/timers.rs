@@ -85,9 +85,10 @@ pub(crate) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Pe
             || concerns_lock(trace, position),
             |it| it.contains(&position),
         );
-        let journal = match step.event.duration() == 0 && !step.is_silent() {
-            true => trace.journal(position),
-            false => Vec::new(),
+        let journal = if step.event.duration() == 0 && !step.is_silent() {
+            trace.journal(position)
+        } else {
+            Vec::new()
         };
         for entry in &journal {
             match entry {

@@ -76,12 +76,13 @@ fn joined(program: &Program, value: &[ClientId]) -> String {
     let names: Vec<_> = value
         .iter()
         .enumerate()
-        .map(
-            |(at, client)| match ends_with_full_run(program, &value[..=at]) {
-                true => "…".to_string(),
-                false => super::phrase::name(program, *client),
-            },
-        )
+        .map(|(at, client)| {
+            if ends_with_full_run(program, &value[..=at]) {
+                "…".to_string()
+            } else {
+                super::phrase::name(program, *client)
+            }
+        })
         .collect();
     names.join(if one_letter_each { "" } else { "+" })
 }

@@ -571,9 +571,12 @@ pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: Server
 /// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals
 /// of an operation, rule or handler have no value between steps.
 pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) -> bool {
-    let dead = |thread| match is_stopped(now, thread) {
-        true => Some(program.forget_when_stopped(thread)),
-        false => rest(program, now, thread).map(|it| it.forget.clone()),
+    let dead = |thread| {
+        if is_stopped(now, thread) {
+            Some(program.forget_when_stopped(thread))
+        } else {
+            rest(program, now, thread).map(|it| it.forget.clone())
+        }
     };
     let variable = location.variable;
     match location.scope {

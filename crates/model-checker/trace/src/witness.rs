@@ -15,12 +15,13 @@ pub(crate) fn witness(trace: &Trace, property: CheckId) -> Result<Witness, Strin
         .filter(|_| trace.violation(property).is_none());
     let witness =
         fencepost_oracle::witness(trace.program(), property, events.collect(), loop_from)?;
-    match witness
+    if witness
         .steps()
         .last()
         .is_none_or(|last| *last < trace.steps.len())
     {
-        true => Ok(witness),
-        false => Err("it needs a second round of the loop".to_string()),
+        Ok(witness)
+    } else {
+        Err("it needs a second round of the loop".to_string())
     }
 }

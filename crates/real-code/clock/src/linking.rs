@@ -25,9 +25,10 @@ impl Linking {
             Some(section) => file.section_data(&section).ok()?.0,
             None => &[],
         };
-        Some(match String::from_utf8_lossy(loader).contains("ld-linux") {
-            true => Linking::Glibc,
-            false => Linking::StaticOrMusl,
+        Some(if String::from_utf8_lossy(loader).contains("ld-linux") {
+            Linking::Glibc
+        } else {
+            Linking::StaticOrMusl
         })
     }
 }

@@ -66,9 +66,10 @@ fn names_python(words: &[impl AsRef<str>]) -> bool {
 }
 
 fn find(program: &str, directory: &Path) -> Option<PathBuf> {
-    let path = match program.contains('/') {
-        true => ".".into(),
-        false => std::env::var_os("PATH")?,
+    let path = if program.contains('/') {
+        ".".into()
+    } else {
+        std::env::var_os("PATH")?
     };
     let mut files = std::env::split_paths(&path).map(|it| directory.join(it).join(program));
     files.find(|it| it.is_file())

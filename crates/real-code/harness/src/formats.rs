@@ -12,9 +12,10 @@ use fencepost_output::test_suite::{self, Suite};
 /// `without_timeout` is the user's command without `--timeout`.
 pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {
     let mut block = block(report.status(), report.result(), &report.diagnoses());
-    let (body, hint) = match verbose {
-        true => (report.text(), ""),
-        false => (report.brief_text(), " --verbose lists all bounds."),
+    let (body, hint) = if verbose {
+        (report.text(), "")
+    } else {
+        (report.brief_text(), " --verbose lists all bounds.")
     };
     block.add(Field::Scope, [report.scope() + hint]);
     if report.is_of_one_schedule() {
@@ -42,9 +43,12 @@ fn block(status: Status, result: String, diagnoses: &[Diagnosis]) -> Block {
     let mut block = Block::new(conclusion, result);
     let mut fixes = Vec::new();
     for diagnosis in diagnoses {
-        let item = |text: &String, is_shared: bool| match is_shared {
-            true => text.clone(),
-            false => format!("{}: {text}", diagnosis.name),
+        let item = |text: &String, is_shared: bool| {
+            if is_shared {
+                text.clone()
+            } else {
+                format!("{}: {text}", diagnosis.name)
+            }
         };
         let shares_repair = diagnoses.iter().all(|it| it.repair == diagnosis.repair);
         block.add(Field::Cause, [item(&diagnosis.cause, diagnoses.len() == 1)]);

@@ -301,9 +301,10 @@ impl Options {
                 && (!is_application || schedule.faults.iter().all(|it| it.connection.is_none()))
                 && (!is_application || schedule.has_default_times() && !schedule.has_threads)
         };
-        let (applies, other): (fn(Kind) -> bool, _) = match is_application {
-            true => (Kind::applies_to_application, "workers"),
-            false => (Kind::applies_to_workers, "an application"),
+        let (applies, other): (fn(Kind) -> bool, _) = if is_application {
+            (Kind::applies_to_application, "workers")
+        } else {
+            (Kind::applies_to_workers, "an application")
         };
         let impossible = Kind::faults().find(|it| self.names_kind(*it) && !applies(*it));
         Err(Error::new(match (self.schedule.iter().all(fits), impossible) {
@@ -497,9 +498,10 @@ impl Options {
                 self.workers.unwrap_or(self.permits + 1).into(),
             )
         };
-        let mut workloads: Vec<_> = match self.workload.is_empty() {
-            true => Work::value_variants().iter().copied().map(of).collect(),
-            false => (self.workload.iter())
+        let mut workloads: Vec<_> = if self.workload.is_empty() {
+            Work::value_variants().iter().copied().map(of).collect()
+        } else {
+            (self.workload.iter())
                 .map(|it| {
                     if it.0.len() == 1 {
                         of(it.0[0])
@@ -507,7 +509,7 @@ impl Options {
                         it.clone()
                     }
                 })
-                .collect(),
+                .collect()
         };
         workloads.sort();
         workloads.dedup();

@@ -84,9 +84,10 @@ const NO_FAULT: &str = "none";
 fn joined(mut kinds: Vec<Kind>) -> String {
     kinds.retain(|it| !it.is_order());
     kinds.sort();
-    match kinds.is_empty() {
-        true => NO_FAULT.to_owned(),
-        false => kinds.iter().map(name_of).collect::<Vec<_>>().join("+"),
+    if kinds.is_empty() {
+        NO_FAULT.to_owned()
+    } else {
+        kinds.iter().map(name_of).collect::<Vec<_>>().join("+")
     }
 }
 

@@ -52,9 +52,10 @@ impl FromStr for Workload {
     fn from_str(text: &str) -> Result<Workload, String> {
         let work = text.split(',').map(|it| named(it, "a length of work"));
         let work = work.collect::<Result<Vec<Work>, _>>()?;
-        match work.len() <= WORKER_NAMES.len() {
-            true => Ok(Workload(work)),
-            false => Err(format!("a workload has at most {MOST_WORKERS} workers")),
+        if work.len() <= WORKER_NAMES.len() {
+            Ok(Workload(work))
+        } else {
+            Err(format!("a workload has at most {MOST_WORKERS} workers"))
         }
     }
 }

@@ -15,9 +15,10 @@ pub(crate) fn install_handler() -> Result<()> {
 }
 
 pub(crate) fn check() -> Result<()> {
-    match FLAG.load(Ordering::Relaxed) {
-        true => Err(Error::Interrupted),
-        false => Ok(()),
+    if FLAG.load(Ordering::Relaxed) {
+        Err(Error::Interrupted)
+    } else {
+        Ok(())
     }
 }
 

@@ -65,9 +65,10 @@ impl Replay<'_> {
         let step = &steps[index];
         // Steps that precede an expiry in the same tick would race with it, so they run early.
         let mut rest_of_tick = steps[index..].iter().take_while(|it| it.tick == step.tick);
-        let lead = match !step.has_expiry() && rest_of_tick.any(Step::has_expiry) {
-            true => self.tick_length / 3,
-            false => Duration::ZERO,
+        let lead = if !step.has_expiry() && rest_of_tick.any(Step::has_expiry) {
+            self.tick_length / 3
+        } else {
+            Duration::ZERO
         };
         interrupt::sleep_until(self.start_of(step.tick) - lead)?;
 

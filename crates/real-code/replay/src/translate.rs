@@ -150,9 +150,10 @@ impl<'a> Translator<'a> {
             };
             let key = (thread, server);
             let is_message = self.program.network.link_of(thread).is_some();
-            let mut call = match is_message || resumed.take_if(|it| *it == key).is_some() {
-                true => self.pending[&key].clone(),
-                false => self.request(thread, (service, server), operation, args)?,
+            let mut call = if is_message || resumed.take_if(|it| *it == key).is_some() {
+                self.pending[&key].clone()
+            } else {
+                self.request(thread, (service, server), operation, args)?
             };
             self.access_data(thread, &mut call);
             blocked.retain(|it| *it != key);
@@ -443,9 +444,10 @@ impl<'a> Translator<'a> {
 
     fn fault(&self, address: (ServiceId, ServerId), fault: &str) -> Result<Action> {
         let (index, mapping) = self.server(address);
-        match mapping.faults.contains(&fault) {
-            true => Ok(Action::Fault(index, fault.to_owned())),
-            false => Err(unmapped(&format!("fault `{}.{fault}`", mapping.service))),
+        if mapping.faults.contains(&fault) {
+            Ok(Action::Fault(index, fault.to_owned()))
+        } else {
+            Err(unmapped(&format!("fault `{}.{fault}`", mapping.service)))
         }
     }
 

@@ -91,10 +91,11 @@ fn syntax(text: &Arc<SourceText>, offset: usize, content: &str, error: &Error) -
     }
     let span = error.span().unwrap_or(0..0);
     let place = Location::new(text, span.start + offset..span.end + offset);
-    let help = match error.message().contains("escape") {
-        true => Some("put text with backslashes, such as a pattern, in single quotes"),
-        false => opens_text(&text.content[..place.span().start])
-            .then_some("put multi-line text, such as code, between `'''` and `'''`"),
+    let help = if error.message().contains("escape") {
+        Some("put text with backslashes, such as a pattern, in single quotes")
+    } else {
+        opens_text(&text.content[..place.span().start])
+            .then_some("put multi-line text, such as code, between `'''` and `'''`")
     };
     SpecError::at(&place, "this is not TOML", error.message()).help(help)
 }

@@ -233,10 +233,7 @@ mod tests {
 
         #[test]
         fn input_cannot_inject_colour(name in hostile()) {
-            let render = |color| match color {
-                true => format!("\u{1b}[1mname\u{1b}[0m: {name}"),
-                false => format!("name: {name}"),
-            };
+            let render = |color| if color { format!("\u{1b}[1mname\u{1b}[0m: {name}") } else { format!("name: {name}") };
             let output = Sanitised::painted(true, render).0;
             let rest = output.replace("\u{1b}[1mname\u{1b}[0m", "name");
             prop_assert_eq!(rest, Sanitised::plain(&render(false)).0);

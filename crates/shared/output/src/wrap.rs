@@ -32,9 +32,10 @@ pub fn fill(text: &str, options: Options<'_>) -> String {
         .width
         .saturating_sub(options.subsequent_indent.len() + "``.".len());
     let parts = text.split('`').map(|it| {
-        match it.starts_with("--") && it.len() <= room && text.contains(&format!("`{it}`")) {
-            true => it.replace(' ', &NBSP.to_string()),
-            false => it.to_owned(),
+        if it.starts_with("--") && it.len() <= room && text.contains(&format!("`{it}`")) {
+            it.replace(' ', &NBSP.to_string())
+        } else {
+            it.to_owned()
         }
     });
     let text = Vec::from_iter(parts).join("`");

@@ -223,9 +223,10 @@ fn service(rng: &mut Rng, features: &[Feature]) -> String {
         );
         let first = rng.below(3);
         for (index, body) in bodies.iter_mut().enumerate() {
-            let statement = match index == first {
-                true => feature.statements[0],
-                false => rng.one(feature.statements),
+            let statement = if index == first {
+                feature.statements[0]
+            } else {
+                rng.one(feature.statements)
             };
             *body = match rng.below(if index == first { 2 } else { 5 }) {
                 0 => format!("{statement}\n{body}"),

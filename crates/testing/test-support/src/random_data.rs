@@ -152,11 +152,11 @@ impl Generator {
 
     fn statement(&mut self) -> Vec<String> {
         let (target, sent_to) = (self.target(), self.sent_to());
-        let operation = match self.rng.once_in(4) {
-            true => self
-                .rng
-                .one(&["twice", "slow-put", "slow-get", "relay", "ring"]),
-            false => self.rng.one(&INSTANT),
+        let operation = if self.rng.once_in(4) {
+            self.rng
+                .one(&["twice", "slow-put", "slow-get", "relay", "ring"])
+        } else {
+            self.rng.one(&INSTANT)
         };
         let look = self.rng.one(&["look", "look", "look-cached"]);
         let look = format!("retry x = store.{look}{}", self.one_server());

@@ -35,13 +35,15 @@ const FAULTS: [&str; 8] = [
 pub fn timed(seed: u64) -> String {
     let mut rng = Rng::new(seed);
     let (request, work) = (rng.one(&REQUESTS), rng.one(&WORK));
-    let state = match work.contains("valid") {
-        true => "state\n  valid: timer\n",
-        false => "",
+    let state = if work.contains("valid") {
+        "state\n  valid: timer\n"
+    } else {
+        ""
     };
-    let ping = match work.contains("ping") {
-        true => "operation ping\n  refuse unless owner is caller\n",
-        false => "",
+    let ping = if work.contains("ping") {
+        "operation ping\n  refuse unless owner is caller\n"
+    } else {
+        ""
     };
     let ttl = rng.one(&[4, 4, 8]);
     let arrival = rng.one(&["", "wait any\n"]);

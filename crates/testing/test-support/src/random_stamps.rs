@@ -112,22 +112,24 @@ pub fn text(seed: u64) -> String {
     let (environment, ttl) = (rng.one(&ENVIRONMENTS), rng.one(&[2, 3, 3, 4]));
     let work = work.replace('\n', "\n  ");
     let again = if rng.once_in(4) { "continue" } else { "stop" };
-    let burst = match environment.contains("store") && rng.once_in(2) {
-        true => "send store.ping\n  ".repeat(5),
-        false => String::new(),
+    let burst = if environment.contains("store") && rng.once_in(2) {
+        "send store.ping\n  ".repeat(5)
+    } else {
+        String::new()
     };
     let copies = if burst.is_empty() && !rng.once_in(5) {
         2
     } else {
         1
     };
-    let [store, load, save] = match fence.is_empty() && !environment.contains("store") {
-        true => [String::new(), String::new(), "wait 0..1s".into()],
-        false => [
+    let [store, load, save] = if fence.is_empty() && !environment.contains("store") {
+        [String::new(), String::new(), "wait 0..1s".into()]
+    } else {
+        [
             store(fence, &burst),
             "load: store.read".into(),
             "save: store.write(ends)".into(),
-        ],
+        ]
     };
     format!(
         "name = \"stamps-{seed}\"

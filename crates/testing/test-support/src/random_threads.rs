@@ -30,9 +30,10 @@ pub fn twins(seed: u64) -> [String; 2] {
                 String::new()
             };
             let section = format!("hold {lock}\n{code}{stay}");
-            let entry = match rng.once_in(3) {
-                true => format!("if {call}\n{}", indented(&section)),
-                false => format!("retry {call}\n{section}\n"),
+            let entry = if rng.once_in(3) {
+                format!("if {call}\n{}", indented(&section))
+            } else {
+                format!("retry {call}\n{section}\n")
             };
             let release = if rng.once_in(6) {
                 String::new()
@@ -41,9 +42,10 @@ pub fn twins(seed: u64) -> [String; 2] {
             };
             code = format!("want {lock}\nwait 1\n{entry}wait 1\ndrop {lock}{release}");
         }
-        match rng.once_in(2) {
-            true => format!("loop\n  wait any\n{}", indented(&code)),
-            false => format!("wait any\n{code}\n"),
+        if rng.once_in(2) {
+            format!("loop\n  wait any\n{}", indented(&code))
+        } else {
+            format!("wait any\n{code}\n")
         }
     });
     [
@@ -112,20 +114,21 @@ fn section(rng: &mut Rng, may_nest: bool) -> String {
         "wait 4\nhold",
         "start valid for 2\nhold while valid",
     ]);
-    let work = match may_nest && rng.once_in(3) {
-        true => section(rng, false),
-        false => rng
-            .one(&[
-                "",
-                "wait any indefinitely\n",
-                "x = db.get\nwait 1\nretry db.put(x)\n",
-            ])
-            .to_owned(),
+    let work = if may_nest && rng.once_in(3) {
+        section(rng, false)
+    } else {
+        rng.one(&[
+            "",
+            "wait any indefinitely\n",
+            "x = db.get\nwait 1\nretry db.put(x)\n",
+        ])
+        .to_owned()
     };
     let body = format!("{hold}\nwait 1\n{work}");
-    let entry = match rng.once_in(2) {
-        true => format!("if lock.acquire\n{}", indented(&body)),
-        false => format!("retry lock.acquire\n{body}"),
+    let entry = if rng.once_in(2) {
+        format!("if lock.acquire\n{}", indented(&body))
+    } else {
+        format!("retry lock.acquire\n{body}")
     };
     let exit = rng.one(&[
         "drop\nlock.release",

@@ -26,9 +26,10 @@ pub fn text(seed: u64, is_timed: bool) -> String {
     let network = timed("[network.lock]\ndelay = 1");
 
     let is_pool = rng.once_in(3);
-    let (declaration, start) = match is_pool {
-        true => ("job\n  wait until queued", "queued = yes"),
-        false => ("job, stopped\n  wait 1", "start job\n  job-works = yes"),
+    let (declaration, start) = if is_pool {
+        ("job\n  wait until queued", "queued = yes")
+    } else {
+        ("job, stopped\n  wait 1", "start job\n  job-works = yes")
     };
     let join = match rng.below(if is_pool { 2 } else { 3 }) {
         0 if !job_timer.is_empty() => "hold while valid\n  job-works = yes\n  job-is-timed = yes",
@@ -48,12 +49,13 @@ pub fn text(seed: u64, is_timed: bool) -> String {
         ),
         _ => String::new(),
     };
-    let (preempt, budget) = match other.starts_with("on") {
-        true => (
+    let (preempt, budget) = if other.starts_with("on") {
+        (
             "fault preempt when owner is not nobody\n  notify owner of yield",
             "lock.preempt = 1",
-        ),
-        false => ("", ""),
+        )
+    } else {
+        ("", "")
     };
     let (main_time, job_time) = (
         1 + rng.below(2),

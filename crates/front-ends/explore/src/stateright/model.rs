@@ -117,9 +117,10 @@ impl Model for Fencepost {
 
     fn properties(&self) -> Vec<stateright::Property<Fencepost>> {
         let asked = self.properties.iter().enumerate().map(|(index, property)| {
-            match property.has_examples {
-                true => stateright::Property::sometimes(property.id.name(), CONDITIONS[index]),
-                false => stateright::Property::always(property.id.name(), CONDITIONS[index]),
+            if property.has_examples {
+                stateright::Property::sometimes(property.id.name(), CONDITIONS[index])
+            } else {
+                stateright::Property::always(property.id.name(), CONDITIONS[index])
             }
         });
         let no_error: Condition = |_, state| state.error.is_none();

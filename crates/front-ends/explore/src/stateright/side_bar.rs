@@ -89,9 +89,10 @@ fn without_path(content: &Content, info: PropertyInfo, entry: &Entry) -> Row {
         "proved within bounds" => ("✓", "Holds within bounds"),
         other => ("?", other),
     };
-    match info.is_goal() {
-        true => row(icon, summary, sometimes(info), None),
-        false => row(icon, summary, always(content, info), None),
+    if info.is_goal() {
+        row(icon, summary, sometimes(info), None)
+    } else {
+        row(icon, summary, always(content, info), None)
     }
 }
 

@@ -156,9 +156,10 @@ impl State {
     pub(super) fn describe(&self, with_action: bool) -> String {
         let (trace, last) = self.replay();
         let end = trace.steps.len();
-        let start = match with_action && self.error.is_none() {
-            true => end - last,
-            false => end,
+        let start = if with_action && self.error.is_none() {
+            end - last
+        } else {
+            end
         };
         let state = self
             .content

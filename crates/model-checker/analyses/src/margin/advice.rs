@@ -95,9 +95,10 @@ impl Advice {
 
     fn add_tolerance(&mut self, margin: &Margin, tolerance: &Tolerance) {
         let (key, remedies) = (&margin.plan.tunable, &tolerance.remedies);
-        let target = match key.key == PAUSE_KEY {
-            true => format!("a pause of {}", key.describe(tolerance.value)),
-            false => format!("{} = {}", key.key, key.describe(tolerance.value)),
+        let target = if key.key == PAUSE_KEY {
+            format!("a pause of {}", key.describe(tolerance.value))
+        } else {
+            format!("{} = {}", key.key, key.describe(tolerance.value))
         };
         let unchanged = outcome(&tolerance.unchanged);
         self.answers.push(match Verdict::of(&tolerance.unchanged) {
@@ -127,17 +128,19 @@ pub(super) fn harm(property: PropertyId) -> String {
 
 fn faults(margin: &Margin, cause: &Cause) -> String {
     let key = &margin.plan.tunable;
-    let place = match key.key == PAUSE_KEY && cause.value == 0 {
-        true => "Even without a pause".to_owned(),
-        false => format!("At {}", key.describe(cause.value)),
+    let place = if key.key == PAUSE_KEY && cause.value == 0 {
+        "Even without a pause".to_owned()
+    } else {
+        format!("At {}", key.describe(cause.value))
     };
     let (harm, faults) = (
         harm(cause.property),
         Vec::from_iter(cause.faults.iter().map(Fault::describe)),
     );
-    match faults.is_empty() {
-        true => format!("{place}, {harm}, and it takes no fault at all."),
-        false => format!("{place}, {harm} through {}.", joined(faults, "and")),
+    if faults.is_empty() {
+        format!("{place}, {harm}, and it takes no fault at all.")
+    } else {
+        format!("{place}, {harm} through {}.", joined(faults, "and"))
     }
 }
 
@@ -176,9 +179,10 @@ fn reason(margin: &Margin, reason: &Reason) -> Vec<String> {
 fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String> {
     let mut lines = Vec::new();
     let value = margin.plan.tunable.describe(cause.value).replace(' ', "");
-    lines.push(match remedies.is_incomplete {
-        true => format!("A short search found no remedy; --tolerate {value} searches further."),
-        false => "No setting or pair of settings was found that prevents it.".to_owned(),
+    lines.push(if remedies.is_incomplete {
+        format!("A short search found no remedy; --tolerate {value} searches further.")
+    } else {
+        "No setting or pair of settings was found that prevents it.".to_owned()
     });
     let undecided = remedies
         .attempts

@@ -111,9 +111,10 @@ impl<E> Bisection<'_, E> {
                 .range(start.min(at)..=start.max(at))
                 .any(|(_, it)| *it == verdict)
         };
-        match self.is_monotone {
-            true => has(lasting),
-            false => has(Probe::Passed) && has(Probe::Violated),
+        if self.is_monotone {
+            has(lasting)
+        } else {
+            has(Probe::Passed) && has(Probe::Violated)
         }
     }
 
@@ -192,9 +193,10 @@ impl<E> Bisection<'_, E> {
             if middle <= violated.min(beyond) {
                 return Some((violated, safe));
             }
-            match self.checker.seems_violated(middle) {
-                true => violated = middle,
-                false => beyond = middle,
+            if self.checker.seems_violated(middle) {
+                violated = middle;
+            } else {
+                beyond = middle;
             }
         }
     }

@@ -35,9 +35,10 @@ pub(super) fn limiting(
         let mut room = 0_i64;
         while room.abs_diff(change) > 1 {
             let middle = room.midpoint(change);
-            match members.iter().map(|it| weight(*it, middle)).sum::<i128>() > 0 {
-                true => change = middle,
-                false => room = middle,
+            if members.iter().map(|it| weight(*it, middle)).sum::<i128>() > 0 {
+                change = middle;
+            } else {
+                room = middle;
             }
         }
         (change, found) = (room, Some(Cycle { members, room }));

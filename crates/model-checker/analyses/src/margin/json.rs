@@ -125,9 +125,10 @@ fn remedies(
         entry["key"] = json!(threshold.key);
         entry["value"] = json!(value);
         entry["set"] = json!(it.settings[0]);
-        match it.is_proved() {
-            true => suggestions.push(entry),
-            false => rejected.push(entry),
+        if it.is_proved() {
+            suggestions.push(entry);
+        } else {
+            rejected.push(entry);
         }
     }
     let forbidden = remedies.forbidden.iter();

@@ -97,9 +97,10 @@ impl Inequality {
 
 /// To milliseconds, unless it is shorter. Rounding up keeps the inequality true.
 fn rounded_up(nanos: i64) -> i64 {
-    match nanos.abs() < MILLISECOND {
-        true => nanos,
-        false => nanos + (-nanos).rem_euclid(MILLISECOND),
+    if nanos.abs() < MILLISECOND {
+        nanos
+    } else {
+        nanos + (-nanos).rem_euclid(MILLISECOND)
     }
 }
 

@@ -179,12 +179,13 @@ fn notes(margin: &Margin) -> Vec<String> {
             key.describe(margin.range.resolution),
             margin.properties().join(", ")
         ),
-        match margin.plan.is_monotone {
-            true => "Monotone by construction: a larger bound only adds executions.".to_string(),
-            false => format!(
+        if margin.plan.is_monotone {
+            "Monotone by construction: a larger bound only adds executions.".to_string()
+        } else {
+            format!(
                 "Not known to be monotone: the result holds only at the checked values: {}.",
                 list(checked)
-            ),
+            )
         },
     ];
     if margin.as_configured.is_some() {

@@ -28,9 +28,10 @@ pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {
             .iter_mut()
             .zip([*title, &rule].into_iter().chain(cells()))
         {
-            *line += &match is_numeric {
-                true => format!("{cell:>width$}  "),
-                false => format!("{cell:width$}  "),
+            *line += &if is_numeric {
+                format!("{cell:>width$}  ")
+            } else {
+                format!("{cell:width$}  ")
             };
         }
     }

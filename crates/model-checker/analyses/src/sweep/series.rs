@@ -40,9 +40,10 @@ impl Series {
 
     /// [`Series::fails`], unless the verdict would not affect a `check` of the cell.
     pub(super) fn counts(&self, cell: usize) -> Option<bool> {
-        match self.excused.contains(&cell) {
-            true => Some(false),
-            false => self.fails(cell),
+        if self.excused.contains(&cell) {
+            Some(false)
+        } else {
+            self.fails(cell)
         }
     }
 }

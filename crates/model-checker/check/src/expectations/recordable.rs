@@ -21,9 +21,10 @@ impl Searched {
                 _ => verdicts.extend(row.word_to_expect().map(|word| (row.id, word.to_owned()))),
             }
         }
-        match verdicts.is_empty() {
-            true => Err(reasons.join("; ")),
-            false => Ok(verdicts),
+        if verdicts.is_empty() {
+            Err(reasons.join("; "))
+        } else {
+            Ok(verdicts)
         }
     }
 }

@@ -21,9 +21,10 @@ pub fn are_relevant(program: &Program) -> bool {
 }
 
 pub fn off(program: &Program) -> Vec<String> {
-    match are_relevant(program) {
-        true => describe(program, false),
-        false => Vec::new(),
+    if are_relevant(program) {
+        describe(program, false)
+    } else {
+        Vec::new()
     }
 }
 

@@ -10,9 +10,10 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 /// Explains [`label`] below a table.
 pub fn legend(has_bounds: bool) -> &'static str {
-    match has_bounds {
-        true => "\"never\" and \"always\" are proved for every schedule within the bounds",
-        false => "\"never\" and \"always\" are proved for every schedule of this model",
+    if has_bounds {
+        "\"never\" and \"always\" are proved for every schedule within the bounds"
+    } else {
+        "\"never\" and \"always\" are proved for every schedule of this model"
     }
 }
 
@@ -94,11 +95,11 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
 
 /// For a counterexample or a model error that no search in lockstep has found.
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
-    program
-        .mode
-        .has_fast_steps
-        .then(|| match program.measures_time() {
-            true => "This needs steps that take less than a tick, which is no fault.",
-            false => "This needs one client or thread to overtake another, which is no fault.",
-        })
+    program.mode.has_fast_steps.then(|| {
+        if program.measures_time() {
+            "This needs steps that take less than a tick, which is no fault."
+        } else {
+            "This needs one client or thread to overtake another, which is no fault."
+        }
+    })
 }

@@ -89,12 +89,13 @@ impl Allocator<'_> {
                     &action.binders,
                 ) {
                     let deadline = (action.within > 0).then(|| {
-                        let (clock, owner) = match instance.per_server {
-                            true => (
+                        let (clock, owner) = if instance.per_server {
+                            (
                                 ClockOwner::Server(service, instance.server),
                                 self.owner_of(Machine::Server(service, instance.server)),
-                            ),
-                            false => (self.program.clock_of_shared(service), Owner::World),
+                            )
+                        } else {
+                            (self.program.clock_of_shared(service), Owner::World)
                         };
                         self.use_clock(clock);
                         let owner = instance.binding.iter().fold(owner, |owner, (domain, it)| {

@@ -49,9 +49,10 @@ impl Builder<'_> {
                 .is_zero(b.layout.uninitialised)
                 .or(priority == Priority::Initial);
             let enabled = b.and_then(b.all_hold(&equalities).and(initialised), guard);
-            match priority > Priority::Action && !b.is_timed() {
-                true => b.and_then(enabled, |b| b.is_any_action_urgent().not()),
-                false => enabled,
+            if priority > Priority::Action && !b.is_timed() {
+                b.and_then(enabled, |b| b.is_any_action_urgent().not())
+            } else {
+                enabled
             }
         });
         let body = self.procedure(|b| {

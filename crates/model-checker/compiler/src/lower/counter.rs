@@ -84,9 +84,10 @@ impl Builder<'_> {
                 SlotType::Rank(of, offset) | SlotType::WeakRank(of, offset) if of == class => {
                     let other = Expr::Old(Arc::new(self.get(slot))).plus(1).minus(offset);
                     let is_higher = other.gt(value.max(&first));
-                    Some(match has_one_key {
-                        true => is_higher,
-                        false => is_higher.and(other.lt(&end)),
+                    Some(if has_one_key {
+                        is_higher
+                    } else {
+                        is_higher.and(other.lt(&end))
                     })
                 }
                 _ => None,

@@ -91,9 +91,10 @@ impl Builder<'_> {
                                 .for_each(|client| b.kill_client(client));
                         }
                     }
-                    match stays_down {
-                        true => b.set(down, 1),
-                        false => b.boot(machine, true),
+                    if stays_down {
+                        b.set(down, 1);
+                    } else {
+                        b.boot(machine, true);
                     }
                 },
             );

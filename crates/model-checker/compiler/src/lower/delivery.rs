@@ -56,10 +56,10 @@ impl Builder<'_> {
         let (delay, remaining) = (self.delay_of(message.link), self.get(message.delay));
         let is_due = remaining.is(0).and(!delay.endless);
         // In continuous time, the zones decide whether the shortest delay has passed.
-        let is_early = match self.is_timed() {
-            true => TRUE,
-            false => (remaining.gt(delay.most - delay.least).not())
-                .and(self.all_hold(&self.start_of_tick())),
+        let is_early = if self.is_timed() {
+            TRUE
+        } else {
+            (remaining.gt(delay.most - delay.least).not()).and(self.all_hold(&self.start_of_tick()))
         };
         let in_order = self.is_queued(message).not().or(delay.reorders);
         let in_flight = self

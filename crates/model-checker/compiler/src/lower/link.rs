@@ -31,9 +31,10 @@ impl<'a> Builder<'a> {
     /// The countdown of a message that has just been sent. In continuous time, an unbounded delay has no timer.
     pub(super) fn first_delay(&self, link: usize) -> u16 {
         let delay = self.delay_of(link);
-        match delay.endless && self.is_timed() {
-            true => 0,
-            false => delay.most,
+        if delay.endless && self.is_timed() {
+            0
+        } else {
+            delay.most
         }
     }
 
@@ -228,9 +229,10 @@ impl<'a> Builder<'a> {
             .iter()
             .map(|stage| self.count_replies(thread, call, *stage));
         let possible = self.count_awaited(thread, call).minus(sum(negative));
-        match call.waits_for_all() {
-            true => positive.lt(call.enough).not().or(possible.is(positive)),
-            false => positive.lt(call.enough).not().or(possible.lt(call.enough)),
+        if call.waits_for_all() {
+            positive.lt(call.enough).not().or(possible.is(positive))
+        } else {
+            positive.lt(call.enough).not().or(possible.lt(call.enough))
         }
     }
 

@@ -38,20 +38,21 @@ impl Builder<'_> {
                     b.release(scope.actor, field, false);
                 });
             }
-            b.event(match joins {
-                true => Event::Fixed(Observation::Joined {
+            b.event(if joins {
+                Event::Fixed(Observation::Joined {
                     lock,
                     server,
                     client,
-                }),
-                false => Event::Granted {
+                })
+            } else {
+                Event::Granted {
                     lock,
                     server,
                     client,
                     thread,
                     lease: lease.clone(),
                     is_new: b.completes_quorum(field, client),
-                },
+                }
             });
             if let (Some(length), Shape::Grant { max_lease, .. }) = (&length, &*field.shape) {
                 let too_long = length.is_outside(i32::MIN, (*max_lease).into());

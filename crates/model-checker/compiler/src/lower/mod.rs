@@ -53,9 +53,10 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     if program.timing.is_some() {
         return Err("it sets `time.step`, and only models in ticks can be compiled".to_owned());
     }
-    let (program, weights) = match options.merges_servers {
-        true => merge::merge_servers(program),
-        false => (program.clone(), vec![1; program.services.len()]),
+    let (program, weights) = if options.merges_servers {
+        merge::merge_servers(program)
+    } else {
+        (program.clone(), vec![1; program.services.len()])
     };
     let monitors = Monitors::new(&program, asked);
     fencepost_semantics::property::check_size(&monitors)?;

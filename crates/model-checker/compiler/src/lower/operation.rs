@@ -217,9 +217,10 @@ impl<'a> Builder<'a> {
             self.observe_refusals(scope, declared, &outcome.get());
         }
         self.flush(scope, &outboxes, sent);
-        let values = match returns.is_empty() {
-            true => Value::None,
-            false => Value::select(&return_site.get(), &returns.iter().collect::<Vec<_>>()),
+        let values = if returns.is_empty() {
+            Value::None
+        } else {
+            Value::select(&return_site.get(), &returns.iter().collect::<Vec<_>>())
         };
         vec![
             Value::number(outcome.get(), 0, status::WAITING.into()),

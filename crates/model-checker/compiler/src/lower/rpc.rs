@@ -408,9 +408,10 @@ fn failure(call: &Call, replies: &[Reply]) -> Value {
     let count = |status: u16| sum(replies.iter().map(|it| it.status.is(status)));
     let waiting = sum(replies.iter().map(|it| it.status.lt(status::WAITING).not()));
     let (positive, silent) = (count(status::YES), count(status::SILENCE).plus(waiting));
-    let timed_out = match call.waits_for_all() {
-        true => silent.gt(0),
-        false => positive.plus(silent).lt(call.enough).not(),
+    let timed_out = if call.waits_for_all() {
+        silent.gt(0)
+    } else {
+        positive.plus(silent).lt(call.enough).not()
     };
     let has_reason = timed_out.or(count(status::NO).gt(0));
     let [refusal, timeout] = [Failure::Refused, Failure::TimedOut].map(|it| Value::int(it as u8));

@@ -273,9 +273,10 @@ impl<'a> Builder<'a> {
         match max.map(|it| self.duration(scope, it).expr) {
             Some(max) if max != min => {
                 self.fail_if(max.lt(&min), "the range of a wait is empty");
-                match self.is_timed() {
-                    true => interval(&min, &max),
-                    false => min.plus(self.choose(max.minus(&min).plus(1))),
+                if self.is_timed() {
+                    interval(&min, &max)
+                } else {
+                    min.plus(self.choose(max.minus(&min).plus(1)))
                 }
             }
             _ => min,

@@ -72,9 +72,10 @@ impl<'a> Builder<'a> {
             let line = self.line_of(thread, location.pc);
             let equalities = [
                 vec![(self.slots_of(thread).location, index)],
-                match self.program.can_step_again(thread, Some(line)) {
-                    true => self.unpaused(thread),
-                    false => self.schedulable(thread),
+                if self.program.can_step_again(thread, Some(line)) {
+                    self.unpaused(thread)
+                } else {
+                    self.schedulable(thread)
                 },
             ]
             .concat();
@@ -400,9 +401,10 @@ impl<'a> Builder<'a> {
         };
         let finish = |b: &mut Self, replies: &[Reply], has_waited| {
             b.finish_call(scope, call, replies);
-            match has_waited {
-                true => b.continue_at(scope, point, point.pc + 1),
-                false => b.goto_line(point.pc + 1),
+            if has_waited {
+                b.continue_at(scope, point, point.pc + 1);
+            } else {
+                b.goto_line(point.pc + 1);
             }
         };
         let resume = |b: &mut Self| {

@@ -157,9 +157,10 @@ pub(super) fn check(
             system.tick(part, &mut other);
             for slot in 0..state.len() {
                 let number = u16::try_from(slot).expect("slots are few");
-                let agrees = match declared.slots.contains(&number) {
-                    true => system.derived().contains(&number) || after[slot] == other[slot],
-                    false => after[slot] == state[slot] && other[slot] == before[slot],
+                let agrees = if declared.slots.contains(&number) {
+                    system.derived().contains(&number) || after[slot] == other[slot]
+                } else {
+                    after[slot] == state[slot] && other[slot] == before[slot]
                 };
                 if !agrees {
                     return Err(format!(
@@ -247,9 +248,10 @@ second: if ok
                 continue;
             };
             let stage = state[usize::from(slot)];
-            match is_declared_disabled(&system, group, &state) {
-                true => declared.insert(stage),
-                false => others.insert(stage),
+            if is_declared_disabled(&system, group, &state) {
+                declared.insert(stage)
+            } else {
+                others.insert(stage)
             };
             if !fire(&system, group, &state).unwrap().is_empty() {
                 enabling.insert(stage);

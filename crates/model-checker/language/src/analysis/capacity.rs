@@ -50,10 +50,11 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
         }
     };
     let is_timed = program.timing.is_some();
-    let ticks = match is_timed {
+    let ticks = if is_timed {
         // Only whether anything is sent matters, and any positive window shows that.
-        true => 1,
-        false => delay.most + longest_at_server(program, &asked, |_| true) + more,
+        1
+    } else {
+        delay.most + longest_at_server(program, &asked, |_| true) + more
     };
     let all = sent_in(ticks);
     let least = program.network.least_room;
@@ -288,9 +289,10 @@ fn max_sent(
             let known = then.and_then(|left| sent[left].get(&pc));
             known.copied().unwrap_or(0)
         };
-        let after_restart = match restarts {
-            true => later(start, shortest_step),
-            false => 0,
+        let after_restart = if restarts {
+            later(start, shortest_step)
+        } else {
+            0
         };
         let now = steps.iter().map(|(pc, ends)| {
             let each = ends.iter().map(|(end, now)| {
@@ -302,9 +304,10 @@ fn max_sent(
         });
         let now = now.collect();
         // Steps that take no time make a row depend on itself.
-        match sent[left] == now {
-            true => left += 1,
-            false => sent[left] = now,
+        if sent[left] == now {
+            left += 1;
+        } else {
+            sent[left] = now;
         }
     }
     let last = sent.last().into_iter().flat_map(BTreeMap::values);

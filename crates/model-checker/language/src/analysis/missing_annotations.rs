@@ -76,9 +76,10 @@ impl Program {
                     || reach_from(lines, after, &|at| wants(at) || holds(at))[at]
             };
             self.granted_by(self.callee(call).code).contains(&lock)
-                && match self.takes_free_lock(call, lock) {
-                    true => may_have_no_attempt[at],
-                    false => has_want && is_idle[at] && leads_to_hold() && can_stall(),
+                && if self.takes_free_lock(call, lock) {
+                    may_have_no_attempt[at]
+                } else {
+                    has_want && is_idle[at] && leads_to_hold() && can_stall()
                 }
         };
         (0..).zip(lines).filter_map(move |(pc, line): (Pc, _)| {

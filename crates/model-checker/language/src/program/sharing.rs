@@ -68,9 +68,10 @@ impl Sharing {
 impl Program {
     /// The lock of a grant field, given the variable's first lock and the field's row-major position in it.
     pub fn lock_at(&self, first: LockId, position: usize) -> LockId {
-        let offset = match self.sharing.is_shared(first) {
-            true => position / self.clients.len(),
-            false => position,
+        let offset = if self.sharing.is_shared(first) {
+            position / self.clients.len()
+        } else {
+            position
         };
         u8::try_from(usize::from(first) + offset)
             .map(LockId)

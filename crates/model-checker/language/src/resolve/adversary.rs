@@ -285,9 +285,10 @@ fn without(
         .iter_enumerated()
         .filter(|(_, thread)| lives_here(thread));
     let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();
-    match here.iter().any(|thread| apart.contains(thread)) {
-        true => here.into_iter().filter(|it| !apart.contains(it)).collect(),
-        false => vec![of],
+    if here.iter().any(|thread| apart.contains(thread)) {
+        here.into_iter().filter(|it| !apart.contains(it)).collect()
+    } else {
+        vec![of]
     }
 }
 

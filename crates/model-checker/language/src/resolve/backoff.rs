@@ -27,9 +27,10 @@ impl Lower<'_, '_> {
         let intervals = self.intervals(first, cap, &interval.span);
         let intervals = intervals.unwrap_or_else(|| vec![Expr::Value(Literal::Number(1))]);
         let highest = intervals.iter().filter_map(constant_index).max();
-        let ty = match self.is_timed() {
-            true => types::duration(),
-            false => number(0, highest.unwrap_or(1).into()),
+        let ty = if self.is_timed() {
+            types::duration()
+        } else {
+            number(0, highest.unwrap_or(1).into())
         };
         let local = self.temporary("backoff", Some(ty));
         let next = self.found(Base::Local(local)).place;
@@ -60,9 +61,12 @@ impl Lower<'_, '_> {
             return None;
         }
         let all = std::iter::successors(Some(first), |it| (*it < cap).then(|| cap.min(2 * it)));
-        let lowered = all.map(|time| match self.is_timed() {
-            true => self.constant_duration(time, span, Usage::Operand).expr,
-            false => self.constant_number(time, span).expr,
+        let lowered = all.map(|time| {
+            if self.is_timed() {
+                self.constant_duration(time, span, Usage::Operand).expr
+            } else {
+                self.constant_number(time, span).expr
+            }
         });
         Some(lowered.collect())
     }

@@ -26,9 +26,10 @@ impl Lower<'_, '_> {
 
     pub(super) fn reject_counter_arithmetic(&mut self, counter: &SpannedExpr, is_sum: bool) {
         let name = self.written(&counter.span);
-        let help = match is_sum && self.context != Context::Property {
-            true => format!("write `raise {name}` on an earlier line, and then use `{name}`"),
-            false => NO_NUMERIC_VALUE.to_string(),
+        let help = if is_sum && self.context != Context::Property {
+            format!("write `raise {name}` on an earlier line, and then use `{name}`")
+        } else {
+            NO_NUMERIC_VALUE.to_string()
         };
         self.report.error(&counter.span, TITLE).help(help);
     }

@@ -529,9 +529,10 @@ impl Counters {
                 && (is_zero(target) && source.is_duration()
                     || target.is_duration() && is_zero(source)) =>
             {
-                match can_be_none(target) || can_be_none(source) {
-                    true => optional(&duration()),
-                    false => duration(),
+                if can_be_none(target) || can_be_none(source) {
+                    optional(&duration())
+                } else {
+                    duration()
                 }
             }
             (Type::Choice { .. }, Type::Choice { optional: true, .. })

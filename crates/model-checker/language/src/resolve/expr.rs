@@ -461,9 +461,10 @@ impl Lower<'_, '_> {
     }
 
     fn less(&mut self, left: &SpannedExpr, right: &SpannedExpr, swapped: bool) -> Typed {
-        let (one, other) = match self.is_timed() {
-            true => self.sides(left, right),
-            false => (self.expr(left, None), self.expr(right, None)),
+        let (one, other) = if self.is_timed() {
+            self.sides(left, right)
+        } else {
+            (self.expr(left, None), self.expr(right, None))
         };
         for (side, typed) in [(left, &one), (right, &other)] {
             match &typed.ty {

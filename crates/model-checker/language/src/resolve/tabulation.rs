@@ -86,9 +86,10 @@ impl Lower<'_, '_> {
             variable,
             parameters,
         };
-        let example = match input.is_duration() {
-            true => Constant::of_duration(1),
-            false => Constant::Number(1),
+        let example = if input.is_duration() {
+            Constant::of_duration(1)
+        } else {
+            Constant::Number(1)
         };
         function.with_variable(example, |parameters| self.note_steps(expr, parameters));
         let result = match input.ty {

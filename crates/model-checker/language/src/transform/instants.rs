@@ -45,12 +45,13 @@ impl Facts for Reach {
     fn moved(self, addends: &[i64]) -> Reach {
         let low = addends.iter().copied().min().unwrap_or(0);
         let high = addends.iter().copied().max().unwrap_or(0);
-        let (up, down) = match self.is_old {
-            true => (
+        let (up, down) = if self.is_old {
+            (
                 self.up + high.max(0).unsigned_abs(),
                 self.down + low.min(0).unsigned_abs(),
-            ),
-            false => (0, (self.earliest + low).min(0).unsigned_abs()),
+            )
+        } else {
+            (0, (self.earliest + low).min(0).unsigned_abs())
         };
         Reach {
             moved: self.moved + largest(addends),
@@ -64,13 +65,14 @@ impl Facts for Reach {
 
     fn stored(self, lasts: bool, total: u64) -> Reach {
         let is_old = self.is_old || lasts;
-        match self.moved > total {
-            true => Reach {
+        if self.moved > total {
+            Reach {
                 moved: total + 1,
                 is_old,
                 ..Reach::default()
-            },
-            false => Reach { is_old, ..self },
+            }
+        } else {
+            Reach { is_old, ..self }
         }
     }
 
@@ -100,18 +102,20 @@ impl Program {
         source.each_expression(&mut |code, expr| {
             all = all.join(flow.value(code, expr).unwrap_or_default());
         });
-        let (moved, reach) = match all.moved > flow.total {
-            true => (2 * flow.total, 4 * flow.total + 1),
-            false => (
+        let (moved, reach) = if all.moved > flow.total {
+            (2 * flow.total, 4 * flow.total + 1)
+        } else {
+            (
                 all.moved,
                 (all.up + all.down + 1).max(all.latest.unsigned_abs()),
-            ),
+            )
         };
         let horizon = reach + u64::from(clock_spread);
         let is_current = |code, expr: &Expr| flow.value(code, expr).is_none_or(|it| !it.is_old);
-        let gaps = match source.compares_stored(is_instant, &is_current) {
-            true => source.max_instants() as u64 + 2,
-            false => 1,
+        let gaps = if source.compares_stored(is_instant, &is_current) {
+            source.max_instants() as u64 + 2
+        } else {
+            1
         };
         let fit = |ticks: u64| Ticks::try_from(ticks).unwrap_or(MAX_AGE).min(MAX_AGE);
         for (code, it) in self.codes.iter_mut_enumerated() {

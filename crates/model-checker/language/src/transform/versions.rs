@@ -126,9 +126,10 @@ impl Counters {
             ),
             None => (counter, Literal::Lowest),
         };
-        let versions = match data.of_each_server {
-            true => Base::Server(add(&mut service.state, "version of", ty, initial)),
-            false => Base::Shared(add(&mut service.shared, "version of", ty, initial)),
+        let versions = if data.of_each_server {
+            Base::Server(add(&mut service.state, "version of", ty, initial))
+        } else {
+            Base::Shared(add(&mut service.shared, "version of", ty, initial))
         };
         Counters {
             class,

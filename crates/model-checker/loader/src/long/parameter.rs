@@ -170,9 +170,10 @@ pub(super) fn of_component(
     let parameters: Vec<Parameter> = wanted
         .map(|wanted| {
             let Key { name, .. } = wanted.key;
-            let field = match wanted.is_always_required() {
-                false => fields.optional(name),
-                true => reader.errors.take(fields.required(name)),
+            let field = if !wanted.is_always_required() {
+                fields.optional(name)
+            } else {
+                reader.errors.take(fields.required(name))
             };
             let default = wanted.default.or(wanted.one_of.first().copied());
             let value = field

@@ -27,9 +27,10 @@ pub(super) fn listed(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<R
             rates.push(rate);
         }
     }
-    let phases = match reader.times.is_timed() {
-        true => rates.len(),
-        false => rates.iter().map(|rate| usize::from(rate.of)).sum(),
+    let phases = if reader.times.is_timed() {
+        rates.len()
+    } else {
+        rates.iter().map(|rate| usize::from(rate.of)).sum()
     };
     if rates.is_empty() || phases > MAX_PHASES {
         let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";

@@ -129,13 +129,13 @@ impl Reader<'_> {
 
     /// Reads a number of ticks in this range, or in a timed model any duration.
     pub(super) fn time(&mut self, field: &Field<'_>, ticks: RangeInclusive<u16>) -> Option<u16> {
-        match self.times.is_timed() {
-            true => self.errors.take(self.times.time(
-                field,
-                0..=*ticks.end(),
-                &mut self.decl.parameters,
-            )),
-            false => self.number(field, ticks),
+        if self.times.is_timed() {
+            self.errors.take(
+                self.times
+                    .time(field, 0..=*ticks.end(), &mut self.decl.parameters),
+            )
+        } else {
+            self.number(field, ticks)
         }
     }
 

@@ -17,9 +17,10 @@ pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
         each("client", "clients", decl.clients.iter().map(client)),
         all(decl.parameters.iter().map(setting)),
         times.summary().unwrap_or_default(),
-        match decl.clients.is_empty() {
-            true => String::new(),
-            false => pauses(adversary, times),
+        if decl.clients.is_empty() {
+            String::new()
+        } else {
+            pauses(adversary, times)
         },
         all(adversary.faults.iter().filter_map(fault)),
     ];
@@ -41,9 +42,10 @@ pub(super) fn environment(decl: &ModelDecl, times: &Times) -> Vec<String> {
             .clocks
             .iter()
             .flat_map(|it| bounds::clocks(it, times))),
-        match decl.clients.is_empty() {
-            true => String::new(),
-            false => network(&decl.services, times),
+        if decl.clients.is_empty() {
+            String::new()
+        } else {
+            network(&decl.services, times)
         },
         all(decl.services.iter().filter_map(bounds::in_flight)),
     ];
@@ -78,12 +80,13 @@ fn describe_delay(delay: Delay, times: &Times) -> String {
         return format!("messages{overtake} take any time");
     }
     let max = times.described(delay.most);
-    match delay.least == delay.most {
-        true => format!("messages{overtake} take {max}"),
-        false => format!(
+    if delay.least == delay.most {
+        format!("messages{overtake} take {max}")
+    } else {
+        format!(
             "messages{overtake} take {} to {max}",
             times.brief(delay.least)
-        ),
+        )
     }
 }
 

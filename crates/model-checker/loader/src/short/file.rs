@@ -250,9 +250,10 @@ fn bound(bound: Option<u16>) -> String {
 /// A TOML key.
 fn key(entry: &Entry) -> String {
     let is_bare = |it: char| it.is_ascii_alphanumeric() || it == '-';
-    match entry.key.chars().all(is_bare) && !entry.key.is_empty() {
-        true => entry.key.clone(),
-        false => string(&entry.key),
+    if entry.key.chars().all(is_bare) && !entry.key.is_empty() {
+        entry.key.clone()
+    } else {
+        string(&entry.key)
     }
 }
 

@@ -52,11 +52,11 @@ impl Service {
             .map(|block| block.trim_end_matches('\n'))
             .collect();
         let code = kept.join("\n\n") + "\n";
-        match self.is_volatile {
-            true => code
-                .replace("\nstate\n", "\nvolatile state\n")
-                .replace("\n  value: data", "\n\nstate\n  value: data"),
-            false => code,
+        if self.is_volatile {
+            code.replace("\nstate\n", "\nvolatile state\n")
+                .replace("\n  value: data", "\n\nstate\n  value: data")
+        } else {
+            code
         }
     }
 }

@@ -133,9 +133,10 @@ impl<'a> Configuration<'a> {
     /// A drift or an offset is 0 if no clock has one of these rules. A listed or inherited one gives `None`.
     fn deviation(&self, key: &str, rules: &[&str]) -> Option<Amount> {
         let is_rule = |known: &String| matches!(path(known)[..], ["clock", .., rule] if rules.contains(&rule));
-        match self.nodes.keys().any(is_rule) {
-            true => self.amount(self.node(key)),
-            false => Some(Amount::number(0)),
+        if self.nodes.keys().any(is_rule) {
+            self.amount(self.node(key))
+        } else {
+            Some(Amount::number(0))
         }
     }
 

@@ -142,9 +142,12 @@ impl Tunable {
                 _ if is_duration => MILLISECOND,
                 _ => 1,
             },
-            configured: configured.and_then(|it| match is_fraction {
-                true => it.magnitude().ppm(),
-                false => Some(it.magnitude().rounded()),
+            configured: configured.and_then(|it| {
+                if is_fraction {
+                    it.magnitude().ppm()
+                } else {
+                    Some(it.magnitude().rounded())
+                }
             }),
             range: min..=max,
             scale,

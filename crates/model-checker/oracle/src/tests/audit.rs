@@ -118,9 +118,12 @@ fn widened(exact: &[Event<'static>], dice: &mut Rng) -> Vec<Event<'static>> {
             instants[index + 1..].iter().find(is_own),
         ];
         // A client's calls still follow one another.
-        let [before, after] = neighbours.map(|it| match is_call {
-            true => below(it.map_or(TICK, |it| (it.start - at).abs() / 2)),
-            false => 0,
+        let [before, after] = neighbours.map(|it| {
+            if is_call {
+                below(it.map_or(TICK, |it| (it.start - at).abs() / 2))
+            } else {
+                0
+            }
         });
         let offset = *offsets
             .entry(event.client.clone())

@@ -85,11 +85,10 @@ fn compiled_models_of_data_match_the_interpreter() {
     let states = each_seed(seeds(4, 300), |seed| {
         let text = text(seed);
         let program = model(&text)?.program;
-        match program.has_ambiguous_snapshots() {
-            true => Ok(0),
-            false => {
-                lockstep(&program, asked(), whole(), 300).map_err(|why| format!("{why}\n{text}"))
-            }
+        if program.has_ambiguous_snapshots() {
+            Ok(0)
+        } else {
+            lockstep(&program, asked(), whole(), 300).map_err(|why| format!("{why}\n{text}"))
         }
     });
     assert!(states.iter().sum::<usize>() > 50 * states.len());

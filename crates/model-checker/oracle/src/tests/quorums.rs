@@ -11,9 +11,10 @@ const TAKE: &str = "owner = caller";
 
 /// `A` holds the lock for one step if `code` says so, and `B` runs `rival`.
 fn program(operation: &str, code: &str, rival: &str, faults: &str) -> String {
-    let shared = match operation.contains("arrivals") {
-        true => "shared\n  arrivals: 0..4",
-        false => "",
+    let shared = if operation.contains("arrivals") {
+        "shared\n  arrivals: 0..4"
+    } else {
+        ""
     };
     let operation = operation.replace('\n', "\n  ");
     format!(
@@ -131,9 +132,10 @@ fn random_calls_end_at_the_same_times_as_on_a_grid() {
         let (mut low, mut high, at_first) = (1, 20, is_violated(1, false)?);
         while high - low > 1 {
             let middle = u32::midpoint(low, high);
-            match is_violated(middle, false)? == at_first {
-                true => low = middle,
-                false => high = middle,
+            if is_violated(middle, false)? == at_first {
+                low = middle;
+            } else {
+                high = middle;
             }
         }
         Ok(is_violated(low, true)? != is_violated(high, true)?)

@@ -305,9 +305,10 @@ fn agrees(text: &str) -> Result<Checked, String> {
     if !is_exact(&zones) {
         return Ok(Checked::Inexact);
     }
-    Ok(match agrees_with_grid(&program, &zones, 30_000)? {
-        true => Checked::WholeGrid,
-        false => Checked::PartOfGrid,
+    Ok(if agrees_with_grid(&program, &zones, 30_000)? {
+        Checked::WholeGrid
+    } else {
+        Checked::PartOfGrid
     })
 }
 

@@ -450,9 +450,10 @@ impl<'a> Monitors<'a> {
 
     /// Without a `grant`, a belief stands for a quorum.
     fn has_quorum(&self, lock: LockId, client: ClientId) -> String {
-        match self.cx.program.sharing.is_implicit() {
-            true => self.lock(lock).beliefs.holds(client),
-            false => self.lock(lock).leases.has_quorum(client),
+        if self.cx.program.sharing.is_implicit() {
+            self.lock(lock).beliefs.holds(client)
+        } else {
+            self.lock(lock).leases.has_quorum(client)
         }
     }
 }

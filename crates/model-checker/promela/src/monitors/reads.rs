@@ -37,9 +37,10 @@ impl Term for Expression {
     }
 
     fn choose(self, then: Self, otherwise: Self) -> Self {
-        match then.0 == otherwise.0 {
-            true => then,
-            false => Expression(ternary(&self.0, then.0, otherwise.0)),
+        if then.0 == otherwise.0 {
+            then
+        } else {
+            Expression(ternary(&self.0, then.0, otherwise.0))
         }
     }
 

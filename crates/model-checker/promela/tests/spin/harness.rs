@@ -110,13 +110,14 @@ pub(crate) fn compare(
         Ok(findings) => {
             let fatal = [Cutoff::InstantRange, Cutoff::NoticeQueue, Cutoff::Jobs];
             let violated = findings.violations.keys().copied();
-            let summary = match fatal.iter().any(|it| findings.cutoffs.contains(it)) {
-                true => Summary::Error,
-                false => Summary::Complete {
+            let summary = if fatal.iter().any(|it| findings.cutoffs.contains(it)) {
+                Summary::Error
+            } else {
+                Summary::Complete {
                     states: findings.statistics.states,
                     transitions: findings.statistics.transitions,
                     violated: violated.filter(|check| !check.is_liveness()).collect(),
-                },
+                }
             };
             (summary, findings.statistics.states)
         }

@@ -398,9 +398,10 @@ fn spin_agrees_on_random_programs() {
 fn spin_agrees_on_random_models_of_data() {
     let results = each_seed(seeds(4, 28), |seed| {
         let model = model(&random_data::text(seed));
-        match model.program.has_ambiguous_snapshots() {
-            true => Ok(None),
-            false => compare(&model.program, safety(&model), &Plain, 5_000),
+        if model.program.has_ambiguous_snapshots() {
+            Ok(None)
+        } else {
+            compare(&model.program, safety(&model), &Plain, 5_000)
         }
     });
     assert!(

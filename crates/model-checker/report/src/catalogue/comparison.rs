@@ -201,9 +201,10 @@ fn timing(model: &ModelFile, row: &Row) -> String {
         text += &paragraph(&format!(
             "**Margin.** In `defaults{set}`, a pause of {pause} loses an update. That counterexample is possible when"
         ));
-        let legend = match sum.contains("allowance") {
-            true => "The allowance covers a few steps and message delays.\n",
-            false => "",
+        let legend = if sum.contains("allowance") {
+            "The allowance covers a few steps and message delays.\n"
+        } else {
+            ""
         };
         let _ = write!(
             text,
@@ -231,9 +232,12 @@ fn timing(model: &ModelFile, row: &Row) -> String {
 
 /// The `--set` options of a shell command, each after a space.
 fn options(settings: &[String]) -> String {
-    let option = |it: &String| match it.contains([' ', '"']) {
-        true => format!(" --set {}", for_a_shell(it)),
-        false => format!(" --set {it}"),
+    let option = |it: &String| {
+        if it.contains([' ', '"']) {
+            format!(" --set {}", for_a_shell(it))
+        } else {
+            format!(" --set {it}")
+        }
     };
     settings.iter().map(option).collect()
 }

@@ -82,9 +82,10 @@ fn faults(settings: &Settings) -> String {
         format!("`{key} = {value}`")
     });
     let named: Vec<_> = named.collect();
-    match named.is_empty() {
-        true => "no faults".to_string(),
-        false => named.join(", "),
+    if named.is_empty() {
+        "no faults".to_string()
+    } else {
+        named.join(", ")
     }
 }
 
@@ -104,13 +105,14 @@ fn verdict(
     let violated = format!("**violated** in `{}`", broken.variant.name);
     let known: Vec<_> = group.iter().map(Configuration::known).collect();
     let fixes = broken.known().fixes(property, &known);
-    Some(match fixes.is_empty() {
-        true => violated,
-        false => format!(
+    Some(if fixes.is_empty() {
+        violated
+    } else {
+        format!(
             "{violated}; prevented by `{}`{}",
             in_words(&fixes),
             price(&fixes)
-        ),
+        )
     })
 }
 

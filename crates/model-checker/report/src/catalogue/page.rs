@@ -240,12 +240,13 @@ fn descriptions(model: &ModelFile, details: impl Fn(&Variant) -> String) -> Stri
     let bounds = Vec::from_iter(model.variants.iter().map(bounds_of));
     let mut shared = bounds.first().cloned().unwrap_or_default();
     shared.retain(|bound| bounds.iter().all(|it| it.contains(bound)));
-    let mut text = match shared.is_empty() {
-        true => String::new(),
-        false => paragraph(&format!(
+    let mut text = if shared.is_empty() {
+        String::new()
+    } else {
+        paragraph(&format!(
             "Bounds of all variants: {}.",
             line(&shared.join("; "))
-        )),
+        ))
     };
     for (variant, mut own) in model.variants.iter().zip(bounds) {
         own.retain(|it| !shared.contains(it));

@@ -51,9 +51,10 @@ impl Answer {
         let is_shipped = worst.plan.variant_kind() == Some(VariantKind::AsShipped);
         Answer {
             tone: VariantOutcome::of(worst).tone,
-            headline: match is_shipped || Severity::of(first) == severity {
-                true => clause(worst),
-                false => format!("{}; {}", clause(first), clause(worst)),
+            headline: if is_shipped || Severity::of(first) == severity {
+                clause(worst)
+            } else {
+                format!("{}; {}", clause(first), clause(worst))
             },
             variant: worst.plan.variant.clone(),
             other_triggers: other_triggers(&variants),

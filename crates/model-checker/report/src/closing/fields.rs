@@ -66,9 +66,10 @@ pub(crate) fn replay(check: &CheckResult, verbose: bool, compare: impl Compare) 
 
 /// The field `Fix` has the verdict of a fix, so only that of a variant is added.
 pub(crate) fn compared(comparison: Comparison) -> String {
-    match comparison.is_fix {
-        true => comparison.sentence,
-        false => format!("{} {}", comparison.sentence, comparison.verdict),
+    if comparison.is_fix {
+        comparison.sentence
+    } else {
+        format!("{} {}", comparison.sentence, comparison.verdict)
     }
 }
 

@@ -41,9 +41,10 @@ impl Severity {
 /// The colour of "passed" or "as expected", which is never green over a defect.
 pub fn tone_of_result(check: &CheckResult) -> Tone {
     let tone = Tone::from(check.conclusion());
-    match Severity::of(check) >= Severity::Defect {
-        true => tone.max(Tone::Caution),
-        false => tone,
+    if Severity::of(check) >= Severity::Defect {
+        tone.max(Tone::Caution)
+    } else {
+        tone
     }
 }
 
@@ -147,9 +148,10 @@ fn sound(check: &CheckResult) -> String {
         return "safe from lost updates".to_owned();
     }
     let mut rows = check.rows();
-    let text = match rows.any(|it| matches!(it.verdict, Verdict::Violated(_))) {
-        true => "no required property fails",
-        false => "no violation",
+    let text = if rows.any(|it| matches!(it.verdict, Verdict::Violated(_))) {
+        "no required property fails"
+    } else {
+        "no violation"
     };
     if check.plan.asked_by_name {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
@@ -165,9 +167,10 @@ fn sound(check: &CheckResult) -> String {
 fn survived(check: &CheckResult) -> String {
     let program = &check.plan.model.program;
     let faults = with(faults::on(program), program);
-    match check.bounds().is_empty() {
-        true => faults,
-        false => faults + ", within bounds",
+    if check.bounds().is_empty() {
+        faults
+    } else {
+        faults + ", within bounds"
     }
 }
 

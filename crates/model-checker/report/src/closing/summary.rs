@@ -201,9 +201,10 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     let sentence = |(words, names): (String, Vec<String>)| {
         let count = counted(names.len(), "variant");
         let start = format!("{} can happen in {count}", fencepost_trace::capital(&words));
-        match with_names {
-            true => format!("{start}: {}.", names.join(", ")),
-            false => start + ".",
+        if with_names {
+            format!("{start}: {}.", names.join(", "))
+        } else {
+            start + "."
         }
     };
     let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
@@ -212,9 +213,10 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     let broken = variants.iter().filter(|it| it.rows().any(is_expected));
     let names = Vec::from_iter(broken.map(|it| variant_table::name(it)));
     if sentences.is_empty() && !names.is_empty() {
-        let place = match with_names {
-            true => names.join(", "),
-            false => counted(names.len(), "variant"),
+        let place = if with_names {
+            names.join(", ")
+        } else {
+            counted(names.len(), "variant")
         };
         sentences.push(format!("Violations are expected in {place}."));
     }

@@ -62,11 +62,11 @@ pub(crate) fn links(
     row: &PropertyResult,
     found: &Counterexample,
 ) -> [String; 2] {
-    match row.model().program.timing.is_some() || check.rows().any(PropertyResult::needs_fast_steps)
-    {
-        true => ["/", STATERIGHT_UI]
-            .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), row.name())),
-        false => [address(addr, found), stateright_address(addr, found)],
+    if row.model().program.timing.is_some() || check.rows().any(PropertyResult::needs_fast_steps) {
+        ["/", STATERIGHT_UI]
+            .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), row.name()))
+    } else {
+        [address(addr, found), stateright_address(addr, found)]
     }
 }
 

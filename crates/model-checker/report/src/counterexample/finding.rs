@@ -110,10 +110,11 @@ pub(crate) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> Str
 fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
     let (row, invocation) = (case.row, &options.invocation);
     let again = invocation.recheck(&row.plan, row.id);
-    let browse = match case.check.rows().any(PropertyResult::needs_fast_steps) {
+    let browse = if case.check.rows().any(PropertyResult::needs_fast_steps) {
         // The paths of the two paces may number their messages differently.
-        true => invocation.command("explore", &row.plan, &[row.id]),
-        false => invocation.repeat("explore", &row.plan, &row.search.query.properties),
+        invocation.command("explore", &row.plan, &[row.id])
+    } else {
+        invocation.repeat("explore", &row.plan, &row.search.query.properties)
     };
     let [timeline, stateright] = address::links(invocation.explorer, case.check, row, case.found);
     let all = [
@@ -206,10 +207,13 @@ pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
     let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
-        _ if trace.program().timing.is_some() => match is_cheapest || trace.faults().total() == 0 {
-            true => format!("a counterexample to {name} with the fewest faults"),
-            false => format!("a counterexample to {name}, perhaps not with the fewest faults"),
-        },
+        _ if trace.program().timing.is_some() => {
+            if is_cheapest || trace.faults().total() == 0 {
+                format!("a counterexample to {name} with the fewest faults")
+            } else {
+                format!("a counterexample to {name}, perhaps not with the fewest faults")
+            }
+        }
         // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
         _ if is_cheapest && trace.loop_from.is_some() => {
             format!("the counterexample to {name} that reaches its loop soonest")

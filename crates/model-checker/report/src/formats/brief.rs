@@ -26,9 +26,10 @@ pub fn all_assumptions(check: &CheckResult) -> String {
 
 /// The counterexample, or without `verbose` only the link to it.
 pub fn violation(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
-    match verbose {
-        true => finding::findings(check, |_| true, options, Detail::Standalone),
-        false => finding::explorer_link(check, options),
+    if verbose {
+        finding::findings(check, |_| true, options, Detail::Standalone)
+    } else {
+        finding::explorer_link(check, options)
     }
 }
 

@@ -62,9 +62,10 @@ pub fn run(
         file: &file.model.origin,
         verbose,
     };
-    let value = match execution.model.program.data.is_empty() {
-        true => String::new(),
-        false => format!("The value at the end is {}.\n\n", execution.value()),
+    let value = if execution.model.program.data.is_empty() {
+        String::new()
+    } else {
+        format!("The value at the end is {}.\n\n", execution.value())
     };
     let all = || [execution].into_iter().chain(&execution.others);
     format!(
@@ -185,9 +186,12 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
         TOLERATED
     };
     let word = format!("{word}, {}", time::instant(&execution.model.program, tick));
-    let style = |word: &str| match decides {
-        true => paint.bad(word),
-        false => paint.note(word),
+    let style = |word: &str| {
+        if decides {
+            paint.bad(word)
+        } else {
+            paint.note(word)
+        }
     };
     verdict_columns(info.name(), &word, style, &info.meaning(true))
 }

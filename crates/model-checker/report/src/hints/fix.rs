@@ -245,9 +245,10 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
         Some(_) => text += &format!(", within bounds ({})", effect.bounds.join("; ")),
         None => text += ", within bounds",
     }
-    text += match effect.worse.is_empty() {
-        true => ". Nothing gets worse.",
-        false => ".",
+    text += if effect.worse.is_empty() {
+        ". Nothing gets worse."
+    } else {
+        "."
     };
     text += match fix.with_pause {
         Some(Assessment::Holds) if effect.proved.contains(&Property::LostUpdate.into()) => {

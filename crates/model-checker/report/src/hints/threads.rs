@@ -36,9 +36,10 @@ fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
     let takes_lock = program.codes[code]
         .lines
         .contains(&Instruction::Want(claim.lock));
-    let harmless = match takes_lock {
-        true => "takes the lock and tells other code, which does the work",
-        false => "renews, watches or cleans up",
+    let harmless = if takes_lock {
+        "takes the lock and tells other code, which does the work"
+    } else {
+        "renews, watches or cleans up"
     };
     text += &format!(". If it only {harmless}, write `{}`", thread.as_background);
     Some(text)

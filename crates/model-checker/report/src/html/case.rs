@@ -34,12 +34,13 @@ pub(super) fn section(
         trace: rounded(&case.trace).into_owned(),
         ..*case
     };
-    let [above, below] = match is_in_block {
-        true => [
+    let [above, below] = if is_in_block {
+        [
             String::new(),
             story(case, &explanation::notes(case.row, &case.trace), invocation),
-        ],
-        false => [story(case, &case.explanation(), invocation), String::new()],
+        ]
+    } else {
+        [story(case, &case.explanation(), invocation), String::new()]
     };
     [
         format!("<section class=\"case\" id=\"{id}\">\n"),

@@ -16,9 +16,10 @@ pub(super) fn configurations(results: Results<'_>, job_ids: &[JobStems], ids: &[
     let checks = results.models;
     let are_variants = results.jobs.is_empty() && header::are_variants(checks);
     let row = |(index, (check, ids)): (usize, (&CheckResult, &Stems))| {
-        let name = match are_variants {
-            true => variant_table::name(check),
-            false => check.plan.configuration_name(),
+        let name = if are_variants {
+            variant_table::name(check)
+        } else {
+            check.plan.configuration_name()
         };
         let outcome = VariantOutcome::of(check);
         let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {

@@ -14,9 +14,10 @@ pub(super) fn section(
     invocation: &Invocation,
 ) -> Option<String> {
     let faults = Table::of(check, invocation)?;
-    let heading = match is_alone {
-        true => markup(&faults.heading),
-        false => markup(&format!("{}: {}", check.plan.name, faults.heading)),
+    let heading = if is_alone {
+        markup(&faults.heading)
+    } else {
+        markup(&format!("{}: {}", check.plan.name, faults.heading))
     };
     let rows = Vec::from_iter(faults.rows.iter().map(|row| {
         let [fault, result, details, command] = row.cells().map(|it| markup(&it));

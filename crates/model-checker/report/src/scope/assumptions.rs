@@ -89,9 +89,10 @@ pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
     let services = program.services.iter_enumerated();
     let delays =
         services.map(|(id, it)| (it.name.as_str(), delay(program, program.network.delay(id))));
-    let mut phrases = match program.clients.is_empty() {
-        true => Vec::new(),
-        false => vec![clients, grouped(delays)],
+    let mut phrases = if program.clients.is_empty() {
+        Vec::new()
+    } else {
+        vec![clients, grouped(delays)]
     };
     phrases.extend(
         program
@@ -176,15 +177,16 @@ fn paces(program: &Program) -> String {
 
 fn continuous_time(program: &Program) -> String {
     let order = "events of one instant in any order, lease expiry first";
-    match program
+    if program
         .adversary
         .clocks
         .all
         .iter()
         .any(|it| it.beats.len() > 1)
     {
-        true => format!("{order}; clock rates anywhere in their range"),
-        false => order.to_string(),
+        format!("{order}; clock rates anywhere in their range")
+    } else {
+        order.to_string()
     }
 }
 

@@ -158,9 +158,10 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
         ),
         (
             is_replicated && is_asked(Property::LostUpdate),
-            match has_continued_write(program) {
-                true => "equal calls from one snapshot bring the same write to each replica",
-                false => "replicas get the same write only from the same call",
+            if has_continued_write(program) {
+                "equal calls from one snapshot bring the same write to each replica"
+            } else {
+                "replicas get the same write only from the same call"
             },
         ),
     ])

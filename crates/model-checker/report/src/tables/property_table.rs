@@ -150,9 +150,12 @@ pub(crate) fn verdict_columns(
 impl Columns {
     /// A long name or verdict pushes the rest onto the next line.
     fn line(self, name: &str, word: &str, style: impl Fn(&str) -> String, meaning: &str) -> String {
-        let gap = |from: usize, to: usize| match from < to {
-            true => " ".repeat(to - from),
-            false => format!("\n{}", " ".repeat(to)),
+        let gap = |from: usize, to: usize| {
+            if from < to {
+                " ".repeat(to - from)
+            } else {
+                format!("\n{}", " ".repeat(to))
+            }
         };
         let indent = " ".repeat(self.meaning);
         let meaning = wrapped(&printable(meaning), &indent, &indent);

@@ -37,9 +37,10 @@ impl Review {
     pub(super) const NEVER: Review = Review { at: None };
 
     pub(super) fn first(job: &Job) -> Review {
-        let at = match job.cross_check.is_complete() {
-            true => TESTED_SMALL_TREE,
-            false => SMALL_TREE,
+        let at = if job.cross_check.is_complete() {
+            TESTED_SMALL_TREE
+        } else {
+            SMALL_TREE
         };
         Review { at: Some(at) }
     }

@@ -53,9 +53,10 @@ impl Expander {
             ..
         } = self;
         // If an orbit has several representatives, the representative of a self-loop's target may be a new state.
-        transitions.self_loops = match symmetry.has_unique_representatives() {
-            true => self_loops,
-            false => SelfLoops::Listed,
+        transitions.self_loops = if symmetry.has_unique_representatives() {
+            self_loops
+        } else {
+            SelfLoops::Listed
         };
         let mut reduce_and_visit = |transitions: &mut Transitions| {
             symmetry.canonicalise(&mut transitions.targets);

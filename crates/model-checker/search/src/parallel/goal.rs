@@ -41,9 +41,10 @@ impl Goal {
             urgent: pass.urgent,
             builds_paths: pass.builds_paths,
             finishes_levels: pass.hints.finishes_levels,
-            mode: match pass.builds_lassos {
-                true => LivenessMode::FindLassos,
-                false => LivenessMode::RuleOut,
+            mode: if pass.builds_lassos {
+                LivenessMode::FindLassos
+            } else {
+                LivenessMode::RuleOut
             },
         }
     }

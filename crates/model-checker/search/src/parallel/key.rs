@@ -75,9 +75,10 @@ impl Key {
             let to = keys[piece.to].iter_mut().zip(selection);
             let bits =
                 |index: &u8| (from[usize::from(*index)] & piece.mask).rotate_left(piece.rotation);
-            match piece.is_first {
-                true => to.for_each(|(key, index)| *key = bits(index)),
-                false => to.for_each(|(key, index)| *key |= bits(index)),
+            if piece.is_first {
+                to.for_each(|(key, index)| *key = bits(index));
+            } else {
+                to.for_each(|(key, index)| *key |= bits(index));
             }
         }
     }

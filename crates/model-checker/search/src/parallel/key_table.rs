@@ -33,9 +33,10 @@ const MAX_SPARSE_CAPACITY: usize = 1 << 12;
 
 impl KeyTable {
     pub(super) fn new(key: &Key) -> KeyTable {
-        match key.max().is_some_and(|max| max < MAX_DENSE_KEY) {
-            true => KeyTable::Dense(Box::default()),
-            false => KeyTable::hashed(0, 0),
+        if key.max().is_some_and(|max| max < MAX_DENSE_KEY) {
+            KeyTable::Dense(Box::default())
+        } else {
+            KeyTable::hashed(0, 0)
         }
     }
 

@@ -245,12 +245,13 @@ impl Builder {
     /// The mask of a read set. A derived slot may depend on the whole state.
     fn reads(&self, reads: &SlotSet) -> Vec<u64> {
         let packing = &self.packing;
-        match reads
+        if reads
             .iter()
             .any(|slot| self.system.derived().contains(slot))
         {
-            true => packing.mask(packing.fields().iter().map(|field| &field.slot)),
-            false => packing.mask(reads),
+            packing.mask(packing.fields().iter().map(|field| &field.slot))
+        } else {
+            packing.mask(reads)
         }
     }
 
@@ -352,9 +353,10 @@ impl Builder {
 
     fn member_for_part(&self, index: usize, part: Part) -> Member {
         let group = part.group();
-        let tested = match self.reads_timers(&group) {
-            true => part.tested_timers(),
-            false => Vec::new(),
+        let tested = if self.reads_timers(&group) {
+            part.tested_timers()
+        } else {
+            Vec::new()
         };
         self.member(index, Some(part), group, &tested)
     }

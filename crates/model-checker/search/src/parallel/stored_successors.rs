@@ -126,9 +126,10 @@ impl<'a> StoredSuccessors<'a> {
         }
         roots.iter().for_each(|_| cancel::checkpoint());
         space.encoding.unfold(roots, batch, scratch);
-        match filter.needs_facts() {
-            true => expander.successors.facts(batch, facts),
-            false => facts[..roots.len()].fill(0),
+        if filter.needs_facts() {
+            expander.successors.facts(batch, facts);
+        } else {
+            facts[..roots.len()].fill(0);
         }
         let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
         // The exploration has recorded the errors.

@@ -115,9 +115,10 @@ fn both_fail(one: &Explored, other: &Explored) -> Result<(), String> {
 }
 
 fn equal<T: std::fmt::Debug + PartialEq>(name: &str, one: &T, other: &T) -> Result<(), String> {
-    match one == other {
-        true => Ok(()),
-        false => Err(format!("{name}: {one:?} and {other:?}")),
+    if one == other {
+        Ok(())
+    } else {
+        Err(format!("{name}: {one:?} and {other:?}"))
     }
 }
 

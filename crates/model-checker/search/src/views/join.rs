@@ -62,9 +62,10 @@ impl Joiner {
 
     /// The index in a view of a field of one of its singles.
     fn in_view(&self, field: usize, side: usize) -> usize {
-        match field < self.globals {
-            true => field,
-            false => field + side * (self.width - self.globals),
+        if field < self.globals {
+            field
+        } else {
+            field + side * (self.width - self.globals)
         }
     }
 
@@ -96,9 +97,10 @@ impl Joiner {
         for [a, b] in new.into_iter().map(|it| it.map(usize::from)) {
             let number = match (numbers[0][a], numbers[1][b]) {
                 (0, 0) => {
-                    let lower = match sort.is_ordered() {
-                        true => [&numbers[0][..a], &numbers[1][..b]],
-                        false => [&numbers[0][..], &numbers[1][..]],
+                    let lower = if sort.is_ordered() {
+                        [&numbers[0][..a], &numbers[1][..b]]
+                    } else {
+                        [&numbers[0][..], &numbers[1][..]]
                     };
                     lower
                         .into_iter()

@@ -239,14 +239,15 @@ impl Family {
             Instance::new(three, &self.scope, asked)?,
             Instance::new(four, &self.scope, asked)?,
         ];
-        match real
+        if real
             .iter()
             .all(|it| it.codec.shape == pair.instance.codec.shape)
         {
-            true => Ok((Closure::new(pair), real)),
-            false => Err(Unsupported::new(
+            Ok((Closure::new(pair), real))
+        } else {
+            Err(Unsupported::new(
                 "state that depends on the number of clients",
-            )),
+            ))
         }
     }
 }

@@ -185,9 +185,10 @@ impl Pair {
             if !self.instance.may_fire(group.index, state) {
                 continue;
             }
-            let longer = match group.looks_into_queue {
-                true => &longer.get_or_insert_with(|| self.with_longer_queue(state))[..],
-                false => &[],
+            let longer = if group.looks_into_queue {
+                &longer.get_or_insert_with(|| self.with_longer_queue(state))[..]
+            } else {
+                &[]
             };
             for source in longer.iter().map(Vec::as_slice).chain([state]) {
                 self.fire(group, source, &mut steps)?;
@@ -235,9 +236,10 @@ impl Pair {
             let error = Unsupported::new(format!("a possible run-time error ({error})"));
             self.closed_queue.clone().unwrap_or(error)
         })?;
-        match has_duplicates {
-            true => Err(Unsupported::new("a client that may be in a queue twice")),
-            false => Ok(()),
+        if has_duplicates {
+            Err(Unsupported::new("a client that may be in a queue twice"))
+        } else {
+            Ok(())
         }
     }
 

@@ -114,11 +114,10 @@ fn check_uses(site: &Site<'_>) -> Result<(), Unsupported> {
         }
     }
     let mut queues = site.places().filter(|it| is_client_queue(&it.ty));
-    match queues.all(|queue| accepted.iter().any(|it| std::ptr::eq(*it, queue))) {
-        true => Ok(()),
-        false => {
-            Err(site.unsupported("a use of a queue of clients that depends on all its members"))
-        }
+    if queues.all(|queue| accepted.iter().any(|it| std::ptr::eq(*it, queue))) {
+        Ok(())
+    } else {
+        Err(site.unsupported("a use of a queue of clients that depends on all its members"))
     }
 }
 

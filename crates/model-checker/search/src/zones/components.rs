@@ -151,9 +151,10 @@ impl Acceptance<'_> {
                 if self.unmet(automaton, part.locations[0], 0) == 0
                     || self.accepts(automaton, &part.edges)
                 {
-                    match part.remove_blocked(automaton) {
-                        true => open.push(part),
-                        false => found.push(part),
+                    if part.remove_blocked(automaton) {
+                        open.push(part);
+                    } else {
+                        found.push(part);
                     }
                 }
             }

@@ -18,9 +18,10 @@ pub(super) struct Condition {
 impl Condition {
     /// The conditions that can be checked on an automaton.
     pub(super) fn of(automaton: &Automaton, property: CheckId) -> Option<Vec<Condition>> {
-        match automaton.renames_clients() {
-            true => Condition::symmetric(&automaton.product, property),
-            false => Some(Condition::exact(&automaton.product, property)),
+        if automaton.renames_clients() {
+            Condition::symmetric(&automaton.product, property)
+        } else {
+            Some(Condition::exact(&automaton.product, property))
         }
     }
 
@@ -47,10 +48,11 @@ impl Condition {
         }
         let [relaxed, exact] = [monitors.relaxed_acceptance(), monitors.acceptance()]
             .map(|all| Vec::from_iter(all.into_iter().filter(|it| it.property == property)));
-        let members = match relaxed.is_empty() {
+        let members = if relaxed.is_empty() {
             // A renaming may swap two entries of one condition, which a union does not cover.
-            true => exact.iter().all(|it| it.fair.len() <= 1).then_some(exact)?,
-            false => relaxed,
+            exact.iter().all(|it| it.fair.len() <= 1).then_some(exact)?
+        } else {
+            relaxed
         };
         let union = |family: &Family<'_>| Condition {
             rest: family.union(),

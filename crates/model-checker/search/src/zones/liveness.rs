@@ -150,9 +150,10 @@ fn attempt(
         if only_proves {
             // The next attempt would cost more than the lasso that the full automaton probably has.
             if automaton.symmetry.is_none() {
-                return match refine_by_clocks(automaton, candidates, reachable).is_empty() {
-                    true => Answer::Impossible,
-                    false => Answer::Undecided,
+                return if refine_by_clocks(automaton, candidates, reachable).is_empty() {
+                    Answer::Impossible
+                } else {
+                    Answer::Undecided
                 };
             }
             continue;

@@ -108,9 +108,10 @@ pub(super) fn longest(
 fn proved(automaton: &Automaton) -> CheckSet {
     let product = &automaton.product;
     let is_exact = automaton.inexact_ranks.is_none() && product.cutoffs.met().next().is_none();
-    match is_exact {
-        true => product.asked.filter(|it| !it.is_liveness()),
-        false => CheckSet::EMPTY,
+    if is_exact {
+        product.asked.filter(|it| !it.is_liveness())
+    } else {
+        CheckSet::EMPTY
     }
 }
 

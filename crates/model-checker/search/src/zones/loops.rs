@@ -67,9 +67,10 @@ impl Automaton {
     }
 
     fn level(&self, thread: ThreadId, loops: Loops) -> Loops {
-        match self.options.reliable.contains(&thread) {
-            true => loops.min(Loops::WithoutFaults),
-            false => loops,
+        if self.options.reliable.contains(&thread) {
+            loops.min(Loops::WithoutFaults)
+        } else {
+            loops
         }
     }
 

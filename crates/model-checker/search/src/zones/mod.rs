@@ -116,9 +116,10 @@ impl Engine for Zones {
         }
         let mut deadline = Deadline::new(limits, Instant::now());
         deadline.counts_work = pass.hints.counts_comparisons;
-        let incidental = match pass.builds_lassos || pass.safety().is_empty() {
-            true => CheckSet::EMPTY,
-            false => pass.liveness(),
+        let incidental = if pass.builds_lassos || pass.safety().is_empty() {
+            CheckSet::EMPTY
+        } else {
+            pass.liveness()
         };
         let mut findings = Findings {
             asked: pass.asked.filter(|it| !incidental.contains(it)),

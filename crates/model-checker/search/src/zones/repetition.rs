@@ -44,9 +44,10 @@ pub(super) fn for_long_waits(
     aligns: bool,
 ) -> Vec<(usize, EdgeId)> {
     let step = automaton.program().timing.as_ref().map_or(1, |it| it.step);
-    let min_edges = match automaton.options.is_shrinking {
-        true => MIN_SHRUNK_EDGES,
-        false => MIN_EDGES,
+    let min_edges = if automaton.options.is_shrinking {
+        MIN_SHRUNK_EDGES
+    } else {
+        MIN_EDGES
     };
     let for_wait = |position: usize| {
         let wait = times[position + 1] - times[position];

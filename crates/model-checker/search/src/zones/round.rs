@@ -221,12 +221,13 @@ impl<'a> Round<'a> {
             let found = Vec::from_iter(found);
             let is_done = found.is_empty() || self.strategy.needs_one;
             // Any other violation ends the round, and the next one is smaller.
-            steps = match found
+            steps = if found
                 .iter()
                 .all(|it| it.0 == Property::BeliefOverlap.into())
             {
-                true => 2 * steps,
-                false => steps / 4,
+                2 * steps
+            } else {
+                steps / 4
             };
             for (property, witness) in found {
                 let is_cheapest = witness.faults <= faults;
@@ -315,9 +316,10 @@ impl<'a> Round<'a> {
     /// Why a possible violation has no counterexample, given the cause with exact clocks.
     fn unconfirmed(&self, otherwise: Undecided) -> Undecided {
         let program = self.automaton.program();
-        match rates::drifting(program).is_empty() && program.adversary.clocks.jumps.is_empty() {
-            true => otherwise,
-            false => Undecided::UnlistedRates,
+        if rates::drifting(program).is_empty() && program.adversary.clocks.jumps.is_empty() {
+            otherwise
+        } else {
+            Undecided::UnlistedRates
         }
     }
 
@@ -326,9 +328,10 @@ impl<'a> Round<'a> {
         if self.facts.get(at).is_some() {
             return;
         }
-        let facts = match self.asked.iter().any(CheckId::is_liveness) {
-            true => self.automaton.facts(at),
-            false => 0,
+        let facts = if self.asked.iter().any(CheckId::is_liveness) {
+            self.automaton.facts(at)
+        } else {
+            0
         };
         self.facts.insert(at, Known { facts, faults });
         let violated = self.automaton.violated(at);

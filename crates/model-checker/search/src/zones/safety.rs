@@ -117,9 +117,10 @@ impl Goal<'_> {
             let tries_rates = (choices.len() > 1 || can_jump) && loops == Loops::All;
             // Fixed rates tell the clocks apart.
             if tries_rates && automaton.symmetry.is_some() {
-                return match self.is_excluded_by_clocks(automaton, reach, &[Join::Hull]) {
-                    true => Answer::Impossible,
-                    false => Answer::Undecided,
+                return if self.is_excluded_by_clocks(automaton, reach, &[Join::Hull]) {
+                    Answer::Impossible
+                } else {
+                    Answer::Undecided
                 };
             }
             for (_, clocks) in choices.iter().filter(|_| tries_rates) {

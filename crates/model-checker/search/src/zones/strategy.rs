@@ -54,9 +54,10 @@ pub(super) struct Strategy {
 impl Strategy {
     pub(super) fn new(pass: &Pass, limits: &Limits, sizes: Sizes) -> Strategy {
         let reduces = pass.program.properties.selected.is_none();
-        let mut symmetric = match reduces {
-            true => symmetry::interchangeable(&pass.program),
-            false => Interchangeable::default(),
+        let mut symmetric = if reduces {
+            symmetry::interchangeable(&pass.program)
+        } else {
+            Interchangeable::default()
         };
         symmetric.clients.retain(|_| pass.renames_clients);
         let mut strategy = Strategy {
@@ -108,9 +109,10 @@ impl Strategy {
         let all = Product::new(program, open.union(incidental));
         let keeps_symmetry = self.symmetric.clients.is_empty()
             || (incidental.iter()).all(|it| Condition::symmetric(&all, it).is_some());
-        match incidental.is_empty() || keeps_symmetry && !all.monitors().lacks_loops() {
-            true => all,
-            false => Product::new(program, open),
+        if incidental.is_empty() || keeps_symmetry && !all.monitors().lacks_loops() {
+            all
+        } else {
+            Product::new(program, open)
         }
     }
 }

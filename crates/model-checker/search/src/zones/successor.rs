@@ -165,11 +165,12 @@ impl Abstraction {
             if known.is_some_and(|mut edges| !edges.any(|it| allows(it, &automaton.edges[it]))) {
                 continue;
             }
-            let zone = match guard
+            let zone = if guard
                 .is_some_and(|it| automaton.windows(at, &Rates::Any)[it].kind == Kind::HalfOpen)
             {
-                true => Some(zone),
-                false => before_expiries.as_deref(),
+                Some(zone)
+            } else {
+                before_expiries.as_deref()
             };
             if let Some(zone) = zone.and_then(|it| self.enable(automaton, at, guard, it)) {
                 let edges = automaton.take(at, action);

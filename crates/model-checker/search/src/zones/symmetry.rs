@@ -148,15 +148,13 @@ mod tests {
         renames_clients: bool,
     ) -> Result<bool, String> {
         let product = Product::new(&model.program, asked(model, liveness));
-        let each =
-            product
-                .asked
-                .filter(CheckId::is_liveness)
-                .iter()
-                .map(|it| match renames_clients {
-                    true => Condition::symmetric(&product, it),
-                    false => Some(Condition::exact(&product, it)),
-                });
+        let each = product.asked.filter(CheckId::is_liveness).iter().map(|it| {
+            if renames_clients {
+                Condition::symmetric(&product, it)
+            } else {
+                Some(Condition::exact(&product, it))
+            }
+        });
         let conditions = Vec::from_iter(each.flatten().flatten());
         let mut alike = interchangeable(&model.program);
         alike.clients.retain(|_| renames_clients);

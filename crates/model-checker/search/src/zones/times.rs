@@ -88,12 +88,13 @@ impl Constraints {
                 }
                 if let Site::Response(_) = timer.site {
                     // The response is late exactly if its timer expires.
-                    match guard == Some(number) {
-                        true => constraints.all.push(Constraint {
+                    if guard == Some(number) {
+                        constraints.all.push(Constraint {
                             is_strict: true,
                             ..Constraint::new(*start, now, min)
-                        }),
-                        false => constraints.at_least(now, *start, -min),
+                        });
+                    } else {
+                        constraints.at_least(now, *start, -min);
                     }
                     continue;
                 }

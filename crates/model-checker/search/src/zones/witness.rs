@@ -259,8 +259,9 @@ pub(super) fn solve(
     _: &[EdgeId],
     constraints: &Constraints,
 ) -> Option<Vec<Nanos>> {
-    match automaton.options.is_shrinking {
-        true => rounding::round_times(constraints),
-        false => constraints.solve(),
+    if automaton.options.is_shrinking {
+        rounding::round_times(constraints)
+    } else {
+        constraints.solve()
     }
 }

@@ -59,14 +59,15 @@ impl Run<'_> {
         let from = self.machine_of(executor, code);
         let thread = super::run::thread_of(executor);
         let by_client = matches!(executor, Executor::Thread(_));
-        let reached = match by_client {
-            true => self.loss(
+        let reached = if by_client {
+            self.loss(
                 call.service,
                 call.operation,
                 servers.len(),
                 LossKind::Request,
-            )?,
-            false => vec![true; servers.len()],
+            )?
+        } else {
+            vec![true; servers.len()]
         };
         if let Executor::Thread(thread) = executor {
             self.signal(Signal::CallBegins(Invocation::of(thread, call)));
@@ -79,9 +80,10 @@ impl Run<'_> {
                 outcomes.push((*server, Outcome::Silence));
                 continue;
             }
-            let outcome = match self.arrives(from, Machine::Server(call.service, *server)) {
-                true => self.operate(call.service, call.operation, *server, thread, args)?,
-                false => Outcome::Silence,
+            let outcome = if self.arrives(from, Machine::Server(call.service, *server)) {
+                self.operate(call.service, call.operation, *server, thread, args)?
+            } else {
+                Outcome::Silence
             };
             self.emit_called(thread, call, *server, args, &outcome, sent);
             outcomes.push((*server, outcome));
@@ -328,9 +330,10 @@ impl Run<'_> {
         let mut values = vec![nothing; usize::from(service.servers)];
         for (server, outcome) in outcomes {
             if let Outcome::Yes(answer) = outcome {
-                values[usize::from(*server)] = match is_plain {
-                    true => Value::YesNo(true),
-                    false => answer.get(at).cloned().unwrap_or(Value::None),
+                values[usize::from(*server)] = if is_plain {
+                    Value::YesNo(true)
+                } else {
+                    answer.get(at).cloned().unwrap_or(Value::None)
                 };
             }
         }

@@ -15,9 +15,10 @@ const KEY_STRIDE: u16 = u16::MAX / (MAX_KEYS + 1);
 /// The part of a counter that encodes its key.
 #[inline]
 pub(super) fn key_offset(program: &Program, class: ClassId, number: u16) -> u16 {
-    match number < KEY_STRIDE || program.counter_keys(class) == 1 {
-        true => 0,
-        false => number - number % KEY_STRIDE,
+    if number < KEY_STRIDE || program.counter_keys(class) == 1 {
+        0
+    } else {
+        number - number % KEY_STRIDE
     }
 }
 

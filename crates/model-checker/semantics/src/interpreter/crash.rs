@@ -83,9 +83,10 @@ impl<'a> Run<'a> {
                 self.inhabitants(node)
                     .for_each(|client| self.lose_client(client));
                 for pause in std::mem::take(&mut self.state.paused) {
-                    match program.node_of_pause(pause.of) == node {
-                        true => self.state.start_pause_gap(program, pause.of),
-                        false => self.state.paused.push(pause),
+                    if program.node_of_pause(pause.of) == node {
+                        self.state.start_pause_gap(program, pause.of);
+                    } else {
+                        self.state.paused.push(pause);
                     }
                 }
             }

@@ -85,10 +85,13 @@ impl<'a> Run<'a> {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
                 self.sum(&one, &other, -1)?
             }
-            Expr::Choose(is_true, yes, no) => match self.is_true(frame, is_true)? {
-                true => self.eval(frame, yes)?,
-                false => self.eval(frame, no)?,
-            },
+            Expr::Choose(is_true, yes, no) => {
+                if self.is_true(frame, is_true)? {
+                    self.eval(frame, yes)?
+                } else {
+                    self.eval(frame, no)?
+                }
+            }
             Expr::IsRunning(place) => {
                 let timer = self.load(frame, place)?;
                 Value::YesNo(matches!(timer, Value::Timer(left) if left > 0))

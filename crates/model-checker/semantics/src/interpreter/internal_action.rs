@@ -35,9 +35,10 @@ impl Run<'_> {
     fn is_up(&self, instance: &Instance, of_each_server: bool) -> bool {
         let is_up = |server| self.state.is_up(Machine::Server(instance.service, server));
         let servers = self.program().services[instance.service].servers;
-        match of_each_server {
-            true => is_up(instance.server),
-            false => (0..servers).any(is_up),
+        if of_each_server {
+            is_up(instance.server)
+        } else {
+            (0..servers).any(is_up)
         }
     }
 

@@ -167,9 +167,10 @@ impl State {
         let is_delayed =
             self.pause_of(program, id).is_some() || program.kind_of_thread(id).any_pace;
         (is_timed || !is_due)
-            && match self.is_call_decided(program, id, call) {
-                true => is_delayed && program.uses_surplus_replies(call),
-                false => (is_delayed || is_timed) && call.within.is_some() && thread.left == 0,
+            && if self.is_call_decided(program, id, call) {
+                is_delayed && program.uses_surplus_replies(call)
+            } else {
+                (is_delayed || is_timed) && call.within.is_some() && thread.left == 0
             }
     }
 
@@ -373,9 +374,10 @@ impl Run<'_> {
             }
             DeliveryStage::Answers { values, .. } => {
                 let is_lost = self.is_lost(id, link, operation, LossKind::Answer)?;
-                self.state.messages[at][number].way = match is_lost {
-                    true => DeliveryStage::Lost,
-                    false => DeliveryStage::Answered(values),
+                self.state.messages[at][number].way = if is_lost {
+                    DeliveryStage::Lost
+                } else {
+                    DeliveryStage::Answered(values)
                 };
                 Ok(())
             }

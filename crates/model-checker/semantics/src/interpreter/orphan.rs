@@ -28,9 +28,10 @@ impl Run<'_> {
             }
             let works = |message: &Message| matches!(message.way, DeliveryStage::Works(_));
             while let Some(number) = self.state.messages[at].iter().position(works) {
-                match self.state.messages[at][number].is_awaited {
-                    true => self.state.messages[at][number].way = DeliveryStage::Lost,
-                    false => self.remove(at, number),
+                if self.state.messages[at][number].is_awaited {
+                    self.state.messages[at][number].way = DeliveryStage::Lost;
+                } else {
+                    self.remove(at, number);
                 }
             }
         }

@@ -236,9 +236,10 @@ impl<'a> Run<'a> {
             return None;
         };
         let known = &self.program.threads[thread];
-        Some(match known.code == frame.code {
-            true => Agent::Thread(thread),
-            false => Agent::Handler(known.client),
+        Some(if known.code == frame.code {
+            Agent::Thread(thread)
+        } else {
+            Agent::Handler(known.client)
         })
     }
 

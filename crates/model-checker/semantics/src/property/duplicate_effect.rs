@@ -133,14 +133,15 @@ impl JobSlots {
         };
         let counters = jobs.counters.map_or(0..0, |class| {
             let known = &program.classes[class];
-            match known.ranks {
-                true => list(
+            if known.ranks {
+                list(
                     "counter",
                     MAX_LIVE_JOBS,
                     u16::MAX,
                     SlotType::WeakRank(class, 1),
-                ),
-                false => list("counter", known.bound, known.bound, SlotType::Plain),
+                )
+            } else {
+                list("counter", known.bound, known.bound, SlotType::Plain)
             }
         });
         let ranked = jobs.counters.filter(|class| program.classes[*class].ranks);

@@ -53,9 +53,10 @@ impl<'a> PropertyInfo<'a> {
 
     /// What it means that a search found a path, or proved that there is none.
     pub fn meaning(self, has_path: bool) -> String {
-        match has_path == self.is_goal() {
-            true => self.promise(),
-            false => self.violation(),
+        if has_path == self.is_goal() {
+            self.promise()
+        } else {
+            self.violation()
         }
     }
 

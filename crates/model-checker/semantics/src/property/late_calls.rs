@@ -53,9 +53,10 @@ impl LateCalls {
         let of = &program.locks[lock];
         let mut calls = Vec::new();
         for link in can_be_late(program, uses, lock) {
-            let server = match link.service == of.service {
-                true => Some(if of.shared { 0 } else { link.server }),
-                false => None,
+            let server = if link.service == of.service {
+                Some(if of.shared { 0 } else { link.server })
+            } else {
+                None
             };
             let client = program.client_of(link.from.thread);
             for message in link.messages() {

@@ -352,9 +352,10 @@ impl Ledger {
                     self.add_call_reads(lock, thread, footprint);
                     let can_be_late = self.can_be_late(lock, thread);
                     for lease in self.ended_by(lock, Some(server), client) {
-                        match can_be_late {
-                            true => lease.add_changes(footprint),
-                            false => lease.add_writes(footprint),
+                        if can_be_late {
+                            lease.add_changes(footprint);
+                        } else {
+                            lease.add_writes(footprint);
                         }
                     }
                 }

@@ -85,9 +85,10 @@ impl Liveness {
         asked: CheckSet,
     ) -> Liveness {
         let threads = || program.threads.keys();
-        let work = match asked.contains(Property::WorkDone) {
-            true => work(program),
-            false => Work::new(),
+        let work = if asked.contains(Property::WorkDone) {
+            work(program)
+        } else {
+            Work::new()
         };
         let mut liveness = Liveness {
             codes: threads()
@@ -355,9 +356,10 @@ impl Liveness {
         self.facts
             .iter()
             .fold(0, |all, (&(fact, party, lock), &bit)| {
-                match all & bit == 0 && view.has(fact, party, lock) {
-                    true => all | bit,
-                    false => all,
+                if all & bit == 0 && view.has(fact, party, lock) {
+                    all | bit
+                } else {
+                    all
                 }
             })
     }

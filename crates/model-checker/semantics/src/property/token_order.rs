@@ -122,10 +122,11 @@ fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
         return (max.unwrap_or(0).saturating_add(1), SlotType::Plain);
     };
     let known = &program.classes[class];
-    match known.ranks {
+    if known.ranks {
         // 0 is none, 1 is a counter that was never raised: both stay.
-        true => (u16::MAX, SlotType::Rank(class, 2)),
-        false => (known.bound.saturating_add(1), SlotType::Plain),
+        (u16::MAX, SlotType::Rank(class, 2))
+    } else {
+        (known.bound.saturating_add(1), SlotType::Plain)
     }
 }
 

@@ -297,9 +297,10 @@ impl Workers {
             .of(client, lock)
             .filter(|_| by == ClearedBy::Client(client));
         own.filter_map(|it| {
-            let is_another = match it.own_requests.as_ref()?.contains(&caller) {
-                true => it.of_handler.as_ref()?.of(store, caller),
-                false => Term::number(1),
+            let is_another = if it.own_requests.as_ref()?.contains(&caller) {
+                it.of_handler.as_ref()?.of(store, caller)
+            } else {
+                Term::number(1)
             };
             Some(is_another.and(it.is_at_work(store)))
         })
@@ -348,9 +349,10 @@ impl Workers {
                             .get(own.state)
                             .is(HOLDS)
                             .or(store.get(own.state).is(EXPIRED));
-                        let is_job = match own.agent == Agent::Thread(rival) {
-                            true => has_held.and(is_separate(store, rival, it.lock)),
-                            false => own.is_job_of(store, rival),
+                        let is_job = if own.agent == Agent::Thread(rival) {
+                            has_held.and(is_separate(store, rival, it.lock))
+                        } else {
+                            own.is_job_of(store, rival)
                         };
                         store.set(slot, is_job);
                     }

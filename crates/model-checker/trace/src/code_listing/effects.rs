@@ -203,9 +203,10 @@ impl Execution<'_> {
         let (trace, position) = (self.trace, self.position);
         let (program, step) = (trace.program(), &trace.steps[position]);
         let first = &program.data[place.first];
-        let servers = match place.of_each_server {
-            true => program.services[first.service].servers,
-            false => 1,
+        let servers = if place.of_each_server {
+            program.services[first.service].servers
+        } else {
+            1
         };
         let count = usize::from(place.count) * usize::from(servers);
         let is_here = |data: DataId| {

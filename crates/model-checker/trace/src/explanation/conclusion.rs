@@ -385,9 +385,12 @@ impl Context<'_> {
 
     fn starvation(&self, starved: &Starvation) -> String {
         let (program, name) = (self.program, self.party(starved.client, starved.rival));
-        let gets = |&(client, lock): &(ClientId, _)| match lock == starved.lock {
-            true => format!("{} gets it", self.name(client)),
-            false => format!("{} gets {}", self.name(client), phrase::lock(program, lock)),
+        let gets = |&(client, lock): &(ClientId, _)| {
+            if lock == starved.lock {
+                format!("{} gets it", self.name(client))
+            } else {
+                format!("{} gets {}", self.name(client), phrase::lock(program, lock))
+            }
         };
         let winners: Vec<_> = starved.winners.iter().map(gets).collect();
         let detail = match (starved.is_ever_free, starved.polls) {

@@ -182,9 +182,10 @@ impl<'a> Context<'a> {
         let own: Vec<_> = own
             .filter(|it| matches!(it.call.stage, Stage::Executed(_)) && !self.is_lost(it))
             .collect();
-        match own.iter().all(|it| it.call.has_callee_of(&own[0].call)) {
-            true => own,
-            false => Vec::new(),
+        if own.iter().all(|it| it.call.has_callee_of(&own[0].call)) {
+            own
+        } else {
+            Vec::new()
         }
     }
 
@@ -233,9 +234,10 @@ impl<'a> Context<'a> {
 
     /// Who accesses a location in a step: an operation or rule for that of a service, and otherwise a thread.
     pub(super) fn accessor(&self, position: usize, location: &Location) -> String {
-        match changes::is_of_service(location) {
-            true => self.actor(position),
-            false => self.initiator(position),
+        if changes::is_of_service(location) {
+            self.actor(position)
+        } else {
+            self.initiator(position)
         }
     }
 

@@ -82,16 +82,16 @@ pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
     let changes = |it: &Entry| matches!(it, Entry::Store { location, .. } if changes::is_of_service(location));
     let is_check = |race: &Race| !trace.journal(race.read).iter().any(changes);
     // After a loss, only the holder's checks count, and the reads of whoever takes the lock from it.
-    let concerns =
-        |race: &Race, party: &Party, lost: usize| match client(race.read) == Some(party.client) {
-            true => {
-                !party.is_promised
-                    && party.acquired < Some(race.read)
-                    && (race.read + 1..=race.write).contains(&lost)
-                    && is_check(race)
-            }
-            false => client(race.read) == client(lost) && race.write < lost,
-        };
+    let concerns = |race: &Race, party: &Party, lost: usize| {
+        if client(race.read) == Some(party.client) {
+            !party.is_promised
+                && party.acquired < Some(race.read)
+                && (race.read + 1..=race.write).contains(&lost)
+                && is_check(race)
+        } else {
+            client(race.read) == client(lost) && race.write < lost
+        }
+    };
     let losses: Vec<_> = parties
         .iter()
         .filter_map(|it| Some((it, it.lost?)))

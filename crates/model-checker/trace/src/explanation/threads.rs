@@ -203,9 +203,10 @@ fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Opti
         position,
         |it| matches!(*it, Instruction::StopThread(it) if first + it == thread),
     );
-    let whom = match step.thread() == Some(thread) {
-        true => String::new(),
-        false => format!(" `{}`", plain(&known.name)),
+    let whom = if step.thread() == Some(thread) {
+        String::new()
+    } else {
+        format!(" `{}`", plain(&known.name))
     };
     let text = format!(
         "{} stops{whom} at {}{}",

@@ -47,8 +47,9 @@ pub(super) fn conclusion(context: &Context<'_>, evidence: &Evidence) -> String {
         .iter()
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
-    match values.is_empty() {
-        true => format!("{when}, {sentence}."),
-        false => format!("{when}, {sentence}: {}.", values.join(", ")),
+    if values.is_empty() {
+        format!("{when}, {sentence}.")
+    } else {
+        format!("{when}, {sentence}: {}.", values.join(", "))
     }
 }

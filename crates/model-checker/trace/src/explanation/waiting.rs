@@ -184,9 +184,10 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
         let name = rule.given_name().map(|it| format!(" `{}`", plain(it)));
         let line = context.cite_span(code.source, &rule.span)?;
         let name = name.unwrap_or_default();
-        let text = match rule.is_optional {
-            true => format!("The action{name}{line} need never happen"),
-            false => format!("The rule{name}{line} does not run"),
+        let text = if rule.is_optional {
+            format!("The action{name}{line} need never happen")
+        } else {
+            format!("The rule{name}{line} does not run")
         };
         (can_help && run.all(|(code, _)| *code != rule.code))
             .then(|| Fact::new(Rank::Reason, context.slice.length, text))

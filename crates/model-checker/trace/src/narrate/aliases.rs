@@ -94,9 +94,10 @@ impl Narrator<'_> {
             };
             out.aliases.push(alias);
         }
-        let reaction = match seen.iter().any(|it| matches!(it, Observation::Rests(_))) {
-            true => "; gives up",
-            false => "; goes on all the same",
+        let reaction = if seen.iter().any(|it| matches!(it, Observation::Rests(_))) {
+            "; gives up"
+        } else {
+            "; goes on all the same"
         };
         out.aliases.iter_mut().for_each(|it| *it += reaction);
     }

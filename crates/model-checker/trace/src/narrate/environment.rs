@@ -263,9 +263,10 @@ impl Narrator<'_> {
             }
             clauses.push(clause);
         }
-        out.summary.push(match clauses.is_empty() {
-            true => "all clocks show true time".to_string(),
-            false => clauses.join(", "),
+        out.summary.push(if clauses.is_empty() {
+            "all clocks show true time".to_string()
+        } else {
+            clauses.join(", ")
         });
     }
 }

@@ -112,9 +112,10 @@ impl Narrator<'_> {
             .filter(|it| it.is_lost(self.program, self.before));
         for (_, calls) in grouped(lost.map(|it| ((it.service, it.operation, it.stage), it))) {
             let state = &self.before.node.state;
-            let outcome = match state.ignores_reply(self.program, &self.step.event) {
-                true => Outcome::TooLate,
-                false => Outcome::Lost,
+            let outcome = if state.ignores_reply(self.program, &self.step.event) {
+                Outcome::TooLate
+            } else {
+                Outcome::Lost
             };
             let servers = calls.iter().map(|it| it.server).collect();
             let lost = self.message(calls[0], servers, outcome);
@@ -171,9 +172,10 @@ impl Narrator<'_> {
         let copies_lease = self
             .step
             .observes(|it| matches!(it, Observation::Joined { .. }));
-        let effects = match copies_lease || self.leases_and_values().is_empty() {
-            true => self.effects(call, response, changes.clone()),
-            false => self.effects(call, response, Vec::new()),
+        let effects = if copies_lease || self.leases_and_values().is_empty() {
+            self.effects(call, response, changes.clone())
+        } else {
+            self.effects(call, response, Vec::new())
         };
         let Event::Proceed { thread, .. } = self.step.event else {
             let message = self.message(call, vec![call.server], Outcome::Arrives(effects));

@@ -123,9 +123,10 @@ impl Guard<'_> {
         }
         if self.is_clause && one.is_argument && !other.name.is_empty() {
             let service = &self.trace.program().services[self.call.service];
-            let subject = match is_recorded && !other.is_argument {
-                true => format!("the {} has seen", plain(&service.name)),
-                false => format!("`{}` is", other.name),
+            let subject = if is_recorded && !other.is_argument {
+                format!("the {} has seen", plain(&service.name))
+            } else {
+                format!("`{}` is", other.name)
             };
             return Some(format!(
                 "its {} is {}, and {subject} {}",

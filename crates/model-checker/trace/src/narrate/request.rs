@@ -168,9 +168,12 @@ impl Request<'_> {
             .iter()
             .filter_map(|it| Some((text(it)?, it.server)));
         let answers = grouped(answers).into_iter();
-        let with_servers = |(text, servers): (_, Vec<_>)| match servers == self.servers {
-            true => text,
-            false => format!("{text} on {}", phrase::numbers(&servers)),
+        let with_servers = |(text, servers): (_, Vec<_>)| {
+            if servers == self.servers {
+                text
+            } else {
+                format!("{text} on {}", phrase::numbers(&servers))
+            }
         };
         answers
             .map(with_servers)
@@ -458,9 +461,10 @@ impl Request<'_> {
         {
             return None;
         }
-        let result = match before.holders[usize::from(lock)].contains(&Some(self.client)) {
-            true => "keeps its lease",
-            false => "has no lease",
+        let result = if before.holders[usize::from(lock)].contains(&Some(self.client)) {
+            "keeps its lease"
+        } else {
+            "has no lease"
         };
         out.cell(call.service, format!("{} {result}", self.name()));
 

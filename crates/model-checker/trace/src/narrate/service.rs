@@ -206,9 +206,10 @@ impl Narrator<'_> {
         let text = |((to, operation), mut servers): (_, Vec<_>)| {
             servers.sort_unstable();
             servers.dedup();
-            let recipient = match to == service {
-                true => phrase::numbers(&servers),
-                false => phrase::service(program, to) + &phrase::some(program, " ", to, &servers),
+            let recipient = if to == service {
+                phrase::numbers(&servers)
+            } else {
+                phrase::service(program, to) + &phrase::some(program, " ", to, &servers)
             };
             format!(
                 "sends {} to {recipient}",
@@ -306,9 +307,10 @@ impl Narrator<'_> {
     /// As [`Narrator::results`], beside a lease or an access, which already show counters.
     pub(super) fn other_results(&self, call: &Call) -> Option<String> {
         let is_shown = |it: &Value| matches!(it, Value::Counter(_) | Value::Snapshot { .. });
-        match call.results.iter().all(is_shown) {
-            true => None,
-            false => self.results(call),
+        if call.results.iter().all(is_shown) {
+            None
+        } else {
+            self.results(call)
         }
     }
 

@@ -175,9 +175,10 @@ impl Figures {
     ) {
         let (client, caller) = (trace.client_of(call.thread), self.callers[id]);
         let callee = Actor::Server(call.service, call.server);
-        let (from, to) = match is_reply {
-            true => (callee, caller),
-            false => (caller, callee),
+        let (from, to) = if is_reply {
+            (callee, caller)
+        } else {
+            (caller, callee)
         };
         self.arrows.insert(Arrow {
             from: (from, start),

@@ -226,9 +226,12 @@ impl Lanes {
 
     pub(super) fn placed(owners: Owners, left: f64) -> Lanes {
         // A client with several threads needs about two shares.
-        let shares = |lanes: &[Lane]| match lanes.iter().any(|it| it.thread.is_some()) {
-            true => 2,
-            false => lanes.len(),
+        let shares = |lanes: &[Lane]| {
+            if lanes.iter().any(|it| it.thread.is_some()) {
+                2
+            } else {
+                lanes.len()
+            }
         };
         let share = ROOM / length(owners.iter().map(|it| shares(&it.1)).sum());
         let (mut all, mut titles, mut right) = (Vec::new(), Vec::new(), left);

@@ -260,9 +260,10 @@ impl Canvas {
     /// A message. `to` is the tip of its head, or where it is lost or has got to.
     pub(super) fn arrow(&mut self, ends: [Point; 2], is_reply: bool, fate: Fate, colour: Colour) {
         let [from, to] = ends;
-        let dashes = match is_reply {
-            true => " stroke-dasharray=\"4 3\"",
-            false => "",
+        let dashes = if is_reply {
+            " stroke-dasharray=\"4 3\""
+        } else {
+            ""
         };
         let opacity = if fate == Fate::InFlight { 0.35 } else { 0.9 };
         let style = format!("{dashes} stroke-opacity=\"{opacity}\"");
@@ -349,9 +350,10 @@ impl Canvas {
 
     pub(super) fn centred(&mut self, at: Point, text: &str, is_bold: bool) {
         let left = (at.0 - text_width(text) / 2.0, at.1);
-        match is_bold {
-            true => self.text(left, text, "", TextStyle::Plain),
-            false => self.text(left, "", text, TextStyle::Plain),
+        if is_bold {
+            self.text(left, text, "", TextStyle::Plain);
+        } else {
+            self.text(left, "", text, TextStyle::Plain);
         }
     }
 

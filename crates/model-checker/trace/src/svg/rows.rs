@@ -124,9 +124,10 @@ impl<'a> Rows<'a> {
         let is_merged = row.delivery.is_some()
             && row.tick == step.tick
             && matches!(step.event, Event::Deliver { .. });
-        match !self.is_folded(index) && (row.position == position || is_merged) {
-            true => Moment::at(index),
-            false => Moment::above(index + 1),
+        if !self.is_folded(index) && (row.position == position || is_merged) {
+            Moment::at(index)
+        } else {
+            Moment::above(index + 1)
         }
     }
 

@@ -23,9 +23,10 @@ pub(crate) enum TextStyle {
 
 impl TextStyle {
     pub(crate) fn refused_if(condition: bool) -> TextStyle {
-        match condition {
-            true => TextStyle::Refused,
-            false => TextStyle::Plain,
+        if condition {
+            TextStyle::Refused
+        } else {
+            TextStyle::Plain
         }
     }
 
@@ -103,15 +104,19 @@ impl Cell {
         let wrap = |(text, style): &(String, TextStyle)| {
             let style = *style;
             // A phrase that is too wide is broken at its spaces first.
-            let loosen = |it: &str| match self::width(it) > width {
-                true => it.replace(NBSP, " "),
-                false => it.to_string(),
+            let loosen = |it: &str| {
+                if self::width(it) > width {
+                    it.replace(NBSP, " ")
+                } else {
+                    it.to_string()
+                }
             };
             let phrases: Vec<_> = join_units(text).split(' ').map(loosen).collect();
             let text = join_units(&phrases.join(" "));
-            let splitter = match text.split(' ').all(|it| self::width(it) <= width) {
-                true => WordSplitter::NoHyphenation,
-                false => WordSplitter::HyphenSplitter,
+            let splitter = if text.split(' ').all(|it| self::width(it) <= width) {
+                WordSplitter::NoHyphenation
+            } else {
+                WordSplitter::HyphenSplitter
             };
             textwrap::wrap(&text, Options::new(width).word_splitter(splitter))
                 .into_iter()
@@ -134,9 +139,10 @@ pub(crate) fn non_breaking(text: &str) -> String {
 /// "name = value", which is broken only inside a long value.
 pub(crate) fn assignment(name: &str, value: &str) -> String {
     const SHORT_VALUE: usize = 8;
-    match width(value) <= SHORT_VALUE {
-        true => non_breaking(&format!("{name} = {value}")),
-        false => non_breaking(&format!("{name} = ")) + value,
+    if width(value) <= SHORT_VALUE {
+        non_breaking(&format!("{name} = {value}"))
+    } else {
+        non_breaking(&format!("{name} = ")) + value
     }
 }
 

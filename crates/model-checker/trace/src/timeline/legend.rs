@@ -37,9 +37,10 @@ fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
             Some(end) => {
                 let is_early = matches!(lease.ended, Some(LeaseEnd::TooEarly(_)));
                 let end = time::instant(program, end);
-                match is_early || trace.late_expiry(lease).is_some() {
-                    true => format!("{interval}: a lease that is promised until {end}"),
-                    false => format!("{interval}: a lease that has expired at {end}"),
+                if is_early || trace.late_expiry(lease).is_some() {
+                    format!("{interval}: a lease that is promised until {end}")
+                } else {
+                    format!("{interval}: a lease that has expired at {end}")
                 }
             }
             None => format!("{interval}: a lease without a fixed expiry"),

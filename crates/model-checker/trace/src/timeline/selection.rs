@@ -214,9 +214,10 @@ pub(super) fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
         None if info.is_goal() => format!("reaches {}", info.name()),
         None => format!("violates {}", info.name()),
     };
-    let style = match info.has_examples() {
-        true => TextStyle::Note,
-        false => TextStyle::Violation,
+    let style = if info.has_examples() {
+        TextStyle::Note
+    } else {
+        TextStyle::Violation
     };
     (row.is_marked, row.is_poll) = (true, false);
     if let Some(cell) = row.services.get_mut(row.service.unwrap_or(ServiceId(0))) {

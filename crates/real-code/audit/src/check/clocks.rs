@@ -135,9 +135,12 @@ impl<'a> Timeline<'a> {
             _ => "all times are from one clock".to_owned(),
         };
         let has_seq = self.history.records.iter().all(|it| it.seq().is_some());
-        let order = self.positions.as_ref().map(|_| match has_seq {
-            true => "`seq` orders the events of one instant".to_owned(),
-            false => "the server wrote its lines in the order of their events".to_owned(),
+        let order = self.positions.as_ref().map(|_| {
+            if has_seq {
+                "`seq` orders the events of one instant".to_owned()
+            } else {
+                "the server wrote its lines in the order of their events".to_owned()
+            }
         });
         let ttl = (options.ttl).map(|it| format!("a grant without `ttl` lasts {}", time::show(it)));
         let own = [Some(clocks), order, ttl].into_iter().flatten();
@@ -196,9 +199,10 @@ impl<'a> Timeline<'a> {
 
     /// The most by which the clocks of two events differ.
     pub(super) fn skew_between(&self, a: Id, b: Id) -> Nanos {
-        match self.clock(a) == self.clock(b) {
-            true => 0,
-            false => self.skew,
+        if self.clock(a) == self.clock(b) {
+            0
+        } else {
+            self.skew
         }
     }
 
@@ -260,13 +264,13 @@ fn lines(history: &History) -> Option<Vec<u32>> {
     let records = &history.records;
     let mut order = Vec::from_iter(0..records.len());
     order.sort_by_key(|&index| (records[index].start, records[index].line));
-    let is_ordered =
-        order.array_windows().all(
-            |&[one, next]| match history.file(one) == history.file(next) {
-                true => records[one].line <= records[next].line,
-                false => records[one].start < records[next].start,
-            },
-        );
+    let is_ordered = order.array_windows().all(|&[one, next]| {
+        if history.file(one) == history.file(next) {
+            records[one].line <= records[next].line
+        } else {
+            records[one].start < records[next].start
+        }
+    });
     (is_ordered && records.iter().all(|record| record.start == record.end))
         .then(|| Vec::from_iter(records.iter().map(|record| record.line)))
 }

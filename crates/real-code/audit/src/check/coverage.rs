@@ -130,9 +130,12 @@ pub(super) fn check(
             skew: timeline.explaining_skew(event, cover.call, late),
         }
     };
-    let verdict = |is_certain| match is_certain {
-        true => Verdict::Violated,
-        false => Verdict::Possible,
+    let verdict = |is_certain| {
+        if is_certain {
+            Verdict::Violated
+        } else {
+            Verdict::Possible
+        }
     };
 
     let has_ttl = leases.iter().any(|it| it.ttl.is_some());
@@ -149,9 +152,10 @@ pub(super) fn check(
     for (write, _) in writes {
         let (property, event) = (Property::UnlockedWrite, write.event);
         found.ask(property);
-        let latest = match write.is_accepted {
-            true => write.latest,
-            false => timeline.end(event),
+        let latest = if write.is_accepted {
+            write.latest
+        } else {
+            timeline.end(event)
         };
         if let Some((cover, is_certain)) = ended(event, latest) {
             let verdict = verdict(is_certain && write.is_accepted);

@@ -63,9 +63,10 @@ fn token_evidence(timeline: &Timeline<'_>, old: Issued<'_>, new: Issued<'_>) -> 
     let lead = new.0.earliest.since(old.0.latest);
     let rests_on_times = old.1 != new.1 && old.0.seq.and(new.0.seq).is_none();
     Evidence {
-        message: match old.1 == new.1 {
-            true => format!("grants to {first} and {second} share token {}", new.1),
-            false => format!("{second} gets token {} after {first} got {}", new.1, old.1),
+        message: if old.1 == new.1 {
+            format!("grants to {first} and {second} share token {}", new.1)
+        } else {
+            format!("{second} gets token {} after {first} got {}", new.1, old.1)
         },
         events: vec![old.0.event, old.2, new.0.event],
         skew: (timeline.explaining_skew(old.2, new.2, lead)).filter(|_| rests_on_times),

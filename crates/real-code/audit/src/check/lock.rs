@@ -319,9 +319,10 @@ impl Client<'_, '_> {
         let record = self.timeline.record(id);
         let own_token = self.grant.and_then(|it| self.lock.grants[it].token);
         let keeps_token = record.token() == own_token.map(|it| it.0);
-        let is_renewal = match self.lock.has_holds && self.belief.is_some() {
-            true => keeps_token || record.token().is_none(),
-            false => keeps_token && own_token.is_some() && self.is_unexpired(id),
+        let is_renewal = if self.lock.has_holds && self.belief.is_some() {
+            keeps_token || record.token().is_none()
+        } else {
+            keeps_token && own_token.is_some() && self.is_unexpired(id)
         };
         let is_ok = record.result == Outcome::Ok;
         if let Some(grant) = self.grant.filter(|_| self.is_open && is_renewal) {
@@ -470,9 +471,10 @@ impl Client<'_, '_> {
         let start = timeline.start(id);
         near_misses::gap(belief.until, start, id, self.found);
         let is_last = matches!(record.op, Op::Drop | Op::Lost | Op::Release);
-        let until = match is_last || record.result == Outcome::Refused {
-            true => start,
-            false => timeline.end(id),
+        let until = if is_last || record.result == Outcome::Refused {
+            start
+        } else {
+            timeline.end(id)
         };
         if is_last || until > belief.until {
             (belief.last, belief.until) = (Some(id), until);

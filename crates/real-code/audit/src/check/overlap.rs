@@ -296,11 +296,10 @@ fn unplaced_release(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
 
 /// How to state that the lines which extend a hold are from a new process.
 fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> &'static str {
-    match hold.has_end(timeline) {
-        true => "",
-        false => {
-            ". If it had restarted, name the first line that a start logs with `--restart=PATTERN`"
-        }
+    if hold.has_end(timeline) {
+        ""
+    } else {
+        ". If it had restarted, name the first line that a start logs with `--restart=PATTERN`"
     }
 }
 
@@ -326,9 +325,10 @@ fn find(
         for (index, new) in (0..).zip(spans) {
             let (client, seen) = (timeline.client_name(new.first), index as usize);
             let has_begun = |it: &Span| it.from.plus(skew) < new.until;
-            let begun = match spans[..seen].last().is_none_or(has_begun) {
-                true => seen,
-                false => spans[..seen].partition_point(has_begun),
+            let begun = if spans[..seen].last().is_none_or(has_begun) {
+                seen
+            } else {
+                spans[..seen].partition_point(has_begun)
             };
             if let Some((until, old)) = prefixes[begun].except(client)
                 && new.from.plus(skew) < until
@@ -390,9 +390,10 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
     if let Some(reason) = unplaced.or_else(|| missing_role(timeline, old)) {
         message += &format!(". {reason}");
     } else if let Some(bound) = old.extent(timeline).and_then(|it| it.until.as_ref()) {
-        let reason = match old.has_end(timeline) {
-            true => "may still be stepping down",
-            false => "logs no end of its hold, and is still running",
+        let reason = if old.has_end(timeline) {
+            "may still be stepping down"
+        } else {
+            "logs no end of its hold, and is still running"
         };
         message += &format!(". {first} {reason} at {}", bound.place);
         message += restart_advice(timeline, old);

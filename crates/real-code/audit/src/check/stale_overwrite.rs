@@ -179,9 +179,10 @@ impl<'a> Newest<'a> {
     }
 
     fn before(&self, write: &Ranked<'_>, time: Point) -> Option<(Rank, &'a Ranked<'a>)> {
-        match write.seq.is_some() {
-            true => self.without_seq.before(time),
-            false => self.all.before(time),
+        if write.seq.is_some() {
+            self.without_seq.before(time)
+        } else {
+            self.all.before(time)
         }
     }
 }

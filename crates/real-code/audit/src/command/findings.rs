@@ -17,9 +17,10 @@ pub(super) fn duration(nanos: Nanos) -> String {
 /// For a length that no verdict depends on: from a second on, whole milliseconds.
 pub(super) fn rounded(nanos: Nanos) -> String {
     const MILLISECOND: Nanos = 1_000_000;
-    match (1000 * MILLISECOND..FOREVER).contains(&nanos) {
-        true => duration(nanos.saturating_add(MILLISECOND / 2) / MILLISECOND * MILLISECOND),
-        false => duration(nanos),
+    if (1000 * MILLISECOND..FOREVER).contains(&nanos) {
+        duration(nanos.saturating_add(MILLISECOND / 2) / MILLISECOND * MILLISECOND)
+    } else {
+        duration(nanos)
     }
 }
 
@@ -64,9 +65,12 @@ pub fn title(result: &PropertyResult) -> String {
 
 /// What happened in each finding, and its lines. The closing block tells what happened in `cause`.
 pub(super) fn all(audit: &Audit, result: &PropertyResult, cause: Option<&Finding>) -> String {
-    let findings = result.findings.iter().map(|it| match Some(it) == cause {
-        true => lines(audit, it),
-        false => wrapped(&summary(it), "", "") + "\n" + &lines(audit, it),
+    let findings = result.findings.iter().map(|it| {
+        if Some(it) == cause {
+            lines(audit, it)
+        } else {
+            wrapped(&summary(it), "", "") + "\n" + &lines(audit, it)
+        }
     });
     Vec::from_iter(findings).join("\n")
 }

@@ -115,9 +115,10 @@ impl Request {
 }
 
 fn name(path: &Path) -> String {
-    match path == Path::new(STANDARD_INPUT) {
-        true => "stdin".to_owned(),
-        false => path.display().to_string(),
+    if path == Path::new(STANDARD_INPUT) {
+        "stdin".to_owned()
+    } else {
+        path.display().to_string()
     }
 }
 
@@ -174,11 +175,10 @@ impl Audit {
 
     /// The error message if no property could be asked.
     fn empty_check(&self) -> Option<&'static str> {
-        let message = match self.history.is_empty() {
-            true => "nothing was checked: the history has no events",
-            false => {
-                "nothing was checked: the history has no grant, and no write with `token` or `based-on`"
-            }
+        let message = if self.history.is_empty() {
+            "nothing was checked: the history has no events"
+        } else {
+            "nothing was checked: the history has no grant, and no write with `token` or `based-on`"
         };
         self.asked().next().is_none().then_some(message)
     }

@@ -47,9 +47,10 @@ pub(super) fn to_edn(mut text: &str, line: u32) -> Result<String, BadLine> {
             .starts_with(|it: char| it.is_ascii_digit())
         {
             let number = token.trim_end_matches(['N', 'M']);
-            match number.parse::<i64>().is_ok() || edn::read(number).is_ok() {
-                true => output.push_str(number),
-                false => output.extend(["\"", number, "\""]),
+            if number.parse::<i64>().is_ok() || edn::read(number).is_ok() {
+                output.push_str(number);
+            } else {
+                output.extend(["\"", number, "\""]);
             }
         } else if token != "#" || !text.starts_with('"') {
             // `##NaN` becomes a symbol, and a regular expression a string.

@@ -36,9 +36,10 @@ pub(super) enum Scalar<'a> {
 
 impl<'a> Scalar<'a> {
     fn of_text(text: Cow<'a, str>) -> Scalar<'a> {
-        match text.chars().all(char::is_whitespace) {
-            true => Scalar::Empty,
-            false => Scalar::Text(text),
+        if text.chars().all(char::is_whitespace) {
+            Scalar::Empty
+        } else {
+            Scalar::Text(text)
         }
     }
 

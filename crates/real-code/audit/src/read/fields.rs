@@ -148,9 +148,10 @@ impl<'a> Fields<'a> {
         let start = start.ok_or_else(|| missing(START, "the time just before the call"))?;
         let end = end.nanos(unit, time)?;
         let failure = "`--map refused=WORD` if the call had no effect, or `--map unknown=WORD` after a timeout or an error";
-        let result = match op.is_call() {
-            true => result.one_of(&results, failure, |it| dialect.result(it))?,
-            false => Some(Outcome::Ok),
+        let result = if op.is_call() {
+            result.one_of(&results, failure, |it| dialect.result(it))?
+        } else {
+            Some(Outcome::Ok)
         };
         let result = result.or(end.is_none().then_some(Outcome::Unknown));
         let result = result.ok_or_else(|| missing(RESULT, &choices(&results)))?;

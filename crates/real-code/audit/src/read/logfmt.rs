@@ -34,9 +34,10 @@ pub(super) fn entries(line: &str) -> Entries<'_> {
 
 fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
     let bare = take_till(0.., |it: char| it.is_ascii_whitespace()).map(|it: &str| {
-        match it.starts_with('"') {
-            true => Scalar::Defective("missing its closing quote"),
-            false => Scalar::of_cell(it.trim_suffix(',').into()),
+        if it.starts_with('"') {
+            Scalar::Defective("missing its closing quote")
+        } else {
+            Scalar::of_cell(it.trim_suffix(',').into())
         }
     });
     if input.starts_with(char::is_alphanumeric)

@@ -22,9 +22,10 @@ pub(super) fn delimiter(line: &str, is_first: bool, dialect: &Dialect) -> Option
         };
         let has = |field| cells().any(|cell| dialect.fields(cell).any(|it| it == field));
         let names = |names: &[&str]| cells().any(|it| !it.contains(' ') && is_named(it, names));
-        let is_export = match names(&TIMES) {
-            true => names(&MESSAGES) || dialect.profile.is_some(),
-            false => is_first && names(&MESSAGES) && cells().count() > 1,
+        let is_export = if names(&TIMES) {
+            names(&MESSAGES) || dialect.profile.is_some()
+        } else {
+            is_first && names(&MESSAGES) && cells().count() > 1
         };
         has(OP) && (has(CLIENT) || has(START)) || is_export
     })
@@ -135,11 +136,12 @@ fn value(cell: &str, delimiter: u8) -> Scalar<'_> {
             && rest.len() == 3
             && rest.parse::<u16>().is_ok()
     };
-    match delimiter == b';' && cell.split_once('.').is_some_and(may_be_grouped) {
-        true => Scalar::Defective(
+    if delimiter == b';' && cell.split_once('.').is_some_and(may_be_grouped) {
+        Scalar::Defective(
             "a number whose point may separate thousands (export it without separators, or with commas between the cells)",
-        ),
-        false => Scalar::of_cell(cell.into()),
+        )
+    } else {
+        Scalar::of_cell(cell.into())
     }
 }
 

@@ -158,9 +158,10 @@ impl<'a> Suffix<'a> {
                 return false;
             }
             self.names
-                .push(match has_capitals || is_inside || gap.is_empty() {
-                    true => Name::Short(name),
-                    false => Name::Doubtful(name),
+                .push(if has_capitals || is_inside || gap.is_empty() {
+                    Name::Short(name)
+                } else {
+                    Name::Doubtful(name)
                 });
         } else if word.contains(['/', ' ']) || is_any(&["EST5EDT", "CST6CDT", "MST7MDT", "PST8PDT"])
         {
@@ -247,9 +248,10 @@ impl<'a> Suffix<'a> {
             Name::Region(zone) => self.is_zulu || in_region(zone).is_none_or(|it| it == offset),
             Name::Unknown => true,
         };
-        match self.offsets.iter().all(|it| *it == offset) && self.names.iter().all(agrees) {
-            true => Ok(Some(offset)),
-            false => error("its zones contradict each other"),
+        if self.offsets.iter().all(|it| *it == offset) && self.names.iter().all(agrees) {
+            Ok(Some(offset))
+        } else {
+            error("its zones contradict each other")
         }
     }
 }
@@ -258,9 +260,10 @@ impl<'a> Suffix<'a> {
 fn word_length(text: &str) -> Option<usize> {
     let after = text.trim_start_matches(|it: char| it.is_ascii_alphanumeric() || it == '_');
     let is_capitalised = matches!(text.as_bytes(), [b'A'..=b'Z', b'a'..=b'z', ..]);
-    match is_capitalised || text.starts_with(SIGNS) || after.starts_with(['/', '.']) {
-        true => WORD.find(text).map(|it| it.end()),
-        false => Some(text.len() - after.len()).filter(|it| *it > 0),
+    if is_capitalised || text.starts_with(SIGNS) || after.starts_with(['/', '.']) {
+        WORD.find(text).map(|it| it.end())
+    } else {
+        Some(text.len() - after.len()).filter(|it| *it > 0)
     }
 }
 

@@ -132,9 +132,10 @@ impl State {
             },
         };
         let file_use = |&position: &usize| {
-            let directory = match has_directory {
-                true => int(call.arguments[position - 1]),
-                false => libc::AT_FDCWD,
+            let directory = if has_directory {
+                int(call.arguments[position - 1])
+            } else {
+                libc::AT_FDCWD
             };
             let path = path(tracee, directory, call.arguments[position])?;
             let next = call.arguments[position + 1];

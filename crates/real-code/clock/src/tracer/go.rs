@@ -84,9 +84,10 @@ impl State {
         let monitors: Vec<_> = monitors.map(|it| *it.0).collect();
         let is_idle =
             |(thread, call): &(Pid, Call)| monitors.contains(thread) || is_scheduler_wait(call);
-        match tree.calls.len() == tree.threads.len() && tree.calls.iter().all(is_idle) {
-            true => monitors,
-            false => Vec::new(),
+        if tree.calls.len() == tree.threads.len() && tree.calls.iter().all(is_idle) {
+            monitors
+        } else {
+            Vec::new()
         }
     }
 

@@ -164,9 +164,10 @@ fn transfer(
     copy: impl FnOnce(&[RemoteIoVec]) -> nix::Result<usize>,
 ) -> Outcome<()> {
     let base = usize::try_from(address).map_err(|_| Errno::EFAULT)?;
-    match copy(&[RemoteIoVec { base, len }])? == len {
-        true => Ok(()),
-        false => Err(Errno::EFAULT.into()),
+    if copy(&[RemoteIoVec { base, len }])? == len {
+        Ok(())
+    } else {
+        Err(Errno::EFAULT.into())
     }
 }
 

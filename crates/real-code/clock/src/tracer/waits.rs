@@ -154,9 +154,10 @@ impl State {
     /// Whether a sleep waits for another thread, and not for the clock.
     fn only_yields(&mut self, tracee: Tracee, duration: i64) -> Outcome<bool> {
         Ok(duration < MILLISECOND
-            && match self.thread(tracee).runs_go(tracee) {
-                true => self.on_go_sleep(tracee, duration)?,
-                false => self.clock.is_server()? || runs_jvm(tracee),
+            && if self.thread(tracee).runs_go(tracee) {
+                self.on_go_sleep(tracee, duration)?
+            } else {
+                self.clock.is_server()? || runs_jvm(tracee)
             })
     }
 

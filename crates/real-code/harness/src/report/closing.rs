@@ -88,9 +88,10 @@ impl Report {
     }
 
     fn in_this_part(&self) -> String {
-        match self.options.is_part() {
-            true => format!(" in {}", self.options.partition()),
-            false => String::new(),
+        if self.options.is_part() {
+            format!(" in {}", self.options.partition())
+        } else {
+            String::new()
         }
     }
 

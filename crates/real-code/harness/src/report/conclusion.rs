@@ -46,9 +46,10 @@ impl Report {
             (true, _) => " The search was stopped early.",
             _ => "",
         };
-        let part = match self.options.is_part() {
-            true => format!(" This is only {} of the search.", self.options.partition()),
-            false => String::new(),
+        let part = if self.options.is_part() {
+            format!(" This is only {} of the search.", self.options.partition())
+        } else {
+            String::new()
         };
         let refused = match joined(&self.findings.refused, ", ").as_str() {
             "" => String::new(),

@@ -54,9 +54,10 @@ impl Report {
             let mut all = Vec::new();
             for (steps, text, example) in annotated(&examples) {
                 all.extend(rows(steps));
-                let action = match rules.decides(&example.violation.class()) {
-                    true => Action::Violation,
-                    false => Action::Other,
+                let action = if rules.decides(&example.violation.class()) {
+                    Action::Violation
+                } else {
+                    Action::Other
                 };
                 all.push(Row {
                     action,

@@ -186,12 +186,9 @@ impl Report {
             "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
         });
         let exits = (!findings.traits.lingers && self.schedules() > 0).then(|| {
-            let cause = match findings.traits.reports_errors {
-                true => "a worker exits before its support file can let it linger. Check that the release does not \
-                         end the process",
-                false => "the workers exit at once, which ends their sessions and watchdogs. Let them sleep for \
-                          FENCEPOST_LINGER_MS first",
-            };
+            let cause = if findings.traits.reports_errors { "a worker exits before its support file can let it linger. Check that the release does not \
+            end the process" } else { "the workers exit at once, which ends their sessions and watchdogs. Let them sleep for \
+            FENCEPOST_LINGER_MS first" };
             format!("Warning: leaks were not tested, because {cause}.")
         });
         let (options, needed) = (&self.options, self.options.permits() + 2);
@@ -243,9 +240,10 @@ impl Report {
                 findings.schedules[2] + left
             ),
         };
-        match options.is_part() {
-            true => format!("{} of the schedules with {faults}", options.partition()),
-            false => faults,
+        if options.is_part() {
+            format!("{} of the schedules with {faults}", options.partition())
+        } else {
+            faults
         }
     }
 
@@ -258,18 +256,18 @@ impl Report {
             "A run ends {} leases after its last fault or progress.",
             options.horizon
         );
-        let keepalive = match options.server.relies_on_keepalives()
+        let keepalive = if options.server.relies_on_keepalives()
             || findings.traits.outlives_isolation
         {
-            true => {
-                " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
-            }
-            false => "",
+            " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
+        } else {
+            ""
         };
         let (rounds, servers) = (self.missing_rounds(), self.server_bounds());
-        let threads = match findings.traits.has_threads {
-            true => "two threads of A get faults only at their releases",
-            false => "races between a worker's threads are not explored",
+        let threads = if findings.traits.has_threads {
+            "two threads of A get faults only at their releases"
+        } else {
+            "races between a worker's threads are not explored"
         };
         format!(
             "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{rounds}{keepalive}{servers}",

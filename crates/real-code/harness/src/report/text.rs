@@ -76,9 +76,10 @@ impl Report {
         }
         sections.extend(self.undecided_sections(omitted));
         sections.extend(others.iter().map(|it| self.defect(it, omitted)));
-        let printed = match omitted.is_brief {
-            true => sections.concat() + &omitted.causes,
-            false => String::new(),
+        let printed = if omitted.is_brief {
+            sections.concat() + &omitted.causes
+        } else {
+            String::new()
         };
         for (cause, heading) in [
             (
@@ -122,9 +123,10 @@ impl Report {
             other => format!(" ({})", other.name()),
         };
         let is_in_block = omitted.names.contains(&defect.to_string());
-        let mut text = match is_in_block {
-            true => format!("{defect} in {}\n", first.schedule),
-            false => format!("{defect}{remark}: {}\n", defect.summary()),
+        let mut text = if is_in_block {
+            format!("{defect} in {}\n", first.schedule)
+        } else {
+            format!("{defect}{remark}: {}\n", defect.summary())
         };
         if omitted.is_brief && found.standing != Standing::Failed {
             return text;
@@ -175,9 +177,10 @@ impl Report {
 
     pub(super) fn repeat_line(&self, example: &Example, omitted: &Omitted) -> String {
         let command = self.options.repeat_command(&example.schedule);
-        match omitted.command.as_ref() == Some(&command) {
-            true => String::new(),
-            false => format!("  Repeat it:  {command}\n"),
+        if omitted.command.as_ref() == Some(&command) {
+            String::new()
+        } else {
+            format!("  Repeat it:  {command}\n")
         }
     }
 
@@ -237,9 +240,10 @@ impl Report {
             " (tolerated)"
         };
         let name = violation.property.name();
-        let first = match printed.contains(&violation.message) {
-            true => format!("  {name}{remark}\n"),
-            false => format!("  {name}{remark}: {}\n", violation.message),
+        let first = if printed.contains(&violation.message) {
+            format!("  {name}{remark}\n")
+        } else {
+            format!("  {name}{remark}: {}\n", violation.message)
         };
         if self.findings.single_run.is_some() {
             return first;

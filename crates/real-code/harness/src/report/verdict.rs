@@ -173,9 +173,12 @@ impl Report {
             .flat_map(|it| it.violation.defects())
             .into_set();
         let kinds = joined(kinds(&examples), ", ");
-        (!examples.is_empty()).then(|| match defects.is_empty() {
-            true => kinds,
-            false => format!("{kinds} ({})", joined(defects, ", ")),
+        (!examples.is_empty()).then(|| {
+            if defects.is_empty() {
+                kinds
+            } else {
+                format!("{kinds} ({})", joined(defects, ", "))
+            }
         })
     }
 

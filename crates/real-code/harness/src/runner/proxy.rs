@@ -232,9 +232,10 @@ impl Connection {
             let is_loose_match = is_match
                 && messages.iter().any(|it| !it.is_setup)
                 && (messages.len() > 1 || !self.ignored.matches_from_start(&bytes));
-            match is_match && !(is_loose_match && self.ignored.excludes_loose_matches) {
-                true => messages.iter_mut().for_each(|it| it.is_setup = true),
-                false => self.is_unused = false,
+            if is_match && !(is_loose_match && self.ignored.excludes_loose_matches) {
+                messages.iter_mut().for_each(|it| it.is_setup = true);
+            } else {
+                self.is_unused = false;
             }
             self.requests.push_back(Request {
                 order,

@@ -82,9 +82,10 @@ fn create_directory(directory: &Path, entries: &Listing) -> io::Result<bool> {
         Vec::from_iter(entries.iter().rev()),
     ] {
         for (path, is_directory) in listing(directory)? {
-            match is_directory {
-                true => fs::remove_dir_all(path)?,
-                false => fs::remove_file(path)?,
+            if is_directory {
+                fs::remove_dir_all(path)?;
+            } else {
+                fs::remove_file(path)?;
             }
         }
         for (path, is_directory) in order {

@@ -52,9 +52,10 @@ pub(crate) fn search(
             search.set_aside_unconfirmed();
         }
         result?;
-        match subject.failures(&findings).is_empty() && !findings.must_start_again() {
-            true => subject.guard_pass(pool, &mut findings),
-            false => Ok(()),
+        if subject.failures(&findings).is_empty() && !findings.must_start_again() {
+            subject.guard_pass(pool, &mut findings)
+        } else {
+            Ok(())
         }
     };
     let (result, is_late) = with_pool(&settings, stop, show, |pool| {

@@ -148,13 +148,12 @@ impl Worker {
         for reader in [&stdout, &stderr] {
             fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
         }
-        let (control, stdin) = match self.program.is_forked {
-            true => {
-                let (ours, theirs) = UnixStream::pair()?;
-                ours.set_nonblocking(true)?;
-                (Some(ours), OwnedFd::from(theirs).into())
-            }
-            false => (None, Stdio::null()),
+        let (control, stdin) = if self.program.is_forked {
+            let (ours, theirs) = UnixStream::pair()?;
+            ours.set_nonblocking(true)?;
+            (Some(ours), OwnedFd::from(theirs).into())
+        } else {
+            (None, Stdio::null())
         };
         let mut command = self.program.command(&self.variables, seed, &self.directory);
         command
@@ -330,12 +329,13 @@ culprit.unwrap_or_default()
                 self.last_logged = Some(shortened(line));
             }
         }
-        match self.output.len() > OUTPUT_LIMIT {
-            true => Err(self.error(&format!(
+        if self.output.len() > OUTPUT_LIMIT {
+            Err(self.error(&format!(
                 "printed more than {} MiB in one run",
                 OUTPUT_LIMIT >> 20
-            ))),
-            false => Ok(self.output.len() - start >= PIPE_PAGE),
+            )))
+        } else {
+            Ok(self.output.len() - start >= PIPE_PAGE)
         }
     }
 
@@ -491,9 +491,10 @@ fn describe(wait: &BusyWait) -> String {
         _ => it,
     });
     let command = shortened(&Vec::from_iter(words.filter(|it| *it != FORK_SERVER)).join(" "));
-    let activity = match wait.calls.is_empty() {
-        true => "runs without a wait or a reading of the clock".to_owned(),
-        false => format!("keeps calling `{}`", wait.calls.join("` and `")),
+    let activity = if wait.calls.is_empty() {
+        "runs without a wait or a reading of the clock".to_owned()
+    } else {
+        format!("keeps calling `{}`", wait.calls.join("` and `"))
     };
     format!("\n  The process `{command}` {activity}.")
 }

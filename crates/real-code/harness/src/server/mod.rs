@@ -95,9 +95,10 @@ impl Server {
 
     /// Runs a preparatory command to completion.
     fn prepare(&self, command: Command) -> Result<()> {
-        match self.spawn(command)?.wait()?.success() {
-            true => Ok(()),
-            false => Err(self.start_failure()),
+        if self.spawn(command)?.wait()?.success() {
+            Ok(())
+        } else {
+            Err(self.start_failure())
         }
     }
 

@@ -236,9 +236,10 @@ impl Node {
         }
         // One process of a server can be ready although another has lost its port.
         let log = self.server.log();
-        match log.contains(self.profile.ready) && !log.contains(PORT_IN_USE) {
-            true => Ok(()),
-            false => Err(self.server.start_failure()),
+        if log.contains(self.profile.ready) && !log.contains(PORT_IN_USE) {
+            Ok(())
+        } else {
+            Err(self.server.start_failure())
         }
     }
 
@@ -325,9 +326,10 @@ impl Node {
 
     /// See [`Service::set_privileged`].
     pub(crate) fn set_privileged(&mut self, is_privileged: bool) -> Result<()> {
-        match self.service.set_privileged(is_privileged)? {
-            true => self.settle(),
-            false => Ok(()),
+        if self.service.set_privileged(is_privileged)? {
+            self.settle()
+        } else {
+            Ok(())
         }
     }
 

@@ -55,9 +55,10 @@ impl Nodes {
             names: [vec!["store".to_owned()], names].concat(),
             has_store: layout.store != Store::None,
         };
-        match nodes.has_store {
-            true => nodes[STORE].service.become_store()?,
-            false => nodes.iter_mut().for_each(|it| it.service.ignore_keys()),
+        if nodes.has_store {
+            nodes[STORE].service.become_store()?;
+        } else {
+            nodes.iter_mut().for_each(|it| it.service.ignore_keys());
         }
         nodes[PRIMARY].add_replicas(kinds[0], layout.replicas)?;
         Ok(nodes)

@@ -14,9 +14,10 @@ fn on_postgres(options: &str, design: &str) -> Report {
 #[track_caller]
 fn assert_standing(report: &Report, defect: &str, is_tolerated: bool) {
     let (text, found) = (report.text(), json(report));
-    let (status, standing) = match is_tolerated {
-        true => (Status::Passed, "note"),
-        false => (Status::Failed, "failed"),
+    let (status, standing) = if is_tolerated {
+        (Status::Passed, "note")
+    } else {
+        (Status::Failed, "failed")
     };
     assert_eq!(report.status(), status, "{text}");
     assert_eq!(found["defects"][0]["name"], defect, "{text}");

@@ -107,9 +107,10 @@ impl Etcd {
             .map_err(Error::request)?;
         let reply: Json = serde_json::from_str(&text).map_err(Error::request)?;
         let is_error = reply.get("error").or(reply.get("code")).is_some();
-        match is_error && reply["code"] != NOT_FOUND {
-            true => Err(Error::request(text)),
-            false => Ok(reply),
+        if is_error && reply["code"] != NOT_FOUND {
+            Err(Error::request(text))
+        } else {
+            Ok(reply)
         }
     }
 

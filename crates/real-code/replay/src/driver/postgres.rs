@@ -290,9 +290,10 @@ impl Postgres {
             _ => String::new(),
         };
         let value = literal(&request.payload);
-        let sql = match self.inserts {
-            true => format!("INSERT INTO data VALUES ({value}, nextval('versions'))"),
-            false => format!("UPDATE data SET value = {value}, version = version + 1{fence}"),
+        let sql = if self.inserts {
+            format!("INSERT INTO data VALUES ({value}, nextval('versions'))")
+        } else {
+            format!("UPDATE data SET value = {value}, version = version + 1{fence}")
         } + " RETURNING version";
         let session = &self.data_session(&request.client, self.writes_in_lock_session)?;
         if self.has_transaction_lock {
@@ -337,11 +338,12 @@ impl Postgres {
     /// Waits until no backend satisfies the condition.
     fn await_exit(&mut self, condition: &str) -> Result<()> {
         let sql = format!("SELECT pid FROM pg_stat_activity WHERE {condition}");
-        match interrupt::poll(Instant::now() + REQUEST_TIMEOUT, || {
+        if interrupt::poll(Instant::now() + REQUEST_TIMEOUT, || {
             Ok(self.database.admin(&sql)?.is_empty())
         })? {
-            true => Ok(()),
-            false => Err(Error::request("a closed session did not end")),
+            Ok(())
+        } else {
+            Err(Error::request("a closed session did not end"))
         }
     }
 }
@@ -404,9 +406,12 @@ impl Driver for Postgres {
         let sessions = self
             .database
             .admin(&format!("SELECT application_name FROM {HOLDERS}"))?;
-        let owners = sessions.into_iter().filter_map(|name| match name == POOL {
-            true => self.borrower.clone(),
-            false => Some(name),
+        let owners = sessions.into_iter().filter_map(|name| {
+            if name == POOL {
+                self.borrower.clone()
+            } else {
+                Some(name)
+            }
         });
         Ok(Snapshot {
             owners: owners.collect(),

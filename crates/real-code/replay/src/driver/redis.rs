@@ -20,9 +20,10 @@ pub(super) const SINGLE: Mapping = Mapping {
 pub(super) const REDLOCK: Mapping = Mapping {
     faults: &["crash", "restart"],
     start: |config| {
-        let restart_delay = match config.get("silent-restart")? {
-            true => config.get::<u32>("ttl")? + config.get::<u32>("restart-margin")?,
-            false => 0,
+        let restart_delay = if config.get("silent-restart")? {
+            config.get::<u32>("ttl")? + config.get::<u32>("restart-margin")?
+        } else {
+            0
         };
         Lock::start(config, true, restart_delay)
     },

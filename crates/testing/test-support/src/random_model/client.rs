@@ -52,15 +52,17 @@ impl Generator {
         items.push(nested("thread main", &[nested("loop", &body)]));
 
         let can_restart = self.faults.can_restart("worker");
-        let blocks: &[&str] = match can_restart {
-            true => &["state", "durable state"],
-            false => &["state"],
+        let blocks: &[&str] = if can_restart {
+            &["state", "durable state"]
+        } else {
+            &["state"]
         };
         for fragment in fragments.iter().filter(|it| **it != fragments::NODE) {
             items.insert(0, self.declaration(blocks, fragment.variable));
-            let body = match fragment.items.starts_with("thread") {
-                true => self.block(thread, 1).join("\n").replace('\n', "\n    "),
-                false => self.handler(handler).join("\n").replace('\n', "\n  "),
+            let body = if fragment.items.starts_with("thread") {
+                self.block(thread, 1).join("\n").replace('\n', "\n    ")
+            } else {
+                self.handler(handler).join("\n").replace('\n', "\n  ")
             };
             declare(
                 &mut items,

@@ -84,9 +84,10 @@ impl Faults {
             faults.add(table, line);
         }
         if rng.once_in(7) {
-            let line = match servers > 1 && rng.once_in(3) {
-                true => "partition = { between = [\"lock\"], times = 1, length = \"any\" }",
-                false => rng.one(&PARTITIONS),
+            let line = if servers > 1 && rng.once_in(3) {
+                "partition = { between = [\"lock\"], times = 1, length = \"any\" }"
+            } else {
+                rng.one(&PARTITIONS)
             };
             faults.add("network", line);
         }

@@ -125,9 +125,10 @@ impl Generator {
     }
 
     fn variables(&mut self, service: &str, fragments: &[Fragment]) -> Vec<String> {
-        let blocks: &[&str] = match self.faults.can_restart(service) {
-            true => &["state", "volatile state", "volatile state", "shared"],
-            false => &["state", "state", "state", "state", "state", "shared"],
+        let blocks: &[&str] = if self.faults.can_restart(service) {
+            &["state", "volatile state", "volatile state", "shared"]
+        } else {
+            &["state", "state", "state", "state", "state", "shared"]
         };
         let mut items = Vec::new();
         for fragment in fragments {
@@ -150,9 +151,10 @@ impl Generator {
         };
         let mut items = Vec::new();
         if self.rng.once_in(5) {
-            let header = match self.rng.once_in(2) {
-                true => format!("fault upset when {}", self.condition(scope)),
-                false => "fault upset".to_owned(),
+            let header = if self.rng.once_in(2) {
+                format!("fault upset when {}", self.condition(scope))
+            } else {
+                "fault upset".to_owned()
             };
             items.push(nested(&header, &self.block(scope, 1)));
             self.faults

@@ -79,9 +79,10 @@ impl Fact {
 /// The facts by which a step is recognised: its essential ones, or all if it has none.
 pub(super) fn needed(facts: &[Fact]) -> Vec<Fact> {
     let essential = Vec::from_iter(facts.iter().filter(|it| it.is_essential()).cloned());
-    match essential.is_empty() {
-        true => facts.to_vec(),
-        false => essential,
+    if essential.is_empty() {
+        facts.to_vec()
+    } else {
+        essential
     }
 }
 

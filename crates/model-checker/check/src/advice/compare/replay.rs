@@ -138,9 +138,10 @@ impl Replay<'_> {
             return false;
         }
         goes_on && !self.run.is_exhausted() || {
-            let kind = match self.run.is_exhausted() {
-                true => Kind::Exhausted,
-                false => Kind::Impossible,
+            let kind = if self.run.is_exhausted() {
+                Kind::Exhausted
+            } else {
+                Kind::Impossible
             };
             self.differs(at, kind);
             false
@@ -203,9 +204,10 @@ impl Replay<'_> {
         let lacking = facts::missing(&needed, actual);
         if self.surplus.has_all(&lacking) {
             self.surplus.settle(&lacking);
-            return match !lacking.is_empty() && lacking == needed {
-                true => Counterpart::Nothing,
-                false => Counterpart::Own,
+            return if !lacking.is_empty() && lacking == needed {
+                Counterpart::Nothing
+            } else {
+                Counterpart::Own
             };
         }
         match self.difference {
@@ -312,9 +314,10 @@ impl Replay<'_> {
         self.is_delayed |= moves.iter().any(|it| it.step.event.duration() > 0)
             && essential.all(|fact| wanted.facts.iter().any(|it| it.has_topic_of(fact)));
         for it in moves {
-            match it.actor == wanted.actor {
-                true => self.take(at, it, &[]),
-                false => self.take_in_addition(at, it),
+            if it.actor == wanted.actor {
+                self.take(at, it, &[]);
+            } else {
+                self.take_in_addition(at, it);
             }
         }
         self.surplus.settle(&wanted.facts);
@@ -329,9 +332,10 @@ impl Replay<'_> {
 
     fn take(&mut self, at: usize, it: Move, expected: &[Fact]) {
         let position = self.run.len();
-        let kind = match it.actor == self.schedule.at(at).actor && it.step.event.duration() == 0 {
-            true => Kind::Changed(position),
-            false => Kind::Added(position),
+        let kind = if it.actor == self.schedule.at(at).actor && it.step.event.duration() == 0 {
+            Kind::Changed(position)
+        } else {
+            Kind::Added(position)
         };
         let is_counterpart = it.actor == self.schedule.at(at).actor;
         self.origins.truncate(position);

@@ -93,9 +93,12 @@ impl Surplus {
         let speaks_for_itself = facts::missing(actual, &wanted.facts)
             .iter()
             .any(Fact::is_refusal);
-        self.lost_hold(wanted).or_else(|| match speaks_for_itself {
-            true => None,
-            false => first(Fact::is_major).or_else(|| first(Fact::is_refusal)),
+        self.lost_hold(wanted).or_else(|| {
+            if speaks_for_itself {
+                None
+            } else {
+                first(Fact::is_major).or_else(|| first(Fact::is_refusal))
+            }
         })
     }
 }

@@ -157,9 +157,12 @@ impl<'a> Goal<'a> {
     /// What a fix must prove: the harms if there are any, and otherwise the first violation.
     pub(super) fn needed(&self) -> impl Iterator<Item = PropertyId> {
         let violated = self.violated.iter().copied();
-        violated.filter(|it| match self.has_harm {
-            true => is_harm(*it),
-            false => *it == self.violated[0],
+        violated.filter(|it| {
+            if self.has_harm {
+                is_harm(*it)
+            } else {
+                *it == self.violated[0]
+            }
         })
     }
 

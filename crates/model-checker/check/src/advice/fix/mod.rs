@@ -106,9 +106,10 @@ fn reported(check: &Decided) -> Vec<PropertyId> {
 fn expected(variants: &[&Decided]) -> Vec<Vec<PropertyId>> {
     let has_harm = |check: &&Decided| !violations(check, |it| is_harm(it.id)).is_empty();
     let has_harm = variants.iter().any(has_harm);
-    let is_meant = |row: &PropertyResult| match has_harm {
-        true => is_harm(row.id),
-        false => {
+    let is_meant = |row: &PropertyResult| {
+        if has_harm {
+            is_harm(row.id)
+        } else {
             row.status == Status::Good && !row.plan.model.is_note(row.id) && !row.is_accepted()
         }
     };

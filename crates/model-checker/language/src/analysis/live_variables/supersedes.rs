@@ -83,12 +83,11 @@ impl Program {
 /// Whether the previous grant is dead before a call that succeeds. Calls that may renew it count only in a program
 /// that has no call which certainly acquires. If the thread `can_miss` a grant, this very call must begin the new one.
 pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss: bool) -> bool {
-    match can_miss {
-        true => program.locks[lock].quorum <= 1 && grants(program, call, lock, true),
-        false => {
-            grants(program, call, lock, true)
-                || grants(program, call, lock, false) && program.may_extend(lock)
-        }
+    if can_miss {
+        program.locks[lock].quorum <= 1 && grants(program, call, lock, true)
+    } else {
+        grants(program, call, lock, true)
+            || grants(program, call, lock, false) && program.may_extend(lock)
     }
 }
 

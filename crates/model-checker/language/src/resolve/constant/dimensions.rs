@@ -116,9 +116,12 @@ pub(super) fn alike(
     right: Operand<'_>,
     parameters: &Parameters<'_>,
 ) -> Result<[Amount; 2], NotConstant> {
-    let converted = |operand: Operand<'_>| match left.1.is_duration() || right.1.is_duration() {
-        true => as_duration(operand, parameters).map(Amount::Duration),
-        false => as_amount(operand.0, operand.1),
+    let converted = |operand: Operand<'_>| {
+        if left.1.is_duration() || right.1.is_duration() {
+            as_duration(operand, parameters).map(Amount::Duration)
+        } else {
+            as_amount(operand.0, operand.1)
+        }
     };
     Ok([converted(left)?, converted(right)?])
 }

@@ -487,9 +487,10 @@ impl<'a> Lower<'a, '_> {
         let is_so = |lower: &mut Self, machine| {
             let name = format!("{} is up", program.machine_name(machine));
             let is_up = lower.boolean_probe(&name, Probe::Up(machine));
-            match up {
-                true => is_up,
-                false => Expr::Not(Box::new(is_up)),
+            if up {
+                is_up
+            } else {
+                Expr::Not(Box::new(is_up))
             }
         };
         if self.is_owner(of) {

@@ -229,9 +229,10 @@ impl Lower<'_, '_> {
             self.duration_grows(&expr.span);
         }
         if ticks.0 == Expr::Value(Literal::Number(0)) && !self.dead {
-            let (zero, min) = match self.is_timed() {
-                true => ("0 s", "a positive duration"),
-                false => ("0 ticks", "at least 1 tick"),
+            let (zero, min) = if self.is_timed() {
+                ("0 s", "a positive duration")
+            } else {
+                ("0 ticks", "at least 1 tick")
             };
             self.report
                 .error(&expr.span, format!("a lease cannot last {zero}"))

@@ -199,9 +199,10 @@ impl Cursor<'_> {
         let client = self.place()?;
         self.expect(&["of"])?;
         let notice = self.name("the name of a notice")?;
-        let value = match self.is_at_end() || self.is_at(&["within"]) {
-            true => None,
-            false => Some(self.with_before_clause(true, Cursor::sum)?),
+        let value = if self.is_at_end() || self.is_at(&["within"]) {
+            None
+        } else {
+            Some(self.with_before_clause(true, Cursor::sum)?)
         };
         let within = self.after("within", Cursor::sum)?;
         Ok(Stmt::Notify {
@@ -241,9 +242,10 @@ impl Cursor<'_> {
 
     fn hold(&mut self) -> ParseResult<Stmt> {
         let is_clause = |line: &Self| line.is_at(&["while"]) || line.is_at(&["with"]);
-        let lock = match self.is_at_end() || is_clause(self) {
-            true => None,
-            false => Some(self.place()?),
+        let lock = if self.is_at_end() || is_clause(self) {
+            None
+        } else {
+            Some(self.place()?)
         };
         let (mut while_, mut with) = (None, None);
         loop {
@@ -317,8 +319,8 @@ impl Cursor<'_> {
         let target = self.place()?;
         let length = self.after("for", Cursor::sum)?;
         let promised = self.after("promised", Cursor::sum)?;
-        Ok(match joins || length.is_some() || promised.is_some() {
-            true => Stmt::Grant {
+        Ok(if joins || length.is_some() || promised.is_some() {
+            Stmt::Grant {
                 target: Spanned {
                     span: target.span.clone(),
                     node: Expr::Index(Box::new(target), Box::new(value.clone())),
@@ -327,8 +329,9 @@ impl Cursor<'_> {
                 joins,
                 length,
                 promised,
-            },
-            false => Stmt::Push { value, to: target },
+            }
+        } else {
+            Stmt::Push { value, to: target }
         })
     }
 

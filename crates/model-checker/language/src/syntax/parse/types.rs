@@ -117,9 +117,10 @@ impl Cursor<'_> {
             limits::DIMENSIONS.check(per.len() + 1, &self.here())?;
             per.push(self.type_()?);
         }
-        let guarded_by = match self.take(&["guarded", "by"]) {
-            true => Some(self.place()?),
-            false => None,
+        let guarded_by = if self.take(&["guarded", "by"]) {
+            Some(self.place()?)
+        } else {
+            None
         };
         let initial = match self.eat_symbol("=") {
             true if self.is_at(&["any"]) && self.ahead(1).is_none() => {

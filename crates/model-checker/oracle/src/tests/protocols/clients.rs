@@ -178,12 +178,13 @@ pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, lacks_annotation
     if work == ELECTOR {
         state += "  leading: yes/no\n";
         if beside.is_empty() {
-            let (copies, nodes): (_, &[_]) = match dice.once_in(2) {
-                true => ("copies = 2\non = \"a\"\n", &["a"]),
-                false => (
+            let (copies, nodes): (_, &[_]) = if dice.once_in(2) {
+                ("copies = 2\non = \"a\"\n", &["a"])
+            } else {
+                (
                     "copies = [{ name = \"A\", on = \"a\" }, { name = \"B\", on = \"b\" }]\n",
                     &["a", "b"],
-                ),
+                )
             };
             copies.clone_into(&mut keys);
             let shared = std::mem::take(&mut state);
@@ -207,9 +208,10 @@ pub(super) fn tables(dice: &mut Rng, servers: usize, far: &str, lacks_annotation
     );
 
     // Without a `want`, progress cannot be proved.
-    let want = match dice.once_in(if lacks_annotations { 2 } else { 12 }) {
-        true => "token = none",
-        false => "want lock.owner",
+    let want = if dice.once_in(if lacks_annotations { 2 } else { 12 }) {
+        "token = none"
+    } else {
+        "want lock.owner"
     };
     let within = dice.one(&["", " within 2", " within 3"]);
     let within = |table| if far == table { within } else { "" };

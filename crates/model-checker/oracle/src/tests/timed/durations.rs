@@ -24,9 +24,10 @@ fn written_durations_agree_with_a_grid_and_with_the_oracle() {
             };
             agrees_on_safety(&program, &zones)?;
             // The grid has the smallest links, which a burst of pings exceeds.
-            match text.contains("ping") && !program.network.is_instant() {
-                true => Ok(false),
-                false => agrees_with_grid(&program, &zones, scale(1_000, 6_000)),
+            if text.contains("ping") && !program.network.is_instant() {
+                Ok(false)
+            } else {
+                agrees_with_grid(&program, &zones, scale(1_000, 6_000))
             }
         };
         agrees().map_err(|why: String| format!("{why}\n{text}"))

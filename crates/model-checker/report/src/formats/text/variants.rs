@@ -81,9 +81,10 @@ pub(super) fn report(
     let _ = writeln!(
         text,
         "\n{}",
-        match verbose {
-            true => variant_table::render(variants, options.paint()),
-            false => variant_list::render(variants, options.paint()),
+        if verbose {
+            variant_table::render(variants, options.paint())
+        } else {
+            variant_list::render(variants, options.paint())
         }
     );
     let table_end = text.len();

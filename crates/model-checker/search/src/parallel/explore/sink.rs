@@ -100,9 +100,10 @@ impl Sink {
             .resize(self.selected.len().max(buffer.len()), 0);
         for count in 0..=buffer.iter().map(|it| it.1).max().unwrap_or(0) {
             // A pending state is queued again if this transition may be cheaper than its first.
-            let known = match count == 0 || has_multi_faults {
-                true => Presence::Settled,
-                false => Presence::Pending,
+            let known = if count == 0 || has_multi_faults {
+                Presence::Settled
+            } else {
+                Presence::Pending
             };
             let (selected, mut len) = (&mut self.selected[..], 0);
             for ((root, faults), before) in buffer.iter().zip(&self.before) {

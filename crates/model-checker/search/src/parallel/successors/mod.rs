@@ -144,11 +144,11 @@ impl Successors {
         if self.usage.len() <= table {
             self.usage.resize(table + 1, Usage::default());
         }
-        match self.usage[table].is_cached() {
-            true => self.fire_cached(bundle, states, keeps, out),
-            false => self
-                .lookups
-                .bypass(bundle, states, &self.enabled, keeps, out),
+        if self.usage[table].is_cached() {
+            self.fire_cached(bundle, states, keeps, out);
+        } else {
+            self.lookups
+                .bypass(bundle, states, &self.enabled, keeps, out);
         }
         let misses = std::mem::take(&mut self.lookups.learner.misses);
         self.usage[table].add(count, misses);

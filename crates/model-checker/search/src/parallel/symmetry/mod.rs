@@ -71,15 +71,17 @@ impl Symmetry {
         packing: &Packing,
         reductions: Reductions,
     ) -> Symmetry {
-        let classes = match reductions.clients && merges_clients(system) {
-            true => system.like_clients(),
-            false => &[],
+        let classes = if reductions.clients && merges_clients(system) {
+            system.like_clients()
+        } else {
+            &[]
         };
         let mut services = system.like_servers().to_vec();
         services.retain(|it| reductions.servers && is_sortable(system, *it));
-        let layout = match classes.is_empty() && services.is_empty() {
-            true => Some(Layout::default()),
-            false => Layout::new(system, packing, classes, &services),
+        let layout = if classes.is_empty() && services.is_empty() {
+            Some(Layout::default())
+        } else {
+            Layout::new(system, packing, classes, &services)
         };
         debug_assert!(layout.is_some(), "symmetric owners have different slots");
         let layout = layout.unwrap_or_default();

@@ -89,9 +89,10 @@ pub(super) fn abstract_time(node: &mut ProductState) {
 
 pub(super) fn actions(context: Context<'_>, node: &ProductState) -> Actions {
     let (program, state) = (context.program(), &node.state);
-    let (events, may_wait) = match node.is_mistake {
-        true => (Vec::new(), false),
-        false => context.product.untimed_events(node),
+    let (events, may_wait) = if node.is_mistake {
+        (Vec::new(), false)
+    } else {
+        context.product.untimed_events(node)
     };
     let action = |event: Event| Action {
         guard: state.awaited_timer(program, &event),

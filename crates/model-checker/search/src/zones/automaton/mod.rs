@@ -181,9 +181,10 @@ impl Automaton {
         };
         // The initial state is the first state of every store.
         let is_empty = lock(&automaton.store).graph.states() == 0;
-        match is_empty {
-            true => automaton.intern(&mut automaton.product.initial(), None),
-            false => automaton.locate(0),
+        if is_empty {
+            automaton.intern(&mut automaton.product.initial(), None)
+        } else {
+            automaton.locate(0)
         };
         automaton
     }

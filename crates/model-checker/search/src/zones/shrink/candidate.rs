@@ -29,9 +29,10 @@ impl Cost {
         if self.steps > other.steps + other.steps.max(EXTRA_STEPS) {
             return false;
         }
-        match self.clock_errors < other.clock_errors {
-            true => self.faults <= other.faults + other.faults / FAULTS_PER_CLOCK,
-            false => self < other,
+        if self.clock_errors < other.clock_errors {
+            self.faults <= other.faults + other.faults / FAULTS_PER_CLOCK
+        } else {
+            self < other
         }
     }
 }

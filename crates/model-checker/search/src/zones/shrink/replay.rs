@@ -249,9 +249,10 @@ impl<'a> Replay<'a> {
                 | Event::Begin { .. } => false,
                 _ => !runs_action(automaton.program(), &action.event),
             };
-            let cost = match thread == entry.thread {
-                true => 1,
-                false => OTHER_THREAD,
+            let cost = if thread == entry.thread {
+                1
+            } else {
+                OTHER_THREAD
             };
             all.extend(is_insertable.then_some((number, cost)));
         }

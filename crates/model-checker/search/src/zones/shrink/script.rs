@@ -77,12 +77,11 @@ impl Entry {
     /// Whether an edge of this entry's action has its outcome. The code tells a grant from a refusal.
     pub(super) fn has_outcome(&self, automaton: &Automaton, edge: &Edge) -> bool {
         let own = &automaton.edges[self.edge];
-        match self.omits_fault || matches!(self.action, ActionKey::Expiry(_)) {
-            true => edge.faults == 0,
-            false => {
-                (own.code, own.faults, own.event.choices())
-                    == (edge.code, edge.faults, edge.event.choices())
-            }
+        if self.omits_fault || matches!(self.action, ActionKey::Expiry(_)) {
+            edge.faults == 0
+        } else {
+            (own.code, own.faults, own.event.choices())
+                == (edge.code, edge.faults, edge.event.choices())
         }
     }
 }

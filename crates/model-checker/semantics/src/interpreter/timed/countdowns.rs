@@ -113,10 +113,10 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
                 continue;
             }
             for (left, act) in service.countdowns.iter_mut().zip(actions(program, id)) {
-                let owner = match program.services[id].acts[usize::from(act.number)].of_each_server
-                {
-                    true => ClockOwner::Server(id, act.server),
-                    false => program.clock_of_shared(id),
+                let owner = if program.services[id].acts[usize::from(act.number)].of_each_server {
+                    ClockOwner::Server(id, act.server)
+                } else {
+                    program.clock_of_shared(id)
                 };
                 self.deadline(Site::Action(id), Some(owner), left);
             }

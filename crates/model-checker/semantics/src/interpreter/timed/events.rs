@@ -53,10 +53,11 @@ pub fn shift_timers(timers: &mut [Timer], timing: &Timing, clock: u8, by: i32) {
     let is_moved =
         |it: &Timer| it.clock == Some(clock) && !matches!(it.site, Site::Threshold { .. });
     for timer in timers.iter_mut().filter(|it| is_moved(it)) {
-        match by > 0 {
+        if by > 0 {
             // A timer that is over gets no further over.
-            true => timer.ahead = (timer.ahead + distance).min(timer.most + timer.back),
-            false => timer.back += distance,
+            timer.ahead = (timer.ahead + distance).min(timer.most + timer.back);
+        } else {
+            timer.back += distance;
         }
     }
 }

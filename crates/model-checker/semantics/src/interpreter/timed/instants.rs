@@ -88,9 +88,10 @@ impl Run<'_> {
             Reading::Current(_) => usize::MAX,
         };
         let gap = one.plus - other.plus;
-        match rank(one) <= rank(other) {
-            true => self.exceeds(timing, other, one, gap + 1),
-            false => Ok(!self.exceeds(timing, one, other, -gap)?),
+        if rank(one) <= rank(other) {
+            self.exceeds(timing, other, one, gap + 1)
+        } else {
+            Ok(!self.exceeds(timing, one, other, -gap)?)
         }
     }
 

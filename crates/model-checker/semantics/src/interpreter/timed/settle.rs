@@ -183,9 +183,12 @@ impl Run<'_> {
     /// The threads and handlers that must take a step.
     fn ready(&mut self) -> SmallVec<(Site, Deadline), 8> {
         let program = self.program();
-        let after = |has_stepped| match has_stepped {
-            true => Deadline::Restarted,
-            false => Deadline::Kept,
+        let after = |has_stepped| {
+            if has_stepped {
+                Deadline::Restarted
+            } else {
+                Deadline::Kept
+            }
         };
         let mut ready = SmallVec::new();
         for id in program.threads.keys() {
@@ -193,9 +196,10 @@ impl Run<'_> {
             if self.state.is_due(program, id) {
                 let mut signals = self.output.signals.iter();
                 let deadline =
-                    match signals.any(|it| matches!(it.1, Signal::Continues(own) if own == id)) {
-                        true => Deadline::Immediate,
-                        false => after(has_stepped),
+                    if signals.any(|it| matches!(it.1, Signal::Continues(own) if own == id)) {
+                        Deadline::Immediate
+                    } else {
+                        after(has_stepped)
                     };
                 ready.push((Site::Step(id), deadline));
             }

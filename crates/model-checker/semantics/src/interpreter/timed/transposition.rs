@@ -180,9 +180,10 @@ impl Pair {
             .collect();
         swaps(&all, |(number, server, bound)| {
             let act = &program.services[service].acts[usize::from(*number)];
-            let server = match act.of_each_server {
-                true => self.server(service, *server),
-                false => *server,
+            let server = if act.of_each_server {
+                self.server(service, *server)
+            } else {
+                *server
             };
             let bound = act.binders.iter().zip(bound);
             (

@@ -39,12 +39,13 @@ impl Table {
         party: ThreadId,
         replica: usize,
     ) -> S::Term {
-        match self
+        if self
             .continued
             .contains_key(&self.senders[usize::from(party)])
         {
-            true => self.stores(store, replica, &self.party(party).request),
-            false => Term::number(0),
+            self.stores(store, replica, &self.party(party).request)
+        } else {
+            Term::number(0)
         }
     }
 }

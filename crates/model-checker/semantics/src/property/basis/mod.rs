@@ -369,9 +369,10 @@ impl Table {
                 None => return,
             },
         };
-        match started.inherits {
-            true => self.assign(store, to.basis, Version::Of(self.party(from).basis)),
-            false => self.clear(store, to.basis),
+        if started.inherits {
+            self.assign(store, to.basis, Version::Of(self.party(from).basis));
+        } else {
+            self.clear(store, to.basis);
         }
     }
 }

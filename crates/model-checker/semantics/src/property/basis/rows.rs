@@ -76,13 +76,14 @@ impl Table {
                 .as_ref()
                 .map_or(Term::number(0), |latest| {
                     let column = index - self.replicas.len();
-                    match latest.column == Some(column) {
-                        true => self.inherits(store, latest.row, latest),
+                    if latest.column == Some(column) {
+                        self.inherits(store, latest.row, latest)
+                    } else {
                         // Other requests can carry that write too.
-                        false => get(
+                        get(
                             store,
                             self.rows[latest.row].issued.get(column).copied().flatten(),
-                        ),
+                        )
                     }
                 }),
         }

@@ -41,9 +41,10 @@ impl Scale {
         let (mut rate, mut too_high) = (0.0, width / duration as f64);
         for _ in 0..24 {
             let middle = f64::midpoint(rate, too_high);
-            match extent(&stops, middle) <= width {
-                true => rate = middle,
-                false => too_high = middle,
+            if extent(&stops, middle) <= width {
+                rate = middle;
+            } else {
+                too_high = middle;
             }
         }
         // This is 1, unless no time passes.

@@ -349,9 +349,10 @@ impl<'a> Story<'a> {
                     to: Some(to),
                 });
             }
-            let (mut kind, mut name) = match access.is_write {
-                true => (MarkKind::Write, "write"),
-                false => (MarkKind::Read, "read"),
+            let (mut kind, mut name) = if access.is_write {
+                (MarkKind::Write, "write")
+            } else {
+                (MarkKind::Read, "read")
             };
             if tracked.call.stage == Stage::Executed(Response::No)
                 && !(access.is_write && access.is_accepted)

@@ -59,9 +59,10 @@ impl Stamp {
 
     /// The end of a call, in the zone of its start and with the same parts. `zone` is that of their log.
     pub(super) fn in_terms_of(self, start: Stamp, zone: Option<Zone>) -> Result<Nanos, String> {
-        let local = match self.missing >= start.missing {
-            true => self.after(self.periods_to(start.local)),
-            false => self.local - (start.after(start.periods_to(self.local)) - start.local),
+        let local = if self.missing >= start.missing {
+            self.after(self.periods_to(start.local))
+        } else {
+            self.local - (start.after(start.periods_to(self.local)) - start.local)
         };
         let offset = |it: Stamp, local| {
             let dated = || latest_past(Stamp { local, ..start }, now());

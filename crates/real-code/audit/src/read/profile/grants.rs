@@ -154,9 +154,12 @@ impl Lock {
         }
         let account = record.owner.take();
         let version = record.version.take_if(|_| record.op == Op::Acquire);
-        let own = self.grant.filter(|it| match mark.has_client {
-            true => it.client == record.client,
-            false => it.account == account,
+        let own = self.grant.filter(|it| {
+            if mark.has_client {
+                it.client == record.client
+            } else {
+                it.account == account
+            }
         });
         let held = own.filter(|it| it.is_certain);
         let is_repeated = version.is_some() && held.is_some_and(|it| it.version == version);

@@ -332,14 +332,13 @@ impl Import {
             self.logs[log].has_unread_number = earlier::has_unread_number(found);
         }
         let may_be_collectors = !start.is_present() && !times.has_loggers_time();
-        let (start, stamp) = match start.is_present() {
-            true => self.given_time(&start.text(), found, line, history, dialect)?,
-            false => {
-                let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
-                let reading = self.event_time(&times, log).ok_or(none)?;
-                let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
-                (stamp.local, Some(stamp))
-            }
+        let (start, stamp) = if start.is_present() {
+            self.given_time(&start.text(), found, line, history, dialect)?
+        } else {
+            let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
+            let reading = self.event_time(&times, log).ok_or(none)?;
+            let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
+            (stamp.local, Some(stamp))
         };
         // The start of a call that has an end is not the time of its line.
         if let (Some(first), Some(own)) = (first, stamp)
@@ -526,11 +525,12 @@ impl Import {
     ) -> Result<(), Error> {
         let has_kind = self.profile.as_ref().is_some_and(|it| it.0.kind.is_some());
         for restart in &dialect.restarts {
-            match has_kind {
-                true => history.assume(&format!("only a start logs `{}`", restart.0)),
-                false => history.warnings.push(
+            if has_kind {
+                history.assume(&format!("only a start logs `{}`", restart.0));
+            } else {
+                history.warnings.push(
                     "`--restart` has no effect without a profile that has a `kind`".to_owned(),
-                ),
+                );
             }
         }
         let Some(Profile(profile)) = self.profile else {

@@ -27,14 +27,15 @@ pub(super) struct Clients {
 pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind: bool) -> Clients {
     let (files, sources) = (by_file(history, logs), by_source(history, logs));
     let uses_sources = needs_sources(logs, &files, &sources);
-    let processes = match uses_sources {
-        true => Vec::from_iter(
+    let processes = if uses_sources {
+        Vec::from_iter(
             sources
                 .iter()
                 .zip(&files)
                 .map(|(source, file)| source.unwrap_or(*file)),
-        ),
-        false => files,
+        )
+    } else {
+        files
     };
     let named = marks.iter().filter(|it| it.has_client);
     let named = grouped(named.map(|it| (processes[it.log], history.records[it.record].client)));

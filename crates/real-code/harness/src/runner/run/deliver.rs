@@ -29,9 +29,10 @@ impl<D: Driver> Run<'_, D> {
         let is_finished = |it: &&Connection| it.is_finished() && !faults.blocks(it);
         if let Some(connection) = self.connections.iter().find(is_finished) {
             let (id, worker, sent) = (connection.id, connection.worker, self.record.now);
-            let origin = match connection.is_broken {
-                true => Origin::Disconnection,
-                false => Origin::Worker { worker, sent },
+            let origin = if connection.is_broken {
+                Origin::Disconnection
+            } else {
+                Origin::Worker { worker, sent }
             };
             return self.close(|it| it.id == id, origin).map(|()| true);
         }

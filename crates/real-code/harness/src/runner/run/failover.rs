@@ -16,20 +16,22 @@ impl<D: Driver> Run<'_, D> {
         self.unreplicated
             .extend(unlogged.into_iter().map(|it| (owner, it)));
         let lost_writer = self.unreplicated.last().map(|it| it.0);
-        let state = match lost_writer.is_some() {
-            true => format!(
+        let state = if lost_writer.is_some() {
+            format!(
                 "without {}",
                 list(self.unreplicated.drain(..).map(|it| it.1), ", ")
-            ),
-            false => "with all writes".to_owned(),
+            )
+        } else {
+            "with all writes".to_owned()
         };
         self.record
             .note(None, format!("the replica is promoted {state}"));
         self.record.note(
             None,
-            match kind.keeps_connections() {
-                true => "the old primary becomes a replica, and keeps its connections",
-                false => "the old primary becomes a replica, and its connections break",
+            if kind.keeps_connections() {
+                "the old primary becomes a replica, and keeps its connections"
+            } else {
+                "the old primary becomes a replica, and its connections break"
             },
         );
         let at = self.record.moment();

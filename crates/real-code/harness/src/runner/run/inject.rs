@@ -28,9 +28,10 @@ impl<D: Driver> Run<'_, D> {
     pub(super) fn conditions(&self, index: usize, request: &Request) -> Conditions {
         let Connection { worker, node, .. } = self.connections[index];
         let (record, conduct) = (&self.record, &self.record.workers[worker]);
-        let command = match record.is_holding(worker) {
-            true => conduct.consents.get(&Kind::Shutdown).copied(),
-            false => (conduct.is_cancellable && node != STORE).then_some(Kind::Cancel),
+        let command = if record.is_holding(worker) {
+            conduct.consents.get(&Kind::Shutdown).copied()
+        } else {
+            (conduct.is_cancellable && node != STORE).then_some(Kind::Cancel)
         };
         Conditions {
             can_be_rejected: node != STORE && request.can_be_rejected(),
@@ -208,9 +209,12 @@ impl<D: Driver> Run<'_, D> {
     /// Sets the wall clock that a fault strikes to the sum of its shifts.
     fn shift_clock(&mut self, fault: Fault, node: usize) -> Result<()> {
         let is_server = fault.kind.strikes_server();
-        let is_same_clock = |it: &&Applied| match it.fault.kind.strikes_server() {
-            true => is_server && lock_node(it.node) == node,
-            false => !is_server && it.fault.worker == fault.worker,
+        let is_same_clock = |it: &&Applied| {
+            if it.fault.kind.strikes_server() {
+                is_server && lock_node(it.node) == node
+            } else {
+                !is_server && it.fault.worker == fault.worker
+            }
         };
         let faults = self.record.applied.iter().filter(is_same_clock);
         let offset = faults

@@ -13,9 +13,10 @@ use crate::error::Result;
 use crate::names::worker_name;
 use crate::runner::worker;
 
-const MECHANISMS: &[Mechanism] = match cfg!(target_arch = "x86_64") {
-    true => &[Library, Tracer],
-    false => &[Library],
+const MECHANISMS: &[Mechanism] = if cfg!(target_arch = "x86_64") {
+    &[Library, Tracer]
+} else {
+    &[Library]
 };
 
 /// A directory for programs and their clocks.

@@ -40,15 +40,19 @@ fn printable_within(bytes: &[u8], longest: usize) -> String {
         it.chars().count() >= SHORTEST_RUN || it.len() == bytes.trim_ascii().len() || is_number(it)
     });
     // Invisible characters, and those that reorder a line, are escaped.
-    let shown = |it: char| match it.is_ascii() {
-        true => it.to_string(),
-        false => it.escape_debug().to_string(),
+    let shown = |it: char| {
+        if it.is_ascii() {
+            it.to_string()
+        } else {
+            it.escape_debug().to_string()
+        }
     };
     let text = Vec::from_iter(runs).join(" ");
     let text: String = text.chars().take(longest + 1).map(shown).collect();
-    match text.is_empty() && !bytes.is_empty() {
-        true => format!("{} bytes", bytes.len()),
-        false => truncated(&text, longest),
+    if text.is_empty() && !bytes.is_empty() {
+        format!("{} bytes", bytes.len())
+    } else {
+        truncated(&text, longest)
     }
 }
 

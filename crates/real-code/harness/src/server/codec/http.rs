@@ -321,9 +321,10 @@ impl Codec for Http {
 
     /// The server gets only whole requests, so that a fault cannot stop it in the middle of one.
     fn interim_reply(&mut self) -> &'static [u8] {
-        match self.expects && !std::mem::replace(&mut self.has_continued, true) {
-            true => b"HTTP/1.1 100 Continue\r\n\r\n",
-            false => &[],
+        if self.expects && !std::mem::replace(&mut self.has_continued, true) {
+            b"HTTP/1.1 100 Continue\r\n\r\n"
+        } else {
+            &[]
         }
     }
 

@@ -138,9 +138,12 @@ fn path(bytes: &[u8]) -> String {
         .as_bytes()
         .chunk_by(|a, b| is_random(a) == is_random(b));
     let shown: String = runs
-        .map(|run| match is_random(&run[0]) && run.len() >= 32 {
-            true => "…".into(),
-            false => String::from_utf8_lossy(run),
+        .map(|run| {
+            if is_random(&run[0]) && run.len() >= 32 {
+                "…".into()
+            } else {
+                String::from_utf8_lossy(run)
+            }
         })
         .collect();
     // The ellipsis must not hide what tells the nodes of a queue apart.

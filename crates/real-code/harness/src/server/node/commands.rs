@@ -113,9 +113,10 @@ impl Node {
         with_free_ports(|| {
             self.process = None;
             // A configuration file may name the ports, so new ones need another `prepare`.
-            match std::mem::take(&mut is_prepared) {
-                true => self.server.run_script("rm -rf data; cp -a prepared data")?,
-                false => self.prepare(file)?,
+            if std::mem::take(&mut is_prepared) {
+                self.server.run_script("rm -rf data; cp -a prepared data")?;
+            } else {
+                self.prepare(file)?;
             }
             self.start_server(file)
         })?;
@@ -141,9 +142,10 @@ impl Node {
         self.process = None;
         self.start = start.saturating_sub(self.file_state.start_duration);
         self.set_time(self.now)?;
-        match keeps_data {
-            true => self.start_server(file)?,
-            false => self.start_empty(file)?,
+        if keeps_data {
+            self.start_server(file)?;
+        } else {
+            self.start_empty(file)?;
         }
         self.lead += self.start.cast_signed() - start.cast_signed();
         self.set_wall_offset(self.wall_offset)
@@ -178,13 +180,10 @@ impl Node {
                 return self.wait();
             }
             if !self.end_next_wait(began + TIME_LIMIT)? {
-                return Err(self.error(&match has_printed {
-                    true => format!("the server did not listen on 127.0.0.1 at $PORT ({}) {WITHIN_LIMIT}", self.port),
-                    false => format!(
-                        "the server did not print `{}` {WITHIN_LIMIT}. Correct `ready`, or leave it out to wait only for $PORT",
-                        file.ready
-                    ),
-                }));
+                return Err(self.error(&if has_printed { format!("the server did not listen on 127.0.0.1 at $PORT ({}) {WITHIN_LIMIT}", self.port) } else { format!(
+                    "the server did not print `{}` {WITHIN_LIMIT}. Correct `ready`, or leave it out to wait only for $PORT",
+                    file.ready
+                ) }));
             }
         }
     }

@@ -67,9 +67,10 @@ impl Mirror {
             }
             for change in answer.changes {
                 let item = change.item.unwrap_or_default();
-                match change.is_deletion {
-                    true => self.items.remove(&item.key),
-                    false => self.items.insert(item.key.clone(), item),
+                if change.is_deletion {
+                    self.items.remove(&item.key)
+                } else {
+                    self.items.insert(item.key.clone(), item)
                 };
             }
         }

@@ -318,10 +318,11 @@ impl Service for Postgres {
         if self.is_replica()? {
             return Ok(());
         }
-        match self.lists_locks {
-            true => self.drop_objects()?,
+        if self.lists_locks {
+            self.drop_objects()?;
+        } else {
             // It fails if other roles' objects depend on them.
-            false => self.is_spoiled = self.clean_up() != Ok(true),
+            self.is_spoiled = self.clean_up() != Ok(true);
         }
         if self.is_store {
             // Not TRIGGER, by which a worker could make the superuser run its code.

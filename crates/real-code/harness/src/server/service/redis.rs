@@ -16,9 +16,12 @@ use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "Redis",
-    version: |it| match it.log().contains("Valkey version=") {
-        true => format!("(Valkey) {}", it.logged_version("version=")),
-        false => it.logged_version("version="),
+    version: |it| {
+        if it.log().contains("Valkey version=") {
+            format!("(Valkey) {}", it.logged_version("version="))
+        } else {
+            it.logged_version("version=")
+        }
     },
     ready: redis::READY,
     stop_signal: redis::STOP,

@@ -99,11 +99,12 @@ impl S3 {
     /// Older releases ignore `If-None-Match: *`, or keep objects in another form.
     fn check_release(&self) -> Result<()> {
         let create = || on_object(self.port, "PUT", b"probe", "if-none-match:*\r\n");
-        match create().is_ok() && create().is_err() && self.records()?.len() == 1 {
-            true => Ok(()),
-            false => Err(Error::new(
+        if create().is_ok() && create().is_err() && self.records()?.len() == 1 {
+            Ok(())
+        } else {
+            Err(Error::new(
                 "this MinIO has no conditional writes; install a release of 2025",
-            )),
+            ))
         }
     }
 

@@ -174,12 +174,13 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
 }
 
 fn require_request(lane: &Lane, copy: usize, record: &Record) -> Result<()> {
-    match record.exchanges.is_empty() {
-        true => Err(lane.workers[copy].error(&format!(
+    if record.exchanges.is_empty() {
+        Err(lane.workers[copy].error(&format!(
             "sent no request to the servers in `[servers]`, so no fault can strike it.{}",
             refusals(record)
-        ))),
-        false => Ok(()),
+        )))
+    } else {
+        Ok(())
     }
 }
 

@@ -115,9 +115,12 @@ impl PassingRuns {
             .iter()
             .chain(&self.lone.writes)
             .any(|it| seen.names(it));
-        let is_seen = |it: &&Write| match is_named {
-            true => seen.has(it.point.node, &it.access),
-            false => !self.routine.contains(&it.kind) && seen.has_server(it.point.node),
+        let is_seen = |it: &&Write| {
+            if is_named {
+                seen.has(it.point.node, &it.access)
+            } else {
+                !self.routine.contains(&it.kind) && seen.has_server(it.point.node)
+            }
         };
         Runs {
             failing: failing.iter().filter(is_seen).collect(),
@@ -145,9 +148,10 @@ impl PassingRuns {
             .any(|it| it.request().is_some_and(|it| harm.seen.has_any_of(it)) && it.lasts());
         let runs = self.as_seen(&all, &together.writes, harm.seen);
         // In both cases work has not been done, and nothing shows that a write has done harm.
-        let finding = match is_refused || harm.is_untouched {
-            true => runs.missing(),
-            false => runs.first_difference(record),
+        let finding = if is_refused || harm.is_untouched {
+            runs.missing()
+        } else {
+            runs.first_difference(record)
         };
         // A write after an exit has not led to it.
         let finding = finding.filter(|it| {

@@ -502,9 +502,10 @@ impl Run<'_, Copies> {
             request.bytes = Vec::new();
         }
         Box::new(move || {
-            let text = match is_opaque {
-                true => long_runs(&request.bytes),
-                false => request.text(),
+            let text = if is_opaque {
+                long_runs(&request.bytes)
+            } else {
+                request.text()
             };
             let varies =
                 |it: &str| random.contains(it) || digits_vary && it.contains(char::is_numeric);

@@ -101,9 +101,10 @@ impl ApplicationTest {
             words: shell_words(script),
             directory: Some(self.application.directory.clone()),
             environment,
-            mechanism: match self.logs_files {
-                true => Mechanism::Tracer,
-                false => Mechanism::for_script(script, &self.application.directory)?,
+            mechanism: if self.logs_files {
+                Mechanism::Tracer
+            } else {
+                Mechanism::for_script(script, &self.application.directory)?
             },
             is_forked: false,
             logs_files: self.logs_files,

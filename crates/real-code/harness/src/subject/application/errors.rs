@@ -173,17 +173,19 @@ impl<'a> NewError<'a> {
             1 => "once".to_owned(),
             count => counted(count, "time"),
         };
-        let sequel = match self.request().is_some() && self.lasts() {
-            true => ", and that request never succeeds again",
-            false => "",
+        let sequel = if self.request().is_some() && self.lasts() {
+            ", and that request never succeeds again"
+        } else {
+            ""
         };
         Fact {
             position: first.at.step,
             targets: Targets::of(self.request()),
             remark: format!("error: {remark}"),
-            sentence: match is_known && self.all.len() == 1 && self.request().is_none() {
-                true => String::new(),
-                false => format!("{event}. This happens {count}{sequel}."),
+            sentence: if is_known && self.all.len() == 1 && self.request().is_none() {
+                String::new()
+            } else {
+                format!("{event}. This happens {count}{sequel}.")
             },
         }
     }

@@ -93,9 +93,10 @@ impl ApplicationTest {
         let (mut low, mut high) = (0, times.len());
         while low < high {
             let middle = low.midpoint(high);
-            match run_until(times[middle], 0)?.0 {
-                true => high = middle,
-                false => low = middle + 1,
+            if run_until(times[middle], 0)?.0 {
+                high = middle;
+            } else {
+                low = middle + 1;
             }
         }
         // If it passes without that write, its evidence has only expired.

@@ -23,9 +23,10 @@ fn version(file_use: &FileUse) -> Version {
     [path.symlink_metadata(), path.metadata()].map(|file| {
         let file = file.ok()?;
         // The entries of a directory matter only if it is listed.
-        let time = match file.is_dir() && !matches!(file_use, FileUse::Read(_)) {
-            true => [0, 0],
-            false => [file.ctime(), file.ctime_nsec()],
+        let time = if file.is_dir() && !matches!(file_use, FileUse::Read(_)) {
+            [0, 0]
+        } else {
+            [file.ctime(), file.ctime_nsec()]
         };
         let [inode, mode] = [file.ino().cast_signed(), file.mode().into()];
         Some([inode, mode, time[0], time[1]])

@@ -64,9 +64,10 @@ pub(super) fn expired(
             )
         })?;
     let is_lease = rival.is_some_and(is_claim);
-    let (noun, verb) = match is_lease {
-        true => ("lease on", "takes"),
-        false => ("key", "writes"),
+    let (noun, verb) = if is_lease {
+        ("lease on", "takes")
+    } else {
+        ("key", "writes")
     };
     let key = match holder {
         Some(holder) => format!("{}'s {noun} {}", worker_name(holder), quoted(&expiry.key)),

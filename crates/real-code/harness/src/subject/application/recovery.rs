@@ -47,9 +47,10 @@ fn is_struck(schedule: &Schedule, copy: usize) -> bool {
 
 /// Without a fault, a late copy never starts.
 fn started_copies(schedule: &Schedule) -> usize {
-    match schedule.is_late && schedule.faults.is_empty() {
-        true => 1,
-        false => schedule.workload.0.len(),
+    if schedule.is_late && schedule.faults.is_empty() {
+        1
+    } else {
+        schedule.workload.0.len()
     }
 }
 

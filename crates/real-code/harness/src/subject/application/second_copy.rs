@@ -49,16 +49,17 @@ pub(super) fn lone_requests(
         // A pattern that two copies share does not vary. The second run comes before any copy is frozen, which could
         // leave a marker, and so make a difference seem to be chance.
         let known = patterns(lone);
-        let again = match requests.iter().all(|it| known.contains(&it.pattern[..])) {
-            true => None,
-            false => Some(lane.with_spares(copy, |_, spares| {
+        let again = if requests.iter().all(|it| known.contains(&it.pattern[..])) {
+            None
+        } else {
+            Some(lane.with_spares(copy, |_, spares| {
                 test.run_copies(
                     &mut spares[copy - 1],
                     &all,
                     test.longest_timing(None),
                     Some(copy),
                 )
-            })?),
+            })?)
         };
         let runs = LoneRuns::new(lone, again.as_ref().unwrap_or(lone));
         for (request, lone_request) in requests.iter().zip(&mut lone_requests) {

@@ -73,9 +73,10 @@ impl ApplicationTest {
         // An application may act on the time of day, so its runs all start at the same time. But the server of a file may
         // set its timers by the wall clock, which then must not go back.
         let gap = 2 * self.application.lease;
-        match lane.nodes.has_file() {
-            true => lane.reset(gap, 3600 * SECOND, None),
-            false => lane.reset(gap, SECOND, Some(0)),
+        if lane.nodes.has_file() {
+            lane.reset(gap, 3600 * SECOND, None)
+        } else {
+            lane.reset(gap, SECOND, Some(0))
         }
     }
 

@@ -37,9 +37,10 @@ pub(super) enum Shortcut {
 impl Shortcut {
     /// A daemon has state in its memory at all times.
     pub(super) fn for_lone_runs(records: &[Record]) -> Shortcut {
-        match records.iter().all(|it| !it.exits.is_empty()) {
-            true => Shortcut::Undecided,
-            false => Shortcut::Never,
+        if records.iter().all(|it| !it.exits.is_empty()) {
+            Shortcut::Undecided
+        } else {
+            Shortcut::Never
         }
     }
 }

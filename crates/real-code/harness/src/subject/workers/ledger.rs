@@ -338,9 +338,10 @@ impl Ledger {
 
     /// The lock's key, if a worker holds while another has the grant, or has the grant and does not hold.
     pub(super) fn key_to_watch(&self, worker: usize, record: &Record) -> Option<&[u8]> {
-        let is_watched = match record.is_holding(worker) {
-            true => self.has_lost_grant(worker, record) && self.grants.iter().any(Option::is_some),
-            false => self.grants[worker].is_some(),
+        let is_watched = if record.is_holding(worker) {
+            self.has_lost_grant(worker, record) && self.grants.iter().any(Option::is_some)
+        } else {
+            self.grants[worker].is_some()
         };
         self.lock_key.as_deref().filter(|_| is_watched)
     }

@@ -151,9 +151,10 @@ impl Subject for Workers {
             _ => format!("lock{number}"),
         };
         Layout {
-            store: match options.shares_store() {
-                true => Store::Shared,
-                false => Store::Separate(options.store.server()),
+            store: if options.shares_store() {
+                Store::Shared
+            } else {
+                Store::Separate(options.store.server())
             },
             servers: Vec::from_iter((1..=options.nodes).map(|it| (name(it), options.server))),
             replicas: options.replicas,

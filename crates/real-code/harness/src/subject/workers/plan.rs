@@ -59,9 +59,10 @@ impl Workers {
 
     pub(super) fn yields(&self, Outcome { trial, record, .. }: &Outcome) -> Vec<Extension> {
         let extension = |it: &FaultPoint, kind| {
-            let priority = match it.request as usize <= self.traits.setup_requests {
-                true => Priority::Other,
-                false => Priority::Yield,
+            let priority = if it.request as usize <= self.traits.setup_requests {
+                Priority::Other
+            } else {
+                Priority::Yield
             };
             (*it, kind, priority.max(trial.priority))
         };

@@ -31,9 +31,10 @@ pub(super) fn without_and_with_gap(seed: u64) -> [String; 2] {
     let (test, gap) = (rng.one(&TESTS), rng.one(&GAPS));
     let (wait, network) = rng.one(&[("wait 1\n", ""), ("", "[network.store]\ndelay = 1\n")]);
     let slowness = rng.one(&["[adversary]\npauses = 'any'", "pace = 'any'"]);
-    let (state, start) = match test.contains("due") {
-        true => ("due: instant", "due = now + 5"),
-        false => ("valid: timer", "start valid for 5"),
+    let (state, start) = if test.contains("due") {
+        ("due: instant", "due = now + 5")
+    } else {
+        ("valid: timer", "start valid for 5")
     };
     ["send store.write", gap].map(|write| {
         let procedure = match write {

@@ -33,11 +33,12 @@ use crate::zones::symmetry::interchangeable;
 use crate::zones::timer_tags::tag_timers;
 
 fn same<T: Debug + PartialEq>(what: &str, interpreted: T, compiled: T) -> Result<(), String> {
-    match interpreted == compiled {
-        true => Ok(()),
-        false => Err(format!(
+    if interpreted == compiled {
+        Ok(())
+    } else {
+        Err(format!(
             "{what} differ:\ninterpreted: {interpreted:?}\ncompiled:    {compiled:?}"
-        )),
+        ))
     }
 }
 

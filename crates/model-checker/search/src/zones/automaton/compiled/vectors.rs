@@ -40,9 +40,10 @@ impl Vectors {
         });
         let mut key = SmallVec::<u32, 96>::new();
         for (at, chunk) in state.slots.as_chunks().0.iter().enumerate() {
-            key.push(match slots.get(at).is_some_and(|it| are_equal(it, chunk)) {
-                true => numbers[at],
-                false => number(&mut self.chunks, chunk, |it| *it),
+            key.push(if slots.get(at).is_some_and(|it| are_equal(it, chunk)) {
+                numbers[at]
+            } else {
+                number(&mut self.chunks, chunk, |it| *it)
             });
         }
         let summary = Summary {

@@ -352,9 +352,10 @@ impl Driver for Rounds<'_> {
             && run.workers.iter().all(is_served)
             && run.faults.next_end().is_none()
             && record.grants.iter().all(|it| it.end.is_some());
-        match is_settled {
-            true => run.horizon.min(record.now + run.driver.options.lease),
-            false => run.horizon,
+        if is_settled {
+            run.horizon.min(record.now + run.driver.options.lease)
+        } else {
+            run.horizon
         }
     }
 

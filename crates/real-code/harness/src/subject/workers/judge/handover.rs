@@ -113,9 +113,10 @@ impl Judge<'_> {
                 "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
                 show_duration(nanos(delay))
             );
-            let defects = match self.keeps_minimum(index, control)? {
-                true => None,
-                false => self.defects_of_handover(hold, next, takeover + rounding < next.from.time),
+            let defects = if self.keeps_minimum(index, control)? {
+                None
+            } else {
+                self.defects_of_handover(hold, next, takeover + rounding < next.from.time)
             };
             match defects {
                 Some(evidence) => found.push(Violation::of_library(
@@ -195,9 +196,10 @@ impl Judge<'_> {
                 dropped,
             )]);
         };
-        match is_later || self.is_refused_after(release, next) {
-            true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),
-            false => listens.then(Vec::new),
+        if is_later || self.is_refused_after(release, next) {
+            Some(vec![defect(Defect::FailedRelease, hold.worker, release)])
+        } else {
+            listens.then(Vec::new)
         }
     }
 

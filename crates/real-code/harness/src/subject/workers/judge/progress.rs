@@ -48,18 +48,20 @@ impl Judge<'_> {
 
     fn belief_without_end(&self, hold: &Hold) -> Option<Violation> {
         let now = hold.until.is_none().then(|| self.record.moment())?;
-        let (lost, event) = match self.sees_grants() {
-            true => (
+        let (lost, event) = if self.sees_grants() {
+            (
                 self.record.last_grant(hold.worker, now)?.end?.0,
                 "it lost the lock",
-            ),
-            false => (self.replacement(hold)?, "a rival began to hold"),
+            )
+        } else {
+            (self.replacement(hold)?, "a rival began to hold")
         };
         let (name, leases) = (worker_name(hold.worker), self.long_since(lost)?);
         let message = format!("{name} still acts as holder {leases} leases after {event}");
-        let blame = match self.outlasts_fixed_lease(hold, lost) {
-            true => (Cause::Lease, vec![excused(Excuse::FixedLease, hold, lost)]),
-            false => self.blame(self.defects_of([(hold, now)]), &[], lost),
+        let blame = if self.outlasts_fixed_lease(hold, lost) {
+            (Cause::Lease, vec![excused(Excuse::FixedLease, hold, lost)])
+        } else {
+            self.blame(self.defects_of([(hold, now)]), &[], lost)
         };
         Some(Violation::new(
             Property::BeliefWithoutEnd,

@@ -138,9 +138,10 @@ impl Judge<'_> {
         }
         let ends = record.applied.iter().map(|it| it.until);
         let from = ends.fold(last_drop(record, hold), Millis::max);
-        let (from, until) = match self.has_only_missed_release(hold) {
-            true => (from, hold.from),
-            false => self.time_without_grant(hold, from)?,
+        let (from, until) = if self.has_only_missed_release(hold) {
+            (from, hold.from)
+        } else {
+            self.time_without_grant(hold, from)?
         };
         let length = until.time.checked_sub(from)?;
         // A client that doubles its delay between attempts to connect needs as long again as its outage.

@@ -223,9 +223,12 @@ fn assert_names(setup: &str, steps: &str, property: &str, expected: &str) {
     let found = violations(setup, steps)
         .into_iter()
         .filter(|it| it.property.name() == property);
-    let names = found.map(|it| match it.evidence.is_empty() {
-        true => "?".to_owned(),
-        false => Vec::from_iter(it.evidence.iter().map(name)).join("+"),
+    let names = found.map(|it| {
+        if it.evidence.is_empty() {
+            "?".to_owned()
+        } else {
+            Vec::from_iter(it.evidence.iter().map(name)).join("+")
+        }
     });
     assert_eq!(
         Vec::from_iter(names).join(" "),

@@ -53,12 +53,13 @@ impl Judge<'_> {
             "{} holds and suffers no fault, but no write of it is accepted",
             worker_name(worker)
         );
-        let evidence = match self.is_stale(hold, at) {
-            true => self.defects_of([(hold, at)]),
-            false => Vec::from_iter(
+        let evidence = if self.is_stale(hold, at) {
+            self.defects_of([(hold, at)])
+        } else {
+            Vec::from_iter(
                 self.skips_write(hold)
                     .then(|| defect(Defect::AbandonedWork, worker, at)),
-            ),
+            )
         };
         Some(Violation::of_library(
             Property::WorkDone,
@@ -89,9 +90,10 @@ impl Judge<'_> {
         } else {
             return None;
         };
-        let evidence = match self.is_stale(hold, at) {
-            true => self.defects_of([(hold, at)]),
-            false => vec![defect(name, hold.worker, at)],
+        let evidence = if self.is_stale(hold, at) {
+            self.defects_of([(hold, at)])
+        } else {
+            vec![defect(name, hold.worker, at)]
         };
         let message = format!(
             "{} leaves its work unfinished after {}, {circumstance}",
