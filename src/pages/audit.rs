@@ -1,11 +1,10 @@
 //! The HTML report of an audit.
 
+use fencepost_audit::command::{Audit, findings, text};
 use fencepost_audit::{Op, Outcome, Property};
 use fencepost_report::html::findings::{page, section};
 use fencepost_trace::escape::printable;
 use fencepost_trace::svg::recorded::{Kind, Step};
-
-use fencepost_audit::command::{Audit, findings, text};
 
 /// A page with a sequence diagram for each finding that the text report shows.
 pub(crate) fn page_of(audit: &Audit) -> String {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_escape::printable;
-use stateright::actor::Id;
 
 use crate::error::Error;
 use crate::event::{Event, Observation};
@@ -20,6 +19,7 @@ use crate::semantics::settings::{Fault, FaultKind, Settings};
 use crate::semantics::transition::Machine;
 use crate::semantics::world::{Process, World};
 use crate::state::State;
+use stateright::actor::Id;
 
 /// Actors with a clock, faults and properties. The [crate's documentation](crate) has an example.
 ///

@@ -4,7 +4,6 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use fencepost_escape::markup;
-use stateright::{Model, Property};
 
 use crate::model::Action;
 use crate::output::drawing;
@@ -17,6 +16,7 @@ use crate::semantics::step::Step;
 use crate::semantics::world::World;
 use crate::state::State;
 use crate::system::System;
+use stateright::{Model, Property};
 
 /// The system without its properties: the Explorer says "Safety holds" of any that it has not searched itself. The
 /// report's verdicts stand above the drawing instead.

@@ -4,12 +4,12 @@ use std::collections::HashSet;
 use std::sync::{Arc, Mutex};
 
 use fencepost_escape::printable;
-use foldhash::fast::FixedState;
 
 use super::failure::{Failure, asymmetric, catch_panic};
 use super::settings::Settings;
 use super::value::hash;
 use super::world::{Process, World};
+use foldhash::fast::FixedState;
 
 type Predicate = dyn Fn(&[Process]) -> bool + Send + Sync;
 

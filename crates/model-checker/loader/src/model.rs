@@ -124,6 +124,12 @@ impl Model {
         &self.warnings
     }
 
+    /// Whether the work calls an outside service, and so has an effect that cannot be undone.
+    #[must_use]
+    pub fn calls_service(&self) -> bool {
+        self.storage == Some(Storage::Api)
+    }
+
     /// The fencing rule, if the model names one.
     #[must_use]
     pub fn fencing(&self) -> Option<Fencing> {

@@ -1,7 +1,8 @@
 //! [`ReportOptions`]: what the text reports need to know about the command.
 
-use crate::Invocation;
 use fencepost_output::colour::Paint;
+
+use crate::Invocation;
 
 /// Options for text reports.
 #[derive(Clone, Debug)]

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use crate::{Diagnosis, Report, Status};
 use fencepost_output::Conclusion;
 use fencepost_output::annotation::{Annotation, Severity};
 use fencepost_output::block::{Block, Field};
 use fencepost_output::colour::Paint;
 use fencepost_output::test_suite::{self, Suite};
+
+use crate::{Diagnosis, Report, Status};
 
 /// `without_timeout` is the user's command without `--timeout`.
 pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::conclusion::Conclusion;
 use fencepost_escape::printable;
 
 use crate::annotation::{Annotation, Severity};
 use crate::colour::{Paint, Tone};
+use crate::conclusion::Conclusion;
 use crate::terminal::wrapped;
 use crate::terminal::{WIDTH, with_width};
 use crate::test_suite::{Outcome, Problem};

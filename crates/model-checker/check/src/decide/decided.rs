@@ -78,11 +78,7 @@ impl Decided {
 
     /// The same check without its table, unless the table is the only reason for its exit code.
     pub(super) fn without_needless_table(mut self) -> Decided {
-        let others = self.with_warnings(self.worst_status());
-        if self
-            .deciding_table()
-            .is_some_and(|table| table.conclusion() <= others)
-        {
+        if self.conclusion_of_table() <= self.with_warnings(self.worst_status()) {
             (self.table, self.of_evidence) = (Table::None, self.worst_status());
         }
         self

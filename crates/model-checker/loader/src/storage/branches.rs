@@ -34,7 +34,7 @@ pub(crate) enum Answers {
 }
 
 impl Answers {
-    fn has_jobs(self) -> bool {
+    fn has_job_ids(self) -> bool {
         matches!(self, Answers::WithJob | Answers::WithAllJobs)
     }
 }
@@ -43,7 +43,7 @@ impl Chosen {
     /// Whether the library uses its variable, argument or procedure of this name.
     fn uses(self, name: &str) -> bool {
         self.library.is_none_or(|answers| match name {
-            "job-id" | "last-job" | "finish-storage-job" => answers.has_jobs(),
+            "job-id" | "last-job" | "finish-storage-job" => answers.has_job_ids(),
             "previous-job" | "job-series" | "last-series" => answers == Answers::WithAllJobs,
             "reader" => self.assumes_unique_tokens,
             "awaits-storage" => self.has_slow_start_up,
@@ -126,7 +126,7 @@ fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
     let is_equal = match name.as_str() {
         "storage" if is_known => word == chosen.storage.map_or(OWN, Storage::name),
         "work" if word == "unbounded" => chosen.has_unbounded_work,
-        "answer" if word == "certain" => !chosen.library?.has_jobs(),
+        "answer" if word == "certain" => !chosen.library?.has_job_ids(),
         "job-record" if word == "whole" => chosen.library? == Answers::WithAllJobs,
         "start-up" if word == "slow" => chosen.library.map(|_| chosen.has_slow_start_up)?,
         "storage-unlock" if word == "early" => chosen.library.map(|_| chosen.unlocks_early)?,

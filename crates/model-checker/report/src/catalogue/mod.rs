@@ -10,11 +10,11 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
+use fencepost_output::terminal::wrapped;
 use serde::Serialize;
 
 use crate::closing::verdict::VERDICTS;
 use crate::formats::json::FORMAT;
-use fencepost_output::terminal::wrapped;
 
 pub use self::page::{markdown, pages};
 

@@ -5,12 +5,12 @@
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_document::wording::{for_a_shell, joined};
 use fencepost_loader::VariantKind;
+use fencepost_output::colour::Tone;
 use indexmap::IndexMap;
 
 use crate::closing::outcome::{Severity, VariantOutcome, trigger, worst_row};
 use crate::hints::fix;
 use crate::tables::variant_table::name;
-use fencepost_output::colour::Tone;
 
 /// Its texts are not escaped.
 pub struct Answer {

@@ -2,6 +2,7 @@
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, Kind, PropertyResult};
+use fencepost_output::block::{Block, Field};
 
 use crate::closing::fields::{self, Compare};
 use crate::closing::{model, verdict};
@@ -9,7 +10,6 @@ use crate::counterexample::explanation;
 use crate::hints::fix;
 use crate::invocation::Invocation;
 use crate::storage;
-use fencepost_output::block::{Block, Field};
 
 /// `compare` gives the comparison of the counterexample that the block explains. Without an `invocation`, the block has no commands.
 pub(crate) fn block(

@@ -2,6 +2,7 @@
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
+use fencepost_output::block::{Block, Field};
 
 use crate::Results;
 use crate::closing::{harm, omissions, outcome, pass, verdict, warning};
@@ -9,7 +10,6 @@ use crate::counterexample::{explanation, finding};
 use crate::hints::{accept, fix};
 use crate::scope::reach::{covered, has_bounds};
 use crate::scope::{assumptions, pace, semantic_rules};
-use fencepost_output::block::{Block, Field};
 
 /// Gives the comparison of the counterexample that a block explains.
 pub(crate) trait Compare: FnOnce(&PropertyResult) -> Option<Comparison> {}

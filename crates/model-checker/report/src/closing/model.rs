@@ -1,6 +1,7 @@
 //! The closing block of one configuration of a model.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_output::block::{Block, Field};
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
@@ -11,7 +12,6 @@ use crate::counterexample::finding;
 use crate::hints::fix;
 use crate::invocation::Invocation;
 use crate::tables::property_table::violation_in_brief;
-use fencepost_output::block::{Block, Field};
 
 /// The block without its commands.
 pub(crate) fn block(check: &CheckResult, verbose: bool, compare: impl Compare) -> Block {

@@ -3,9 +3,9 @@
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::SpecError;
 use fencepost_document::wording::counted;
+use fencepost_output::annotation::Place;
 
 use crate::Results;
-use fencepost_output::annotation::Place;
 
 /// The omissions of these checks, each with the place of its variant. An omission that several variants share comes only once.
 pub fn distinct(results: Results<'_>) -> Vec<(Place<'_>, &SpecError)> {

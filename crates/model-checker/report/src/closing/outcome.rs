@@ -4,12 +4,12 @@ use fencepost_check::plan::faults;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::wording::joined;
 use fencepost_language::program::Program;
+use fencepost_output::colour::Tone;
 use fencepost_search::Verdict;
 
 use crate::closing::harm;
 use crate::closing::verdict::names_by;
 use crate::storage;
-use fencepost_output::colour::Tone;
 
 /// How bad the verdicts of a check are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

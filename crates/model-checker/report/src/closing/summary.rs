@@ -4,6 +4,7 @@ use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, Status, can_try_faults, harm_first,
 };
 use fencepost_document::wording::counted;
+use fencepost_output::block::{Block, Field};
 use fencepost_search::Verdict;
 
 use crate::closing::answer::begins_with_fix;
@@ -15,7 +16,6 @@ use crate::options::ReportOptions;
 use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
 use crate::{Results, job, storage};
-use fencepost_output::block::{Block, Field};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]

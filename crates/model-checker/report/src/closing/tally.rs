@@ -1,7 +1,6 @@
 //! [`Tally`]: what the closing block about several checks counts of one configuration.
 
 use fencepost_check::{Conclusion, Status};
-
 use fencepost_output::colour::Tone;
 
 pub(crate) struct Tally<'a> {

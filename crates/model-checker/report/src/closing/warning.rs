@@ -3,13 +3,13 @@
 use fencepost_check::plan::arguments;
 use fencepost_check::{CheckResult, Warning};
 use fencepost_document::wording::counted;
+use fencepost_output::annotation::is_option;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
 use crate::options::ReportOptions;
 use crate::{Results, job};
-use fencepost_output::annotation::is_option;
-use fencepost_output::terminal::wrapped;
 
 /// The cause and the fix, without a full stop.
 pub(crate) fn message(warning: Warning<'_>) -> String {

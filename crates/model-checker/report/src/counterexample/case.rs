@@ -5,7 +5,7 @@ use fencepost_language::settings::Override;
 use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, mermaid, timeline};
 
-use crate::counterexample::explanation::explain_row;
+use crate::counterexample::explanation::{explain_row, view};
 use crate::invocation::Invocation;
 
 /// A counterexample, or the example of a note or goal.
@@ -51,21 +51,7 @@ pub(crate) fn drawing(
     style: timeline::Style,
     verbose: bool,
 ) -> String {
-    view(row, verbose).draw(trace, row.check(), style)
-}
-
-/// The view of a timeline that refers to the lines of the model file.
-fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
-    timeline::View {
-        sources: &row.model().sources,
-        // With a storage, the user has not seen the lines.
-        file: if verbose || row.model().storage.is_none() {
-            &row.plan.origin
-        } else {
-            ""
-        },
-        verbose,
-    }
+    view(row.model(), &row.plan.origin, verbose).draw(trace, row.check(), style)
 }
 
 /// The metadata of an exported trace.

@@ -2,6 +2,7 @@
 
 use fencepost_check::PropertyResult;
 use fencepost_loader::Model;
+use fencepost_output::terminal::wrapped;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
 use fencepost_trace::escape::printable;
@@ -9,16 +10,23 @@ use fencepost_trace::explanation::{Explanation, Symptom};
 use fencepost_trace::timeline::View;
 
 use crate::hints::annotations::advice;
-use fencepost_output::terminal::wrapped;
 
-fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
-    let view = View {
+/// The view of a trace that refers to the lines of the model file.
+pub(crate) fn view<'a>(model: &'a Model, file: &'a str, verbose: bool) -> View<'a> {
+    View {
         sources: &model.sources,
         // With a storage, the user has not seen the lines.
-        file: model.storage.map_or(file, |_| ""),
-        verbose: false,
-    };
-    let mut explanation = Explanation::of(trace, property, view);
+        file: if verbose || model.storage.is_none() {
+            file
+        } else {
+            ""
+        },
+        verbose,
+    }
+}
+
+fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
+    let mut explanation = Explanation::of(trace, property, view(model, file, false));
     explanation.notes.extend(match condition(model, trace) {
         Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
         // No annotation mends a deadlock.

@@ -2,6 +2,8 @@
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
+use fencepost_output::terminal::width;
+use fencepost_output::terminal::{ruled, wrapped};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Trace, timeline};
@@ -11,8 +13,6 @@ use crate::counterexample::case::{Replayed, drawing};
 use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
 use crate::options::ReportOptions;
-use fencepost_output::terminal::width;
-use fencepost_output::terminal::{ruled, wrapped};
 
 /// The timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {

@@ -1,12 +1,12 @@
 //! A check inside the report of `margin`, which has its own closing block.
 
 use fencepost_check::CheckResult;
+use fencepost_output::terminal::wrapped;
 
 use crate::counterexample::finding::{self, Detail};
 use crate::formats::text;
 use crate::options::ReportOptions;
 use crate::scope::assumptions::{self, Assumptions};
-use fencepost_output::terminal::wrapped;
 
 /// The main assumptions and all bounds.
 pub fn scope(check: &CheckResult) -> String {

@@ -5,6 +5,9 @@ use std::path::Path;
 use fencepost_check::{
     CheckPlan, CheckResult, Conclusion, LoadError, PropertyResult, Status, Warning,
 };
+use fencepost_output::annotation::{
+    Annotation, Place, Severity, is_option, with_command, workflow_command,
+};
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
@@ -13,9 +16,6 @@ use crate::closing::{configuration, harm, omissions, pass, warning};
 use crate::counterexample::explanation;
 use crate::storage;
 use crate::{Invocation, Results, job};
-use fencepost_output::annotation::{
-    Annotation, Place, Severity, is_option, with_command, workflow_command,
-};
 
 /// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks. A model that
 /// passes, although every variant harms the data, gets a notice. So does each tolerated harm.

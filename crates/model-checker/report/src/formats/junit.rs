@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use fencepost_check::{CheckResult, LoadError, PropertyResult, Status, rendered};
 use fencepost_loader::path_of;
+use fencepost_output::terminal::wrapped;
+use fencepost_output::test_suite::{Case, Outcome, Problem, Suite, xml};
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
@@ -13,8 +15,6 @@ use crate::closing::{configuration, pass, warning};
 use crate::counterexample::finding;
 use crate::storage;
 use crate::{Invocation, Results, job};
-use fencepost_output::terminal::wrapped;
-use fencepost_output::test_suite::{Case, Outcome, Problem, Suite, xml};
 
 /// Renders the report, with a trailing newline.
 ///

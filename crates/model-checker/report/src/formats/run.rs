@@ -6,6 +6,8 @@ use std::fmt::Write as _;
 use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_document::SpecError;
 use fencepost_language::settings::Override;
+use fencepost_output::terminal::width;
+use fencepost_output::terminal::{ruled, wrapped};
 use fencepost_schedule::{Execution, ScheduleFile};
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::{time, timeline};
@@ -15,8 +17,6 @@ use crate::counterexample::explanation::explain;
 use crate::hints::advice::advice;
 use crate::options::ReportOptions;
 use crate::tables::property_table::verdict_columns;
-use fencepost_output::terminal::width;
-use fencepost_output::terminal::{ruled, wrapped};
 
 /// The `check` command for the configuration in which the schedule ran.
 ///

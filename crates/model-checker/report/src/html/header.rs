@@ -4,8 +4,10 @@ use std::fmt::Write as _;
 use std::slice;
 
 use fencepost_check::advice::compare::Comparison;
+use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
 use fencepost_document::SpecError;
+use fencepost_output::block::{Block, Field, Item};
 use fencepost_trace::escape::markup;
 
 use super::harm_table;
@@ -15,8 +17,6 @@ use crate::closing::answer::Answer;
 use crate::closing::{configuration, omissions, summary};
 use crate::tables::harm_table::HarmTable;
 use crate::{Invocation, ReportOptions, Results, Subject, job, storage};
-use fencepost_check::job::JobCheck;
-use fencepost_output::block::{Block, Field, Item};
 
 /// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
 pub fn of_check(

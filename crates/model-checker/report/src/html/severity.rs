@@ -1,10 +1,10 @@
 //! Which findings a page shows in red, as failures, and which in amber, as notes.
 
 use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_output::colour::Tone;
 use fencepost_semantics::property::PropertyId;
 
 use crate::closing::harm;
-use fencepost_output::colour::Tone;
 
 /// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock.
 pub fn notes(check: &CheckResult) -> Vec<PropertyId> {

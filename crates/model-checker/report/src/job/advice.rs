@@ -3,10 +3,10 @@
 use fencepost_check::job::{JobCheck, JobQuestion};
 use fencepost_document::wording::joined;
 use fencepost_loader::jobs;
+use fencepost_output::block::{Block, Field};
 
 use super::fix;
 use super::lines::Lines;
-use fencepost_output::block::{Block, Field};
 
 pub(super) fn add(check: &JobCheck, block: &mut Block) {
     let advice = &check.advice;

@@ -4,13 +4,13 @@ use fencepost_check::job::JobCheck;
 use fencepost_job::Execution;
 use fencepost_job_line::Harm;
 use fencepost_job_story::{Rerun, Story, names};
+use fencepost_output::terminal::WIDTH;
 use fencepost_search::Counterexample;
 use fencepost_semantics::choice::Choice;
 use fencepost_trace::mermaid;
 
 use super::{drawing, timeline};
 use crate::Invocation;
-use fencepost_output::terminal::WIDTH;
 
 #[derive(Debug)]
 pub struct JobCase<'a> {

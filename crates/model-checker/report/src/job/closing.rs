@@ -6,6 +6,8 @@ use fencepost_check::job::{JobCheck, JobVerdict, LostLock};
 use fencepost_check::{Conclusion, Status};
 use fencepost_document::wording::{counted, joined};
 use fencepost_job_line::{Harm, Harms, Job, Operation};
+use fencepost_output::block::{Block, Field};
+use fencepost_output::colour::Tone;
 use fencepost_search::Limit;
 use fencepost_trace::capital;
 use indexmap::IndexSet;
@@ -14,8 +16,6 @@ use super::{JobCase, advice, fix, lines, lock, scope, verdicts, warning};
 use crate::closing::omissions;
 use crate::closing::tally::word_of_result;
 use crate::{Invocation, Results};
-use fencepost_output::block::{Block, Field};
-use fencepost_output::colour::Tone;
 
 /// What the checked faults do to the jobs.
 #[derive(Clone, Copy)]

@@ -3,12 +3,12 @@
 use std::slice;
 
 use fencepost_loader::Override;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::{Metadata, itf, svg};
 use serde_json::{Value, json};
 
 use super::{JobCase, drawing};
 use crate::{Invocation, Results, TraceFormat, html};
-use fencepost_output::terminal::wrapped;
 
 impl JobCase<'_> {
     /// HTML shows the whole check. The other formats show only this counterexample.

@@ -3,10 +3,10 @@
 use fencepost_check::job::JobCheck;
 use fencepost_document::wording::{joined, listed, quoted};
 use fencepost_job_line::{Design, Edit, Harm, Job, Operation, Revision, Tied};
+use fencepost_output::block::Item;
 use indexmap::IndexSet;
 
 use super::lines::Lines;
-use fencepost_output::block::Item;
 
 /// What to change. The field `Needs` has the conditions.
 fn instruction(edit: Edit) -> &'static str {

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
+use fencepost_output::annotation::{Annotation, Severity};
 
 use super::{closing, verdicts, warning};
 use crate::Invocation;
-use fencepost_output::annotation::{Annotation, Severity};
 
 /// An annotation for each verdict that keeps a check from passing, for each empty check and for each warning.
 /// A check that passes gets a notice with its conditions.

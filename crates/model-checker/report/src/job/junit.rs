@@ -5,12 +5,12 @@ use std::slice;
 use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
 use fencepost_loader::origin::is_built_in;
+use fencepost_output::test_suite::{Case, Suite};
 use fencepost_trace::escape::printable;
 
 use super::{JobCase, summary, table, verdicts, warning};
 use crate::formats::parts::junit::{class, empty_check, of_warnings, omitted};
 use crate::{Invocation, Results};
-use fencepost_output::test_suite::{Case, Suite};
 
 /// One case for each configuration and property. A check that has failed has no case for the properties that it has left open.
 pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) -> Suite {

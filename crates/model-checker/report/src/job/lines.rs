@@ -2,7 +2,6 @@
 
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Job;
-
 use fencepost_output::block::{Block, Field, Item};
 
 /// Fills the field `Job` with the lines that were checked.

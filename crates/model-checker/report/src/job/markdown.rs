@@ -1,12 +1,12 @@
 //! The section of a file of jobs in the Markdown report.
 
 use fencepost_check::job::JobCheck;
+use fencepost_output::block::{Block, Field};
 use indexmap::IndexMap;
 
 use super::{JobCase, closing, table, variants, verdicts};
 use crate::Invocation;
 use crate::formats::parts::markdown;
-use fencepost_output::block::{Block, Field};
 
 /// The verdicts of each configuration, the tables of faults, what does not pass, and the conditions of a pass.
 /// `is_shown_above` says that the page already has the lines and their advice.

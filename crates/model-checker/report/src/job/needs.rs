@@ -3,9 +3,8 @@
 use fencepost_check::Conclusion;
 use fencepost_check::job::{Assessment, JobCheck};
 use fencepost_job_line::{Coverage, Fault, Job, Proof};
-use indexmap::IndexSet;
-
 use fencepost_output::block::Item;
+use indexmap::IndexSet;
 
 /// The conditions on which the same columns of the table rely. Jobs that pass have one column, which needs no label.
 struct Group {

@@ -8,13 +8,13 @@ use fencepost_job_line::{Harm, Harms};
 use fencepost_job_story::{Playback, Story};
 use fencepost_loader::Override;
 use fencepost_loader::jobs::JobSet;
+use fencepost_output::terminal::{ruled, wrapped};
 use fencepost_schedule::ScheduleFile;
 use serde_json::json;
 
 use crate::formats::run::{CAVEAT, changes, document, heading};
 use crate::tables::property_table::verdict_columns;
 use crate::{Invocation, ReportOptions};
-use fencepost_output::terminal::{ruled, wrapped};
 
 /// A schedule of jobs that has been executed.
 pub struct JobRun<'a> {

@@ -3,11 +3,11 @@
 use fencepost_check::job::{JobCheck, JobRow, Violation};
 use fencepost_job_line::{Design, Fault, Job};
 use fencepost_job_story::Story;
+use fencepost_output::colour::Tone;
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
-use fencepost_output::colour::Tone;
 
 /// "the lock is lost".
 pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {

@@ -2,15 +2,14 @@
 
 use fencepost_check::job::JobCheck;
 use fencepost_document::wording::{counted, grouped};
-use fencepost_trace::escape::printable;
-
-use super::{JobCase, closing, table, timeline, verdicts};
-
-use crate::options::ReportOptions;
-use crate::scope::searches;
 use fencepost_output::block::Field;
 use fencepost_output::terminal::wrapped;
 use fencepost_output::terminal::{WIDTH, width, with_width};
+use fencepost_trace::escape::printable;
+
+use super::{JobCase, closing, table, timeline, verdicts};
+use crate::options::ReportOptions;
+use crate::scope::searches;
 
 /// The lines of a report without `--verbose`, in a pipe, apart from the field `Needs`. Commands and steps that do not matter for the violation are left out to keep it.
 const USUAL_LINES: usize = 40;

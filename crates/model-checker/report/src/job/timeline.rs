@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use fencepost_document::wording::counted;
 use fencepost_job_story::{Line, Story};
-
-use crate::options::ReportOptions;
 use fencepost_output::terminal::width;
 use fencepost_output::terminal::{ruled, wrapped};
+
+use crate::options::ReportOptions;
 
 /// Cells are never wrapped to less than this.
 const NARROWEST: usize = 12;

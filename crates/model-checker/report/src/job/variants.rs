@@ -4,14 +4,14 @@ use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
 use fencepost_document::wording::{counted, joined};
 use fencepost_job_line::Harms;
+use fencepost_output::colour::Tone;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 
 use super::{JobCase, closing, scope, timeline, verdicts, warning};
 use crate::closing::warning::paragraph;
 use crate::options::ReportOptions;
 use crate::tables::symbol_table::{margin, row_heading};
-use fencepost_output::colour::Tone;
-use fencepost_output::terminal::wrapped;
 
 pub(crate) fn name(check: &JobCheck) -> String {
     check

@@ -2,7 +2,6 @@
 
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Harm;
-
 use fencepost_output::annotation::Place;
 
 #[derive(PartialEq)]

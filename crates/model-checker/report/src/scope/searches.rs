@@ -2,10 +2,9 @@
 
 use fencepost_check::CheckResult;
 use fencepost_document::wording::{counted, grouped};
+use fencepost_output::terminal::wrapped;
 use fencepost_search::meter::{End, Entry, Purpose, Unit, Work};
 use fencepost_trace::escape::printable;
-
-use fencepost_output::terminal::wrapped;
 
 /// The searches for the verdicts.
 pub(crate) fn lines(check: &CheckResult) -> Vec<String> {

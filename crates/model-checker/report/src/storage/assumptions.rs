@@ -4,7 +4,7 @@ use fencepost_check::{Cell, CheckPlan, Proof, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::program::Program;
-use fencepost_loader::{Model, SingleFault, Storage, StorageWork};
+use fencepost_loader::{Model, SingleFault, StorageWork};
 use fencepost_trace::capital;
 
 use crate::scope::semantic_rules;
@@ -27,7 +27,7 @@ pub(crate) fn text(plan: &CheckPlan, rows: &[StorageRow], rule: Option<&str>) ->
     } else {
         "before"
     };
-    let (job, retry) = if model.storage == Some(Storage::Api) {
+    let (job, retry) = if model.calls_service() {
         let job =
             format!("that is not recorded as done{works} calls the service, and records that");
         (job, "an error or a crash")

@@ -6,7 +6,8 @@ use fencepost_check::{
     StorageClaim, StorageRow, WithoutLock,
 };
 use fencepost_document::wording::listed;
-use fencepost_loader::{Override, SingleFault, Storage};
+use fencepost_loader::{Override, SingleFault};
+use fencepost_output::block::{Block, Field};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::capital;
@@ -16,7 +17,6 @@ use crate::closing::fields::{self, Compare};
 use crate::closing::{harm, model, pass};
 use crate::invocation::Invocation;
 use crate::scope::assumptions;
-use fencepost_output::block::{Block, Field};
 
 /// The block without its commands.
 pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Compare) -> Block {
@@ -299,7 +299,7 @@ pub(crate) fn of_table(storage: StorageCheck<'_>, invocation: &Invocation) -> Op
 fn storage_bounds(check: &CheckResult) -> String {
     let model = &check.plan.model;
     let work = model.work.as_ref().map(|work| {
-        let retry = if model.storage == Some(Storage::Api) || work.rule == "off" {
+        let retry = if model.calls_service() || work.rule == "off" {
             ""
         } else {
             "a retried job first looks for its own write; "

@@ -5,14 +5,14 @@ use fencepost_check::{
 };
 use fencepost_document::duration;
 use fencepost_document::wording::{counted, listed};
-use fencepost_loader::{Override, SingleFault, Storage};
+use fencepost_loader::{Override, SingleFault};
+use fencepost_output::colour::Tone;
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
 use super::assumptions;
 use crate::invocation::Invocation;
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
-use fencepost_output::colour::Tone;
 
 /// "a version column".
 pub(crate) fn rule_in_words(rule: &str) -> &'static str {
@@ -70,7 +70,7 @@ fn cell(plan: &CheckPlan, cell: Cell) -> &'static str {
         Cell::ForgetsNothing => "forgets nothing",
         Cell::Error => "error",
         Cell::Violates(id) if id == Property::LostUpdate.into() => "loses an update",
-        Cell::Violates(_) if plan.model.storage == Some(Storage::Api) => "sends twice",
+        Cell::Violates(_) if plan.model.calls_service() => "sends twice",
         Cell::Violates(_) => "writes twice",
     }
 }

@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, FaultOutcome, FaultRow};
 use fencepost_document::wording::counted;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 use serde::Serialize;
 
 use crate::invocation::Invocation;
 use crate::options::ReportOptions;
-use fencepost_output::terminal::wrapped;
 
 pub(crate) const TITLES: [&str; 4] = ["Fault", "Result", "Details", "Command"];
 

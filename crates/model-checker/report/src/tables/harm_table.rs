@@ -1,9 +1,8 @@
 //! [`HarmTable`]: what each fault does to a storage or to jobs, as they are and with the fix. Every format draws this one type.
 
-use fencepost_trace::escape::printable;
-
 use fencepost_output::colour::Tone;
 use fencepost_output::terminal::wrapped;
+use fencepost_trace::escape::printable;
 
 /// The heading of the column for a design without a rule or an edit.
 pub(crate) const AS_IT_IS: &str = "As it is";

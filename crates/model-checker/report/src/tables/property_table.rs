@@ -3,6 +3,8 @@
 use fencepost_check::verdict::verdict_words;
 use fencepost_check::{CheckResult, PropertyResult, Status, is_harm};
 use fencepost_language::program::Program;
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
@@ -12,8 +14,6 @@ use crate::closing::verdict;
 use crate::counterexample::explanation;
 use crate::hints::annotations;
 use crate::scope::clients;
-use fencepost_output::colour::Paint;
-use fencepost_output::terminal::wrapped;
 
 const NOT_ASKED: &str = "not asked";
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use fencepost_output::terminal::{width, wrapped};
 use fencepost_semantics::property::PropertyId;
 use textwrap::core::display_width;
 
 use crate::closing::verdict::VERDICTS;
-use fencepost_output::terminal::{width, wrapped};
 
 /// A longer variant name gets a line of its own.
 const MAX_NAME_WIDTH: usize = 32;

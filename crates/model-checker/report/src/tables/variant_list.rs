@@ -1,6 +1,8 @@
 //! The variants of a model in words: one line for each, and what all their proofs assume.
 
 use fencepost_check::CheckResult;
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 
 use crate::closing::harm;
@@ -9,8 +11,6 @@ use crate::closing::verdict::names_by;
 use crate::scope::{assumptions, clients};
 use crate::tables::symbol_table::{margin, row_heading};
 use crate::tables::variant_table::name;
-use fencepost_output::colour::Paint;
-use fencepost_output::terminal::wrapped;
 
 pub(crate) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     let names = variants.iter().map(|variant| name(variant));

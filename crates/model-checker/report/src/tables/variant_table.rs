@@ -4,6 +4,8 @@ use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, Status};
 use fencepost_document::collections::IntoTree;
+use fencepost_output::colour::Paint;
+use fencepost_output::terminal::wrapped;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
@@ -13,8 +15,6 @@ use crate::closing::verdict::{names_by, qualified};
 use crate::scope::assumptions::Assumptions;
 use crate::scope::clients;
 use crate::tables::symbol_table::{self, legend, margin, row_heading, symbol};
-use fencepost_output::colour::Paint;
-use fencepost_output::terminal::wrapped;
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');

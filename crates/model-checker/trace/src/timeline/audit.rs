@@ -1,10 +1,11 @@
 //! The lease table below a timeline, with a statement on whether any two leases of a server
 //! overlap.
 
+use fencepost_output::wrap::fill;
+
 use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
 use crate::{LeaseEnd, LeaseInterval, Trace, phrase, time};
-use fencepost_output::wrap::fill;
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";

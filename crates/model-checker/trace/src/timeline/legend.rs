@@ -1,5 +1,7 @@
 //! The timeline's legend, limited to the symbols that occur.
 
+use fencepost_output::wrap::fill;
+
 use super::cell::assignment;
 use super::layout::Layout;
 use super::row::Row;
@@ -7,7 +9,6 @@ use super::rows::Line;
 use crate::rounding::{Precision, precision};
 use crate::value::is_abridged;
 use crate::{LeaseEnd, Trace, time, variables};
-use fencepost_output::wrap::fill;
 
 pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize) -> String {
     let mut entries = entries(trace, lines, layout);

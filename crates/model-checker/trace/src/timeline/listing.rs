@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
+use fencepost_output::wrap::fill;
 
 use super::View;
 use crate::details::{Binding, SourceLine};
 use crate::phrase::plain;
 use crate::{Trace, phrase, time};
-use fencepost_output::wrap::fill;
 
 pub(super) fn draw(trace: &Trace, view: &View<'_>, width: usize) -> String {
     let mut text = "Every step, with its code and data:\n".to_string();

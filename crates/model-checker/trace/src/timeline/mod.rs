@@ -17,11 +17,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
+use fencepost_output::wrap::fill;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::rounding::rounded;
 use super::{Trace, time};
-use fencepost_output::wrap::fill;
 use layout::Layout;
 use rows::Line;
 use selection::Selection;

@@ -1,12 +1,12 @@
 //! The closing block of an audit, and that of each property in a CI report.
 
-use crate::{Finding, PropertyResult};
 use fencepost_document::wording::counted;
 use fencepost_output::Conclusion;
 use fencepost_output::block::{Block, Field};
 
 use super::Audit;
 use super::findings::{counts, place, rounded, summary, with_spaced_units};
+use crate::{Finding, PropertyResult};
 
 /// A longer assumption is shown only beside a pass, or with `--verbose`.
 const SHORT_ASSUMPTION: usize = 60;

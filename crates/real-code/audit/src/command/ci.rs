@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::time::Duration;
 
-use crate::{Error, Place, PropertyResult};
 use fencepost_output::Conclusion;
 use fencepost_output::block::Block;
 use fencepost_output::test_suite::{Case, Outcome, Suite};
 
 use super::{Audit, answer, findings};
+use crate::{Error, Place, PropertyResult};
 
 /// One case for each property that was asked.
 #[must_use]

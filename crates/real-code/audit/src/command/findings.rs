@@ -1,11 +1,11 @@
 //! The findings of an audit and their events, in words.
 
-use crate::{FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration};
 use fencepost_document::wording::counted;
 use fencepost_escape::printable;
 use fencepost_output::terminal::wrapped;
 
 use super::Audit;
+use crate::{FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration};
 
 pub(super) fn duration(nanos: Nanos) -> String {
     match nanos {

@@ -1,11 +1,11 @@
 //! The JSON report of an audit.
 
-use crate::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
 use fencepost_document::collections::IntoTree;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use super::Audit;
+use crate::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
 
 /// Increases when a field is removed or changes meaning.
 const FORMAT: u32 = 1;

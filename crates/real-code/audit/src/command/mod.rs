@@ -9,11 +9,12 @@ pub mod text;
 
 use std::path::{Path, PathBuf};
 
+use fencepost_output::Conclusion;
+
 use crate::{
     Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
     Unit, Verdict,
 };
-use fencepost_output::Conclusion;
 
 /// The file name that stands for standard input.
 const STANDARD_INPUT: &str = "-";

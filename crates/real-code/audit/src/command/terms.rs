@@ -1,6 +1,5 @@
 //! The table of who held each lock when.
 
-use crate::{Nanos, Term};
 use fencepost_document::collections::OrderBy;
 use fencepost_document::wording::counted;
 use fencepost_escape::printable;
@@ -8,6 +7,7 @@ use fencepost_output::terminal::ruled;
 
 use super::Audit;
 use super::findings::{rounded, time};
+use crate::{Nanos, Term};
 
 /// Without `--verbose`, the report has this many locks, and the last rows of each.
 const MOST_LOCKS: usize = 3;

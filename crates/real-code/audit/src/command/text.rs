@@ -1,6 +1,5 @@
 //! The text report of an audit.
 
-use crate::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
 use fencepost_escape::printable;
 use fencepost_output::Conclusion;
 use fencepost_output::colour::Paint;
@@ -8,6 +7,7 @@ use fencepost_output::terminal::{ruled, wrapped};
 
 use super::findings::{self, counts, duration, place, with_spaced_units};
 use super::{Audit, answer, terms};
+use crate::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
 
 /// The verdicts, the findings, and the closing block, with every detail if `verbose`.
 #[must_use]

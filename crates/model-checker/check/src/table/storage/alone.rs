@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, TokenProof};
+use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, TokenProof};
 use fencepost_search::meter::Purpose;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::PropertyId;
@@ -24,7 +24,7 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
 
 /// The check of the work alone, if that stands for this one.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
-    let has_views = !is_late && own.model.storage != Some(Storage::Api);
+    let has_views = !is_late && !own.model.calls_service();
     let file = parse(&own.model.work_alone(is_late)?);
     Some(with_clients(&file, has_views.then_some("any")))
 }

@@ -1,11 +1,11 @@
 //! The class of a JUnit case, and the cases that are not about a property.
 
 use fencepost_loader::{Override, jobs};
+use fencepost_output::test_suite::{Outcome, Problem};
 use fencepost_trace::escape::printable;
 
 use crate::Results;
 use crate::closing::{omissions, warning};
-use fencepost_output::test_suite::{Outcome, Problem};
 
 pub(crate) fn empty_check(message: &str) -> Outcome {
     Outcome::Error(Problem {

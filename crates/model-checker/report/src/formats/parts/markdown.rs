@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use fencepost_loader::origin::is_built_in;
+use fencepost_output::block::{Block, Field, Item};
 use fencepost_trace::escape::printable;
 
 use crate::tables::harm_table::HarmTable;
-use fencepost_output::block::{Block, Field, Item};
 
 /// Indented, because no text can end such a block, as it could a fenced one.
 pub fn code_block(text: &str) -> String {

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, Kind};
 use fencepost_document::wording::counted;
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::capital;
 
 use super::parts::{empty_check, statistics, stored};
@@ -15,7 +16,6 @@ use crate::options::ReportOptions;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{clients, coverage, reach, searches};
 use crate::tables::property_table;
-use fencepost_output::terminal::wrapped;
 
 pub(crate) fn report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
     let title = title(&check.plan);

@@ -8,6 +8,7 @@ use std::slice;
 
 use fencepost_check::{CheckResult, EarlyTable, RuntimeError, describe_path};
 use fencepost_loader::Model;
+use fencepost_output::terminal::wrapped;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::CheckSet;
@@ -19,7 +20,6 @@ use crate::options::ReportOptions;
 use crate::scope::searches;
 use crate::tables::fault_table::Table;
 use crate::{Results, Subject, job, storage};
-use fencepost_output::terminal::wrapped;
 
 pub use crate::closing::summary::summary;
 

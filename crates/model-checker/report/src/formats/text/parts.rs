@@ -2,9 +2,9 @@
 
 use fencepost_check::CheckResult;
 use fencepost_document::wording::{counted, grouped};
+use fencepost_output::terminal::wrapped;
 
 use crate::options::ReportOptions;
-use fencepost_output::terminal::wrapped;
 
 /// The error of a check without any property, after an empty line, or nothing.
 pub(super) fn empty_check(check: &CheckResult, indent: &str, options: &ReportOptions) -> String {

@@ -4,6 +4,8 @@ use std::fmt::Write as _;
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
+use fencepost_output::colour::{Paint, Tone};
+use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 
 use super::parts::{empty_check, statistics};
@@ -17,8 +19,6 @@ use crate::options::ReportOptions;
 use crate::scope::assumptions::Assumptions;
 use crate::scope::{coverage, searches};
 use crate::tables::{variant_list, variant_table};
-use fencepost_output::colour::{Paint, Tone};
-use fencepost_output::terminal::wrapped;
 
 /// "as expected in 9 of 9 variants", and its tone.
 fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
