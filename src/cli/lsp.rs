@@ -80,7 +80,7 @@ fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<V
         ));
     }
     let violated = check
-        .rows_by_weight()
+        .properties_by_weight()
         .find(|it| matches!(it.verdict, Verdict::Violated(_)));
     Ok(Verdicts {
         words: check.recordable()?,

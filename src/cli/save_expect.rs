@@ -152,7 +152,7 @@ fn left_of_jobs(check: &JobCheck) -> Vec<(String, Conclusion, String)> {
 
 fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     let checks = results.models;
-    let rows = || checks.iter().flat_map(|check| check.rows());
+    let rows = || checks.iter().flat_map(|check| check.properties());
     let is_left = |row: &&PropertyResult| {
         row.status.conclusion() != Conclusion::Holds
             && (row.word_to_expect().is_none() || row.plan.is_beside_variants())
@@ -203,7 +203,7 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     };
     let violation = checks
         .iter()
-        .flat_map(|check| check.rows_by_weight())
+        .flat_map(|check| check.properties_by_weight())
         .find(is_new_violation);
     let mut of_jobs = results
         .jobs

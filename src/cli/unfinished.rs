@@ -80,7 +80,7 @@ impl Unfinished<'_> {
     /// A block with the first line of the message, and the other lines.
     fn block(&self) -> (Block, &str) {
         let (first, rest) = self.message.split_once('\n').unwrap_or_default();
-        let block = Block::new(Conclusion::Mistaken, first.trim_prefix("error: "));
+        let block = Block::new(Conclusion::ModelError, first.trim_prefix("error: "));
         (block, rest.trim_start_matches('\n'))
     }
 

@@ -67,7 +67,7 @@ fn a_leak_alone_fails_the_check() {
     let file = ModelFile::parse("model.toml", &model("soundness/waiters-give-up")).unwrap();
     let check = crate::runs::check(&file, Options::default());
     assert_eq!(check.conclusion(), Conclusion::Fails);
-    let failures = check.rows().filter(|row| row.status.is_failure());
+    let failures = check.properties().filter(|row| row.status.is_failure());
     assert_eq!(
         Vec::from_iter(failures.map(|row| row.id)),
         [PropertyId::LEAKED_LOCK]

@@ -86,7 +86,7 @@ fn small_variants_meet_their_expectations() {
                 };
                 let check = crate::runs::check(&file, options);
                 let verdicts = check
-                    .rows()
+                    .properties()
                     .filter_map(|it| Some((it.id.built_in()?, it.verdict.clone())));
                 let mut expected = expected(&file, &variant.name);
                 // A proof without the lock does not rely on the lock's bounds.

@@ -54,7 +54,7 @@ fn check(file: &ModelFile, sizes: Sizes, limits: &Limits) -> Vec<CheckResult> {
 fn results(checks: &[CheckResult]) -> Vec<String> {
     let result = |check: &CheckResult| {
         let verdicts = check
-            .rows()
+            .properties()
             .map(|row| (row.name(), row.word(), row.vacuity()));
         format!(
             "{} {:?}",

@@ -32,7 +32,7 @@ fn not_checked(subject: &dyn Properties, id: PropertyId) -> Verdict {
 }
 
 fn row(check: &CheckResult, id: PropertyId) -> Option<&PropertyResult> {
-    check.rows().find(|row| row.name() == id.name())
+    check.properties().find(|row| row.name() == id.name())
 }
 
 impl Subject for CheckResult {

@@ -170,7 +170,9 @@ impl Content {
     /// `None` if there is no search.
     pub(super) fn of(check: &CheckResult) -> Option<Content> {
         let mut listed = searches(check).into_iter().map(|search| {
-            let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));
+            let rows = check
+                .properties()
+                .filter(|row| Arc::ptr_eq(&row.search, search));
             let item = |row: &PropertyResult| Item {
                 id: row.id,
                 verdict: row.verdict.clone(),
@@ -192,15 +194,17 @@ impl Content {
         let first = listed.next()?;
         let model = &check.plan.model;
         let mut content = Content::new(model.line(), first, &listed.collect::<Vec<_>>());
-        content
-            .findings
-            .order_by(|entry| check.rows().position(|it| it.name() == entry.property));
+        content.findings.order_by(|entry| {
+            check
+                .properties()
+                .position(|it| it.name() == entry.property)
+        });
         let notes = notes(check);
         let tolerated = check
-            .rows()
+            .properties()
             .filter(|row| row.is_tolerated() || notes.contains(&row.id));
         content.tolerated = tolerated.map(|row| row.id).collect();
-        for (rank, row) in check.rows_by_weight().enumerate() {
+        for (rank, row) in check.properties_by_weight().enumerate() {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {
                 let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
@@ -324,11 +328,11 @@ impl Content {
 
 /// The searches of a check. One with a counterexample that needs faster steps is first, because it has the most paths.
 fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
-    let fast = check.rows().filter(|it| it.needs_fast_steps());
+    let fast = check.properties().filter(|it| it.needs_fast_steps());
     let own = check.searches.iter();
     let own = own.flat_map(|it| [it].into_iter().chain(&it.earlier));
     let all = fast.map(|it| &it.search).chain(own);
-    let mut all = Vec::from_iter(all.chain(check.rows().map(|it| &it.search)));
+    let mut all = Vec::from_iter(all.chain(check.properties().map(|it| &it.search)));
     let mut seen = HashSet::new();
     all.retain(|it| seen.insert(Arc::as_ptr(it)));
     all

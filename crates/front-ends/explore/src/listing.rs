@@ -97,7 +97,7 @@ impl Listing {
             menu: Menu::of(check),
             is_small: check.plan.model.program.timing.is_none()
                 && check.cut_off().is_none()
-                && check.rows().all(is_decided)
+                && check.properties().all(is_decided)
                 && check.statistics().states <= SMALL,
             ..Listing::without_verdicts(content)?
         })

@@ -95,7 +95,7 @@ impl Case {
             name: "setup",
             verdict: "error",
             block: Block::new(
-                Conclusion::Mistaken,
+                Conclusion::ModelError,
                 error.lines().next().unwrap_or_default(),
             ),
             evidence: error.to_owned(),

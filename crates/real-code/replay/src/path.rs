@@ -28,7 +28,7 @@ pub(crate) fn counterexample(plan: CheckPlan) -> Result<Trace> {
     if let Some(failed) = check.model_error() {
         return Err(vec![failed.error.clone()].into());
     }
-    let row = check.rows().next();
+    let row = check.properties().next();
     if let Some(proved) = row.filter(|it| it.verdict.is_proof()) {
         return Err(Error::setup(format!(
             "`{}` is {}, so there is no counterexample; choose another --variant",

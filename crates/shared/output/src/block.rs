@@ -110,7 +110,7 @@ impl Block {
                 Conclusion::Holds => "PASSED",
                 Conclusion::Fails => "FAILED",
                 Conclusion::Unknown => "UNKNOWN",
-                Conclusion::Mistaken => "ERROR",
+                Conclusion::ModelError => "ERROR",
             },
             result: result.into(),
             fields: BTreeMap::new(),
@@ -215,7 +215,7 @@ impl Block {
                 Outcome::Passed(paragraphs([&self.result, &self.details(), evidence, &next]) + "\n")
             }
             Conclusion::Fails => Outcome::Failure(problem()),
-            Conclusion::Unknown | Conclusion::Mistaken => Outcome::Error(problem()),
+            Conclusion::Unknown | Conclusion::ModelError => Outcome::Error(problem()),
         }
     }
 
@@ -228,7 +228,7 @@ impl Block {
     ) -> Annotation<'a> {
         Annotation {
             severity: match self.conclusion {
-                Conclusion::Fails | Conclusion::Mistaken => Severity::Error,
+                Conclusion::Fails | Conclusion::ModelError => Severity::Error,
                 Conclusion::Holds | Conclusion::Unknown => Severity::Warning,
             },
             place,

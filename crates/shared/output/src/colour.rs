@@ -16,7 +16,7 @@ impl From<Conclusion> for Tone {
         match conclusion {
             Conclusion::Holds => Tone::Good,
             Conclusion::Unknown => Tone::Caution,
-            Conclusion::Fails | Conclusion::Mistaken => Tone::Bad,
+            Conclusion::Fails | Conclusion::ModelError => Tone::Bad,
         }
     }
 }

@@ -10,7 +10,7 @@ pub enum Conclusion {
     /// A required property is violated, or an expectation is not met.
     Fails,
     /// A model has a runtime error.
-    Mistaken,
+    ModelError,
 }
 
 impl Conclusion {
@@ -20,7 +20,7 @@ impl Conclusion {
         match self {
             Conclusion::Holds => 0,
             Conclusion::Fails => 1,
-            Conclusion::Mistaken => 2,
+            Conclusion::ModelError => 2,
             Conclusion::Unknown => 3,
         }
     }

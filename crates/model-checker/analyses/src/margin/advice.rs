@@ -201,7 +201,7 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
         .checks()
         .find(|it| Verdict::of(it) == Verdict::Safe)
     {
-        let counted = check.rows().filter(|row| !is_optional_violation(row));
+        let counted = check.properties().filter(|row| !is_optional_violation(row));
         let names = Vec::from_iter(counted.map(PropertyResult::name));
         if names != margin.properties() {
             lines.push(format!("--tolerate has checked: {}.", names.join(", ")));

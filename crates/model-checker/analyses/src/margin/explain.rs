@@ -165,7 +165,7 @@ impl<'a> Margin<'a> {
         });
         if harms.is_empty()
             || check
-                .rows()
+                .properties()
                 .any(|it| it.status.is_failure() && !spares_data(it.id))
         {
             return Ok(None);

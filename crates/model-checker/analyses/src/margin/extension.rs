@@ -23,7 +23,7 @@ impl Extension {
         let longest = searches.clone().find_map(|it| it.found.longest_pause)?;
         // The proofs that excuse a violation with this pause need not excuse it with a longer one.
         let has_violation = check
-            .rows()
+            .properties()
             .any(|row| row.verdict.counterexample().is_some());
         (Probe::of(check) == Probe::Passed && !has_violation).then(|| Extension {
             longest,

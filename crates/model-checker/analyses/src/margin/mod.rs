@@ -129,7 +129,9 @@ impl<'a> Plan<'a> {
 
 /// The failure that the check's report shows first.
 fn first_failure(check: &CheckResult) -> Option<&PropertyResult> {
-    check.rows_by_weight().find(|it| it.status.is_failure())
+    check
+        .properties_by_weight()
+        .find(|it| it.status.is_failure())
 }
 
 fn limit_warning(limit: &BrokenLimit) -> String {
@@ -153,7 +155,7 @@ impl Margin<'_> {
         );
         let is_gap = |verdict: &Verdict| matches!(verdict, Verdict::Vacuous | Verdict::Unknown);
         if self.has_model_error() {
-            Conclusion::Mistaken
+            Conclusion::ModelError
         } else if self.cut_off().is_some()
             || !self.plan.omissions.is_empty()
             || verdicts.iter().any(is_gap)
@@ -279,7 +281,7 @@ impl Margin<'_> {
 
     /// The properties that the margin is about. A tolerated one is among them only if it fails at some value.
     fn properties(&self) -> Vec<&'static str> {
-        let rows = || self.all_checks().flat_map(|check| check.rows());
+        let rows = || self.all_checks().flat_map(|check| check.properties());
         let is_omitted = |id| rows().any(|row| row.id == id && is_optional_violation(row));
         let counted = rows().filter(|row| row.status.is_failure() || !is_omitted(row.id));
         let names: IndexSet<_> = counted.map(PropertyResult::name).collect();

@@ -121,7 +121,7 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     let mut rows = margin
         .all_checks()
         .chain(further)
-        .flat_map(|check| check.rows());
+        .flat_map(|check| check.properties());
     if block.conclusion == Conclusion::Unknown
         && let Some(row) = rows.find(|it| it.status == Status::Unknown)
     {
@@ -212,7 +212,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         ));
     }
     if !vacuous.is_empty() {
-        let rows = margin.all_checks().flat_map(|check| check.rows());
+        let rows = margin.all_checks().flat_map(|check| check.properties());
         let reason = rows
             .filter(|row| row.is_vacuous_gap())
             .find_map(PropertyResult::vacuity);

@@ -42,7 +42,9 @@ impl Probe {
 impl Verdict {
     pub(super) fn of(check: &CheckResult) -> Verdict {
         let has_only_vacuous_gaps = || {
-            let mut gaps = check.rows().filter(|row| row.status == Status::Unknown);
+            let mut gaps = check
+                .properties()
+                .filter(|row| row.status == Status::Unknown);
             check.plan.model.omissions.is_empty()
                 && check.conclusion_of_table() == Conclusion::Holds
                 && gaps.all(PropertyResult::is_vacuous_gap)
@@ -51,7 +53,7 @@ impl Verdict {
             Conclusion::Holds => Verdict::Safe,
             Conclusion::Fails => Verdict::Violated,
             Conclusion::Unknown if has_only_vacuous_gaps() => Verdict::Vacuous,
-            Conclusion::Unknown | Conclusion::Mistaken => Verdict::Unknown,
+            Conclusion::Unknown | Conclusion::ModelError => Verdict::Unknown,
         }
     }
 

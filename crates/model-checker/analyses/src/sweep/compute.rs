@@ -169,8 +169,12 @@ impl Pool<'_> {
         }
         // A check that stands in for the cell's own has other faults, so its proofs say nothing about the cell.
         let asked = check.as_asked();
-        let objections = (check.rows()).filter(|row| row.status.conclusion() != Conclusion::Holds);
-        let rows = asked.rows().chain(objections).map(|row| (row.id, row));
+        let objections =
+            (check.properties()).filter(|row| row.status.conclusion() != Conclusion::Holds);
+        let rows = asked
+            .properties()
+            .chain(objections)
+            .map(|row| (row.id, row));
         let rows = IndexMap::<_, _>::from_iter(rows);
         let mut cell = Cell {
             is_bounded: !asked.plan.model.bounds().is_empty(),

@@ -43,7 +43,7 @@ pub struct BlindWrite {
 pub(super) fn examine(check: &Searched, session: &mut Session) -> Result<Acceptance, SearchError> {
     let is_needed = check.plan.extent == Extent::Report
         || check.plan.denies_warnings
-        || check.rows().any(|row| row.is_harmless);
+        || check.properties().any(|row| row.is_harmless);
     if !is_needed || check.worst_status() >= Conclusion::Fails {
         return Ok(Acceptance::default());
     }

@@ -74,7 +74,7 @@ impl Decided {
             }
         } else if !is_complete {
             DataClaim::PartlySafe
-        } else if self.conclusion() == Conclusion::Holds || self.rows().all(is_harmless) {
+        } else if self.conclusion() == Conclusion::Holds || self.properties().all(is_harmless) {
             DataClaim::Safe
         } else {
             DataClaim::NoKnownHarm

@@ -150,8 +150,8 @@ impl Decided {
     /// The first row of the table that makes the check fail or unknown, unless its verdicts already do.
     pub fn deciding_row(&self) -> Option<&StorageRow> {
         let worst = self.conclusion_of_table();
-        let is_worse =
-            worst != Conclusion::Holds && self.rows().all(|row| row.status.conclusion() < worst);
+        let is_worse = worst != Conclusion::Holds
+            && self.properties().all(|row| row.status.conclusion() < worst);
         self.deciding_table()?
             .rows
             .iter()

@@ -58,7 +58,7 @@ fn work_that_stops_without_any_fault_fails_a_check_of_one_fault() {
     assert_eq!(check.as_asked().worst_status(), Conclusion::Holds);
     assert!(
         check
-            .rows()
+            .properties()
             .any(|row| row.check().is_progress() && row.status == Status::Violated)
     );
 }

@@ -47,7 +47,7 @@ impl Verdicts<'_> {
             origin: &check.plan.origin,
             variant: check.plan.variant.as_deref(),
             words: check
-                .rows()
+                .properties()
                 .filter_map(|row| Some((row.name(), row.word_to_expect()?)))
                 .collect(),
         })

@@ -15,7 +15,7 @@ impl Searched {
             return Err(omission.title().to_owned());
         }
         let (mut verdicts, mut reasons) = (Vec::new(), Vec::new());
-        for row in self.rows() {
+        for row in self.properties() {
             match &row.verdict {
                 Verdict::Unknown(why) => reasons.push(format!("`{}` is unknown ({why})", row.id)),
                 _ => verdicts.extend(row.word_to_expect().map(|word| (row.id, word.to_owned()))),

@@ -65,7 +65,7 @@ pub(crate) fn extend<E>(
     }
     // The proof of a goal is a failure, which stands whatever more clients reach.
     let proofs = check
-        .rows()
+        .properties()
         .filter(|row| row.verdict.is_proof() && !row.info().is_goal());
     let asked = proofs.filter(|it| plan.asked_by_name || is_covered(it.id));
     let asked: Vec<_> = asked.map(|it| it.id).collect();

@@ -13,7 +13,7 @@ pub(crate) fn after_early_end(result: &Searched) -> Option<CheckPlan> {
     rest.retain(|id| !result.properties.contains_key(id));
     let is_needed = matches!(plan.method, Method::Refuting(_))
         && result.error.is_none()
-        && (result.rows()).all(|row| !row.status.is_failure() || plan.may_tolerate(row.id))
+        && (result.properties()).all(|row| !row.status.is_failure() || plan.may_tolerate(row.id))
         && !rest.is_empty();
     is_needed.then(|| CheckPlan {
         properties: rest,

@@ -16,7 +16,7 @@ use crate::verdict::searched::{PropertyResult, Searched, is_harm};
 impl Searched {
     /// Gives the harmless violations their status. That depends on other verdicts, so it follows each change of these.
     pub(crate) fn tolerate_harmless(&mut self) {
-        let harmless = Vec::from_iter(self.rows().map(|row| self.is_harmless(row)));
+        let harmless = Vec::from_iter(self.properties().map(|row| self.is_harmless(row)));
         for (row, is_harmless) in self.properties.values_mut().zip(harmless) {
             if row.is_harmless != is_harmless {
                 row.is_harmless = is_harmless;
@@ -33,7 +33,7 @@ impl Searched {
     }
 
     pub(crate) fn harms(&self) -> impl Iterator<Item = &PropertyResult> {
-        self.rows().filter(|row| is_harm(row.id))
+        self.properties().filter(|row| is_harm(row.id))
     }
 
     /// The harms that have a proof which is not vacuous.

@@ -101,13 +101,13 @@ impl Searched {
     /// The worst result of the verdicts alone, if they have these statuses.
     pub(crate) fn worst_status_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
         let best = if self.error.is_some() {
-            Conclusion::Mistaken
+            Conclusion::ModelError
         } else if self.properties.is_empty() || !self.plan.model.omissions.is_empty() {
             Conclusion::Unknown
         } else {
             Conclusion::Holds
         };
-        self.rows()
+        self.properties()
             .map(|row| status(row).conclusion())
             .fold(best, Ord::max)
     }

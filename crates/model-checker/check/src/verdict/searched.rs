@@ -144,19 +144,20 @@ impl Searched {
             .flatten()
     }
 
-    pub fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
+    /// The result of each property, in report order.
+    pub fn properties(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
         self.properties.values()
     }
 
     /// Failures first and notes last, each group in the order of [`harm_first`].
     ///
     /// A stale write follows a stale decision, because its cheapest counterexample may then be a harmless write.
-    pub fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
+    pub fn properties_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
         let decision = self
             .properties
             .get(&PropertyId::from(Property::StaleDecision));
         let has_stale_decision = decision.is_some_and(|row| row.status.is_failure());
-        let mut rows: Vec<_> = self.rows().collect();
+        let mut rows: Vec<_> = self.properties().collect();
         rows.order_by(|it| {
             let status = it.status;
             (

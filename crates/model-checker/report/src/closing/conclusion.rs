@@ -55,7 +55,7 @@ pub(crate) fn lock_and_data(check: &CheckResult) -> Option<String> {
 
 /// The properties that fail the check, and are about neither the lock nor the harms.
 pub(crate) fn other_failures(check: &CheckResult) -> impl Iterator<Item = &PropertyResult> {
-    let rows = check.rows_by_weight();
+    let rows = check.properties_by_weight();
     rows.filter(|row| row.status.is_failure() && !is_of_lock(row) && !is_harm(row.id))
 }
 
@@ -73,13 +73,13 @@ fn is_fenced_overlap(check: &CheckResult, row: &PropertyResult) -> bool {
     row.id == Property::BeliefOverlap.into()
         && row.status.conclusion() == Conclusion::Holds
         && exclusion(check).is_some_and(|exclusion| exclusion.id != row.id)
-        && check.rows().any(|other| is_harm(other.id))
+        && check.properties().any(|other| is_harm(other.id))
         && row.trace().is_none_or(|trace| trace.faults().total() > 0)
 }
 
 fn lock(check: &CheckResult) -> Option<Clause> {
     let exclusion = exclusion(check);
-    let mut rows = Vec::from_iter(check.rows_by_weight().filter(|row| is_of_lock(row)));
+    let mut rows = Vec::from_iter(check.properties_by_weight().filter(|row| is_of_lock(row)));
     rows.retain(|row| !is_fenced_overlap(check, row));
     let is_violated = |row: &&&PropertyResult| matches!(row.verdict, Verdict::Violated(_));
     if let Some(row) = rows.iter().find(is_violated) {

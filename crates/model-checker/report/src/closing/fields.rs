@@ -76,7 +76,7 @@ pub(crate) fn compared(comparison: Comparison) -> String {
 /// For a check with `--compare` that draws no counterexample.
 fn nothing_to_compare(check: &CheckResult) -> Option<String> {
     let variant = check.plan.compare.as_deref()?;
-    let mut rows = check.rows_by_weight();
+    let mut rows = check.properties_by_weight();
     Some(
         match rows.find(|it| it.verdict.counterexample().is_some()) {
             Some(row) => format!(
@@ -97,18 +97,18 @@ pub(crate) fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
         scope.push(covered(check) + ".");
         assumed.extend(semantic_rules::annotated(&check.plan.model));
     } else if let Some(limit) = check.cut_off() {
-        if check.rows().any(PropertyResult::lacks_counterexample) {
+        if check.properties().any(PropertyResult::lacks_counterexample) {
             scope.push(format!(
                 "The search found a violation, but {limit} stopped it before it could build the counterexample."
             ));
         }
         scope.push(format!("Other properties may fail too, beyond {limit}."));
-    } else if check.rows().any(PropertyResult::is_skipped) {
+    } else if check.properties().any(PropertyResult::is_skipped) {
         scope
             .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
     }
     if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
-        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        let names = Vec::from_iter(check.properties().map(PropertyResult::name));
         scope.push(format!("Checked only {}.", names.join(", ")));
     }
     scope.extend(harm::why_required(check));

@@ -77,7 +77,7 @@ pub(crate) fn why_required(check: &CheckResult) -> impl Iterator<Item = String> 
     let (plan, model) = (&check.plan, &check.plan.model);
     let is_default = !plan.asked_by_name && model.listed_requirements().is_empty();
     let failures = check
-        .rows()
+        .properties()
         .filter(move |row| is_default && row.status == Status::Violated);
     failures.filter_map(|row| {
         let reason = match row.id.built_in()? {

@@ -65,7 +65,8 @@ pub(crate) fn result(check: &CheckResult) -> String {
         ignored.chain(partial.iter().map(PartialOption::summary)),
     );
     reasons.extend(verdict::stopped(check));
-    if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
+    if has_passed && let Some(count) = check.properties().find_map(PropertyResult::only_proved_for)
+    {
         reasons.push(format!(
             "some proofs are only for {}",
             counted(count, "client")

@@ -36,14 +36,14 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bo
     // The command has no limits, and gives all its time to this property.
     if check.conclusion() == Conclusion::Unknown
         && let Some(row) = check
-            .rows_by_weight()
+            .properties_by_weight()
             .find(|it| it.status == Status::Unknown)
     {
         let details = check.cut_off().map_or(" --verbose", |_| "");
         commands.push(invocation.recheck(&row.plan, row.id) + details);
     }
     let unfinished = check
-        .rows_by_weight()
+        .properties_by_weight()
         .find(|row| row.lacks_counterexample());
     commands.extend(unfinished.map(|row| invocation.recheck(&row.plan, row.id)));
     if check.conclusion() != Conclusion::Fails {
@@ -53,7 +53,7 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bo
     if is_drawn {
         commands.extend(fix::commands(check, None, invocation));
     }
-    if check.rows().any(PropertyResult::is_skipped) {
+    if check.properties().any(PropertyResult::is_skipped) {
         commands.push(invocation.verbose(&check.plan));
     }
     let shown = finding::first_drawn(check)
@@ -63,7 +63,9 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bo
         commands.push(format!("{} explain {id}", invocation.program));
     }
     if !verbose && !check.plan.asked_by_name {
-        let mut others = check.rows_by_weight().filter(|it| shown != Some(it.id));
+        let mut others = check
+            .properties_by_weight()
+            .filter(|it| shown != Some(it.id));
         let other = others.find(|it| it.verdict.counterexample().is_some());
         commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
     }
@@ -84,11 +86,11 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     // The proofs may be about another model than the user has meant.
     let is_claimed = check.conclusion() == Conclusion::Fails
         || check.plan.model.omissions.is_empty()
-            && !check.rows().any(PropertyResult::is_vacuous_gap);
+            && !check.properties().any(PropertyResult::is_vacuous_gap);
     let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
     let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
     if check.conclusion() == Conclusion::Unknown
-        && check.rows().any(|row| row.status == Status::Unknown)
+        && check.properties().any(|row| row.status == Status::Unknown)
     {
         sentences.extend(pass::still_possible(check, is_brief));
         sentences.extend(match verdict::stopped(check) {
@@ -97,7 +99,7 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
         });
     }
     let mut others = Vec::from_iter(conclusion::other_failures(check));
-    let failures = check.rows().filter(|row| row.status.is_failure());
+    let failures = check.properties().filter(|row| row.status.is_failure());
     if !others.is_empty() && others.len() == failures.count() {
         let first = others.remove(0);
         sentences.push(match first.id.built_in() {

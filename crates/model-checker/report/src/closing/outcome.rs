@@ -24,12 +24,12 @@ impl Severity {
     pub(crate) fn of(check: &CheckResult) -> Severity {
         if harm::unwanted(check).next().is_some() {
             Severity::Harm
-        } else if check.rows().any(PropertyResult::is_defect) {
+        } else if check.properties().any(PropertyResult::is_defect) {
             Severity::Defect
         } else if check
-            .rows()
+            .properties()
             .any(|row| is_unknown(row) || row.is_vacuous_gap())
-            || check.rows().all(|it| it.vacuity().is_some())
+            || check.properties().all(|it| it.vacuity().is_some())
         {
             Severity::Undecided
         } else {
@@ -68,8 +68,8 @@ impl VariantOutcome<'_> {
             (_, Some(row)) if row.info().is_goal() => format!("{} is {}", row.id, row.word()),
             (_, Some(row)) => format!("violates {}{}", row.id, trigger(row)),
             _ if check.model_error().is_some() => "model error".to_owned(),
-            _ if check.rows().any(is_unknown) => "undecided".to_owned(),
-            _ if check.rows().any(PropertyResult::is_vacuous_gap) => "no evidence".to_owned(),
+            _ if check.properties().any(is_unknown) => "undecided".to_owned(),
+            _ if check.properties().any(PropertyResult::is_vacuous_gap) => "no evidence".to_owned(),
             _ if severity == Severity::Undecided => "nothing was checked".to_owned(),
             _ => sound(check) + &survived(check),
         };
@@ -136,7 +136,7 @@ fn is_unknown(row: &PropertyResult) -> bool {
 pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
     let harm = harm::unwanted(check).next();
     let harm = harm.map(|(id, _)| &check.properties[&id]);
-    harm.or_else(|| check.rows_by_weight().find(|it| it.is_defect()))
+    harm.or_else(|| check.properties_by_weight().find(|it| it.is_defect()))
 }
 
 /// "Safe" is only said of data, and only if every harm is ruled out.
@@ -147,14 +147,14 @@ fn sound(check: &CheckResult) -> String {
     if harm::found(check).next().is_some() {
         return "safe from lost updates".to_owned();
     }
-    let mut rows = check.rows();
+    let mut rows = check.properties();
     let text = if rows.any(|it| matches!(it.verdict, Verdict::Violated(_))) {
         "no required property fails"
     } else {
         "no violation"
     };
     if check.plan.asked_by_name {
-        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        let names = Vec::from_iter(check.properties().map(PropertyResult::name));
         format!("{text} (checked only {})", names.join(", "))
     } else if harm::ruled_out(check).is_empty() {
         text.to_owned()

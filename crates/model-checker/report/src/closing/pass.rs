@@ -34,7 +34,7 @@ pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
     );
 
     let undecided = check
-        .rows()
+        .properties()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
     for (label, items) in [
         ("Not checked", Vec::from_iter(harm::unchecked(check))),
@@ -93,7 +93,7 @@ fn proved(check: &CheckResult) -> String {
 /// The violations that get a sentence.
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
-    let rows = check.rows_by_weight();
+    let rows = check.properties_by_weight();
     // The sentence about the lock names its own defects.
     let is_unrequired = |row: &PropertyResult| {
         row.is_tolerated() && !needs_no_accept(row) && !conclusion::is_of_lock(row)

@@ -38,7 +38,7 @@ fn tallies(results: Results<'_>) -> Vec<Tally<'_>> {
         is_variant: check.plan.checks_expectations(),
         conclusion: check.conclusion(),
         tone: outcome::tone_of_result(check),
-        statuses: check.rows().map(|row| row.status).collect(),
+        statuses: check.properties().map(|row| row.status).collect(),
         is_empty: check.empty_check().is_some(),
         has_denied_warnings: check.has_denied_warnings(),
     });
@@ -130,7 +130,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
     let unrecorded = variants
         .iter()
         .filter(|check| !check.plan.is_beside_variants())
-        .find(|check| check.rows().any(|row| row.status == Status::Violated));
+        .find(|check| check.properties().any(|row| row.status == Status::Violated));
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
@@ -162,7 +162,7 @@ fn of_configurations(checks: &[&Tally<'_>]) -> Option<String> {
 fn of_expectations(variants: &[&Tally<'_>]) -> Vec<String> {
     let (errors, variants): (Vec<&Tally<'_>>, Vec<_>) = variants
         .iter()
-        .partition(|tally| tally.conclusion == Conclusion::Mistaken);
+        .partition(|tally| tally.conclusion == Conclusion::ModelError);
     let mut sentences = match errors.len() {
         0 => Vec::new(),
         1 => vec!["One variant ends with a model error.".to_owned()],
@@ -210,7 +210,9 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
     // A model without data can still show a bug.
     let is_expected = |it: &PropertyResult| it.status == Status::Good && it.is_defect();
-    let broken = variants.iter().filter(|it| it.rows().any(is_expected));
+    let broken = variants
+        .iter()
+        .filter(|it| it.properties().any(is_expected));
     let names = Vec::from_iter(broken.map(|it| variant_table::name(it)));
     if sentences.is_empty() && !names.is_empty() {
         let place = if with_names {
@@ -227,11 +229,11 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
 fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
     let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
     let what = match conclusion {
-        Conclusion::Mistaken => "model error".to_owned(),
+        Conclusion::ModelError => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
         _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
         _ if check.deciding_row().is_some() => storage::table::reason(check)?,
-        Conclusion::Unknown if check.rows().all(|row| row.status != Status::Unknown) => {
+        Conclusion::Unknown if check.properties().all(|row| row.status != Status::Unknown) => {
             omissions::in_brief(check)?
         }
         Conclusion::Unknown => match check.cut_off() {
@@ -245,7 +247,11 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
 
 /// The weightiest verdict that fails a check, what it means or how it comes about, and the names of the others.
 fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
-    let mut rows = Vec::from_iter(check.rows_by_weight().filter(|it| it.status.is_failure()));
+    let mut rows = Vec::from_iter(
+        check
+            .properties_by_weight()
+            .filter(|it| it.status.is_failure()),
+    );
     rows.sort_by_key(|it| !it.is_defect());
     let (row, others) = rows.split_first()?;
     let mut text = verdict::sentence(row);
@@ -285,7 +291,7 @@ fn fixes(variants: &[&CheckResult]) -> Vec<String> {
 }
 
 fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
-    let rows = checks.iter().flat_map(|check| check.rows());
+    let rows = checks.iter().flat_map(|check| check.properties());
     rows.filter(|it| {
         it.status.conclusion() != Conclusion::Holds || matches!(it.verdict, Verdict::Violated(_))
     })

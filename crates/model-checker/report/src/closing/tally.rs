@@ -26,6 +26,6 @@ pub(crate) fn word_of_result(
         (Conclusion::Fails, true) => "NOT AS EXPECTED",
         (Conclusion::Fails, false) => "FAILED",
         (Conclusion::Unknown, _) => "UNKNOWN",
-        (Conclusion::Mistaken, _) => "MODEL ERROR",
+        (Conclusion::ModelError, _) => "MODEL ERROR",
     }
 }

@@ -64,7 +64,7 @@ pub(crate) fn names_by<L: Into<String>>(
     label: impl Fn(&PropertyResult) -> Option<L>,
 ) -> Vec<String> {
     let mut groups = IndexMap::<String, Vec<&str>>::new();
-    for row in check.rows_by_weight() {
+    for row in check.properties_by_weight() {
         if let Some(label) = label(row) {
             groups.entry(label.into()).or_default().push(row.name());
         }
@@ -79,7 +79,7 @@ pub(crate) fn names_by<L: Into<String>>(
 pub(crate) fn gaps(check: &CheckResult) -> Vec<String> {
     let mut groups = IndexMap::<Option<String>, Vec<&str>>::new();
     for row in check
-        .rows_by_weight()
+        .properties_by_weight()
         .filter(|row| row.status == Status::Unknown)
     {
         groups.entry(row.vacuity()).or_default().push(row.name());
@@ -93,7 +93,7 @@ pub(crate) fn gaps(check: &CheckResult) -> Vec<String> {
 
 /// What to do about vacuous proofs, if they keep the check from passing.
 pub(crate) fn way_out_of_vacuity(check: &CheckResult) -> Option<String> {
-    let row = check.rows().find(|row| row.is_vacuous_gap())?;
+    let row = check.properties().find(|row| row.is_vacuous_gap())?;
     let repair = if row.model().program.clients.len() == 1 {
         "The model has only one client: add `copies = 2`, or use `--clients 2`."
     } else {
@@ -112,13 +112,13 @@ pub(crate) fn is_among_stopped(check: &CheckResult, row: &PropertyResult) -> boo
             && !it.status.is_failure()
             && it.clients.is_none()
     };
-    is_stopped(row) && check.rows().filter(|it| is_stopped(it)).count() > 2
+    is_stopped(row) && check.properties().filter(|it| is_stopped(it)).count() > 2
 }
 
 /// "stopped before 12 properties had a verdict", for those of [`is_among_stopped`].
 pub(crate) fn stopped(check: &CheckResult) -> Option<String> {
     let count = check
-        .rows()
+        .properties()
         .filter(|it| is_among_stopped(check, it))
         .count();
     (count > 0).then(|| format!("stopped before {count} properties had a verdict"))

@@ -62,7 +62,9 @@ pub(crate) fn links(
     row: &PropertyResult,
     found: &Counterexample,
 ) -> [String; 2] {
-    if row.model().program.timing.is_some() || check.rows().any(PropertyResult::needs_fast_steps) {
+    if row.model().program.timing.is_some()
+        || check.properties().any(PropertyResult::needs_fast_steps)
+    {
         ["/", STATERIGHT_UI]
             .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), row.name()))
     } else {

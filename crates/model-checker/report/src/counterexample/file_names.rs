@@ -68,7 +68,7 @@ pub(crate) fn stems(results: Results<'_>) -> (Vec<JobStems>, Vec<Stems>) {
         .collect();
     let of_check = |check: &CheckResult| {
         check
-            .rows()
+            .properties()
             .map(|row| {
                 (
                     row.id,

@@ -24,7 +24,7 @@ pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
 /// The counterexample that the closing block explains.
 pub(crate) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
     check
-        .rows_by_weight()
+        .properties_by_weight()
         .find(|row| is_drawn(row) && row.verdict.counterexample().is_some())
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn findings(
         return String::new();
     }
     let verbose = detail.is_verbose();
-    let rows = check.rows_by_weight();
+    let rows = check.properties_by_weight();
     let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
     let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
     if !verbose && !check.plan.asked_by_name && drawn.len() > 1 {
@@ -110,7 +110,11 @@ pub(crate) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> Str
 fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
     let (row, invocation) = (case.row, &options.invocation);
     let again = invocation.recheck(&row.plan, row.id);
-    let browse = if case.check.rows().any(PropertyResult::needs_fast_steps) {
+    let browse = if case
+        .check
+        .properties()
+        .any(PropertyResult::needs_fast_steps)
+    {
         // The paths of the two paces may number their messages differently.
         invocation.command("explore", &row.plan, &[row.id])
     } else {

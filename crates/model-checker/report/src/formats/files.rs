@@ -97,7 +97,9 @@ fn counterexamples<'a>(
         .iter()
         .zip(model_stems)
         .flat_map(move |(check, stems)| {
-            let cases = check.rows().filter_map(|row| Replayed::of(check, row));
+            let cases = check
+                .properties()
+                .filter_map(|row| Replayed::of(check, row));
             cases.map(move |case| {
                 let name = format!("{}{}", stems[&case.row.id], format.extension());
                 file(&name, trace_format::draw(format, &case, invocation))

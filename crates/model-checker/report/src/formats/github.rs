@@ -30,7 +30,7 @@ pub fn report(results: Results<'_>, base: &Path, invocation: &Invocation) -> Str
         .map(|(place, error)| Annotation::of_error(error, error.title().to_owned(), place));
     let empty = checks.iter().filter_map(empty_check);
     let rows = checks.iter().flat_map(|check| {
-        let rows = check.rows();
+        let rows = check.properties();
         rows.filter(|row| row.status.conclusion() != Conclusion::Holds)
             .flat_map(move |row| {
                 let places = places(row).into_iter();

@@ -208,7 +208,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         rounded: plan.model.rounded(),
         warnings: check.warnings().map(warning_view).collect(),
         properties: check
-            .rows()
+            .properties()
             .map(|row| property_view(check, row, has_advice, invocation))
             .collect(),
         fix: (check.advice.fix.checked.as_ref())

@@ -101,7 +101,11 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     };
     let mut cases = Vec::new();
     for check in checks {
-        cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
+        cases.extend(
+            check
+                .properties()
+                .map(|row| case(&name, check, row, invocation)),
+        );
         cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
         cases.extend(
             omitted(Results::of_model(check)).map(|outcome| of_model(check, "omissions", outcome)),

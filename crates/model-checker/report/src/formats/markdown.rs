@@ -134,7 +134,7 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
     }
     let mut has_diagram = false;
     let rows = check
-        .rows_by_weight()
+        .properties_by_weight()
         .filter(|it| !verdict::is_among_stopped(check, it));
     for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
         let block = configuration::of_property(check, row, &options.invocation);

@@ -35,7 +35,10 @@ pub fn files(results: Results<'_>, directory: &Path) -> Result<Vec<File>, String
         }));
     }
     for (check, stems) in results.models.iter().zip(model_stems) {
-        for case in check.rows().filter_map(|row| Replayed::of(check, row)) {
+        for case in check
+            .properties()
+            .filter_map(|row| Replayed::of(check, row))
+        {
             let summary = fencepost_trace::capital(&finding::title(case.row, &case.trace));
             let plan = &case.row.plan;
             files.push(File {

@@ -87,7 +87,7 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
 pub(crate) fn is_missing(check: &CheckResult) -> bool {
     let advice = &check.advice.fix;
     advice.checked.is_none()
-        && (check.rows()).any(|row| advice.violated.contains(&row.id) && !row.is_accepted())
+        && (check.properties()).any(|row| advice.violated.contains(&row.id) && !row.is_accepted())
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.

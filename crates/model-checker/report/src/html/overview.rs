@@ -24,7 +24,7 @@ pub(super) fn configurations(results: Results<'_>, job_ids: &[JobStems], ids: &[
         let outcome = VariantOutcome::of(check);
         let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {
             let (word, rest) = part.split_at(part.trim_end_matches([' ', ',', ';']).len());
-            linked(word, check.rows().find(|it| it.name() == word), ids) + rest
+            linked(word, check.properties().find(|it| it.name() == word), ids) + rest
         });
         format!(
             "<tr><th scope=\"row\"><a href=\"#{}\">{}</a> <small>{}</small></th><td><b class=\"{}\">{}</b> <small>{}</small></td>{}</tr>",

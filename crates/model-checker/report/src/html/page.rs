@@ -53,7 +53,7 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
-        for row in check.rows_by_weight() {
+        for row in check.properties_by_weight() {
             let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
             let Some(case) = Replayed::of(check, row) else {
                 continue;

@@ -16,7 +16,7 @@ pub fn notes(check: &CheckResult) -> Vec<PropertyId> {
         }
         _ => false,
     };
-    check.rows().filter(is_note).map(|it| it.id).collect()
+    check.properties().filter(is_note).map(|it| it.id).collect()
 }
 
 /// Whether the row's counterexample shows a failure, rather than a note or a goal.

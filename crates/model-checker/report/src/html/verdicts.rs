@@ -53,7 +53,7 @@ pub(super) fn anchor(index: usize) -> String {
 /// The verdicts, with their bounds, assumptions and warnings. `link` gives the address of a property's counterexample.
 pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<String>) -> String {
     let link = |row: &PropertyResult| row.verdict.counterexample().and_then(|_| link(row));
-    let rows = Vec::from_iter(check.rows().map(|row| line(check, row, link(row))));
+    let rows = Vec::from_iter(check.properties().map(|row| line(check, row, link(row))));
     let error = check
         .empty_check()
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));

@@ -60,10 +60,10 @@ impl Verdict {
             Conclusion::Fails => Verdict::SafeOnlyWhileNothingFails,
             Conclusion::Holds if design.faults.is_empty() => Verdict::SafeWhileNothingFails,
             Conclusion::Holds => Verdict::Safe,
-            Conclusion::Unknown | Conclusion::Mistaken if check.plan.properties.is_empty() => {
+            Conclusion::Unknown | Conclusion::ModelError if check.plan.properties.is_empty() => {
                 Verdict::NothingToCheck
             }
-            Conclusion::Unknown | Conclusion::Mistaken => Verdict::Undecided,
+            Conclusion::Unknown | Conclusion::ModelError => Verdict::Undecided,
         }
     }
 
@@ -209,7 +209,7 @@ fn result(check: &JobCheck) -> String {
         Conclusion::Holds => {
             rule(check).or_else(|| meanings(&|verdict| verdict.violation.is_none()))
         }
-        Conclusion::Unknown | Conclusion::Mistaken => {
+        Conclusion::Unknown | Conclusion::ModelError => {
             verdicts::empty_check(check).map(String::from)
         }
     };

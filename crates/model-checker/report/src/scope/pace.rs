@@ -28,7 +28,7 @@ pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
     }
     let proves_progress =
         |row: &PropertyResult| row.check().is_liveness() && row.verdict.is_proof();
-    if idle_handlers_fact(program).is_some() && check.rows().any(proves_progress) {
+    if idle_handlers_fact(program).is_some() && check.properties().any(proves_progress) {
         phrases.push("for progress, handlers catch up with their notices".to_owned());
     }
     phrases

@@ -36,9 +36,9 @@ impl Reach<'_> {
                 Reach::CutOffAfterSafety(limit)
             }
             Some(limit) => Reach::CutOff(limit),
-            None if check.rows().next().is_none() => Reach::NoProperty,
-            None if check.rows().any(PropertyResult::is_skipped) => Reach::EndedAfterFailure,
-            None if check.rows().any(is_unknown) => Reach::Undecidable,
+            None if check.properties().next().is_none() => Reach::NoProperty,
+            None if check.properties().any(PropertyResult::is_skipped) => Reach::EndedAfterFailure,
+            None if check.properties().any(is_unknown) => Reach::Undecidable,
             None if findings().all(|found| found.stop == Stop::Answered) => Reach::Answered,
             None => Reach::EverySchedule,
         }

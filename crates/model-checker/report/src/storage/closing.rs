@@ -132,7 +132,7 @@ fn data(storage: StorageCheck<'_>) -> String {
 
 fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
     let stalls = check
-        .rows()
+        .properties()
         .any(|row| row.status == Status::Violated && row.check().is_progress());
     match advice.lock {
         Cell::Violates(id) if id == Property::StuckLock.into() => {
@@ -197,7 +197,7 @@ fn advised<'a>(check: &'a CheckResult, advice: &StorageAdvice) -> Option<&'a str
             Some(change.value.as_ref()?.trim_matches('"'))
         }
         // A rule does not mend a failure of progress.
-        None if check.rows().any(|row| row.status.is_failure())
+        None if check.properties().any(|row| row.status.is_failure())
             && harm::found(check).next().is_none() =>
         {
             None
@@ -247,7 +247,7 @@ fn rule(check: &CheckResult, advice: &StorageAdvice) -> Option<String> {
 
 /// A required property that a bound keeps from being proved.
 fn at_bound(check: &CheckResult) -> Option<PropertyId> {
-    let row = check.rows().find(|row| {
+    let row = check.properties().find(|row| {
         row.plan.model.requires(row.id)
             && matches!(row.verdict, Verdict::Unknown(Undecided::Cutoff(_)))
     });
@@ -326,7 +326,9 @@ fn scope(check: &CheckResult) -> String {
             pass::durations(check).map(|text| text.to_lowercase().trim_end_matches('.').to_owned()),
         );
         let is_progress = |row: &PropertyResult| row.check().is_progress();
-        if !check.plan.model.storage_faults.judges_progress() && !check.rows().any(is_progress) {
+        if !check.plan.model.storage_faults.judges_progress()
+            && !check.properties().any(is_progress)
+        {
             parts.push("progress under faults is not checked".to_owned());
         }
         parts.push(storage_bounds(check));

@@ -70,7 +70,9 @@ pub(crate) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
 
 /// Unless it is `verbose`, only the [listed](is_listed) properties have a row, of one line if they are built in.
 pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
-    let shown = check.rows().filter(|row| verbose || is_listed(check, row));
+    let shown = check
+        .properties()
+        .filter(|row| verbose || is_listed(check, row));
     // The verdicts of goals can be longer, and then take a line of their own.
     let words = shown.clone().map(|row| row.label().len());
     let widest = words.fold(NOT_ASKED.len(), usize::max);
@@ -128,7 +130,7 @@ pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
     }
     text += &not_asked(check, columns, verbose);
     let has_label = |row: &PropertyResult| row.verdict.is_proof() && row.label() != row.word();
-    if verbose && check.rows().any(has_label) {
+    if verbose && check.properties().any(has_label) {
         text += &format!(
             "  ({})\n",
             verdict_words::legend(!check.bounds().is_empty())

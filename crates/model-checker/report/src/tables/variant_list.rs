@@ -40,7 +40,9 @@ pub(crate) fn shared_assumptions(variants: &[&CheckResult]) -> Option<String> {
 
 /// What the proofs of a variant assume, unless it corrupts data or has no proof.
 fn assumed(variant: &CheckResult) -> Option<Vec<String>> {
-    if harm::unwanted(variant).next().is_some() || !variant.rows().any(|it| it.verdict.is_proof()) {
+    if harm::unwanted(variant).next().is_some()
+        || !variant.properties().any(|it| it.verdict.is_proof())
+    {
         return None;
     }
     let mut phrases = assumptions::main_phrases(variant);

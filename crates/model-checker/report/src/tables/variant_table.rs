@@ -56,7 +56,7 @@ pub(crate) fn name(variant: &CheckResult) -> String {
 }
 
 fn table(variants: &[&CheckResult], paint: Paint) -> String {
-    let rows = variants.iter().flat_map(|it| it.rows());
+    let rows = variants.iter().flat_map(|it| it.properties());
     let columns = rows.map(|row| row.id).into_set();
     if columns.is_empty() {
         return String::new();

@@ -28,7 +28,7 @@ pub fn suite(audit: &Audit, time: Duration) -> Suite {
 /// The single case of a history that cannot be read.
 #[must_use]
 pub fn error_suite(file: &str, error: &Error) -> Suite {
-    let outcome = Block::new(Conclusion::Mistaken, error.to_string()).outcome("invalid", "");
+    let outcome = Block::new(Conclusion::ModelError, error.to_string()).outcome("invalid", "");
     suite_of(file.to_owned(), Duration::ZERO, [("load", outcome)])
 }
 
@@ -90,7 +90,7 @@ pub fn annotations(audit: &Audit, base: &Path) -> String {
 #[must_use]
 pub fn error_annotation(file: &str, error: &Error, base: &Path) -> String {
     let title = "The history cannot be audited".to_owned();
-    Block::new(Conclusion::Mistaken, &error.message)
+    Block::new(Conclusion::ModelError, &error.message)
         .annotation(title, position(error.place.as_ref(), file), "")
         .render(base)
 }

@@ -74,7 +74,7 @@ pub fn check_compared(
     session: &mut Session,
 ) -> Result<Searched, SearchError> {
     let found = check
-        .rows()
+        .properties()
         .filter(|it| it.verdict.counterexample().is_some());
     let applies = |id: &_| variant.model.why_inapplicable(*id).is_none();
     variant.properties = found.map(|it| it.id).filter(applies).collect();

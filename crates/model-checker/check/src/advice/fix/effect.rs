@@ -38,17 +38,17 @@ impl Assessments {
     pub(super) fn of(check: &Searched) -> Assessments {
         let is_cut_off = check.cut_off().is_some();
         let assessments = check
-            .rows()
+            .properties()
             .map(|it| (it.id, Assessment::of(it, is_cut_off)));
         let only_for = check
-            .rows()
+            .properties()
             .filter_map(|it| Some((it.id, it.only_proved_for()?)));
         Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
             without_lock: check.without_lock,
             failing: check
-                .rows()
+                .properties()
                 .filter(|row| row.is_defect())
                 .map(|row| row.id)
                 .collect(),
@@ -120,7 +120,7 @@ impl Assessments {
 impl Effect {
     /// Adds what keeps the user's command with the fix from passing, by the result of its deciding steps.
     pub(super) fn add_decision(&mut self, check: &Decided) {
-        let with = |status| check.rows().filter(move |row| row.status == status);
+        let with = |status| check.properties().filter(move |row| row.status == status);
         let denied = check.lone_refusal().filter(|_| check.has_denied_warnings());
         (self.failing).extend(with(Status::Violated).chain(denied).map(|row| row.id));
         self.add_open(with(Status::Unknown).map(|row| row.id));

@@ -88,7 +88,7 @@ pub(crate) fn of_configuration(
 
 fn violations(check: &Decided, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
     let violated = check
-        .rows()
+        .properties()
         .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && is_meant(it));
     violated.map(|it| it.id).collect()
 }

@@ -54,7 +54,7 @@ pub(super) fn restored(
     session: &mut Session,
 ) -> Vec<Restored> {
     let failures = check
-        .rows()
+        .properties()
         .filter(|row| row.status.is_failure() && matches!(row.verdict, Verdict::Violated(_)));
     let failures = Vec::from_iter(failures.map(|row| row.id));
     let release = [PropertyId::from(Property::ForeignRelease)];

@@ -31,7 +31,7 @@ use kinds::{Fault, Kind};
 pub fn try_faults(checks: &[&Decided], session: &mut Session) -> Option<(usize, FaultTable)> {
     let rank = |(_, check): &(usize, &&Decided)| {
         let violated = check
-            .rows()
+            .properties()
             .filter(|it| matches!(it.verdict, Verdict::Violated(_)));
         (why_not_passing(check).is_some(), violated.count())
     };
@@ -61,7 +61,7 @@ fn why_not_passing(check: &Decided) -> Option<String> {
             _ => Some("a single fault is already undecided".to_owned()),
         };
     }
-    let mut rows = check.rows_by_weight();
+    let mut rows = check.properties_by_weight();
     Some(
         match rows.find(|row| status(row).conclusion() != Conclusion::Holds) {
             Some(row) if row.vacuity().is_some() => format!("{} is already vacuous", row.id),
@@ -232,7 +232,7 @@ impl Round<'_> {
         };
         Ok(Tried {
             needs_more_states: row.outcome == FaultOutcome::Undecided
-                && check.rows().any(is_cut_off),
+                && check.properties().any(is_cut_off),
             progress: kept,
             row,
         })
@@ -313,7 +313,7 @@ fn has_messages(base: &Searched, kind: &Kind) -> bool {
 
 fn judge(base: &Searched, fault: &Fault, check: &Searched, excused: &[PropertyId]) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
-    for row in check.rows_by_weight().filter(|row| row.is_required()) {
+    for row in check.properties_by_weight().filter(|row| row.is_required()) {
         let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
         let reason = match (assessment(row), &row.verdict) {
             (_, Verdict::Unknown(why)) if why.is_limit() => Some(stopped(check, &fault.kind)),
@@ -382,10 +382,12 @@ fn add_decision(row: &mut FaultRow, check: &Decided) {
     let (outcome, note) = match check.conclusion_without_warnings() {
         Conclusion::Holds => return,
         Conclusion::Fails => (FaultOutcome::Breaks, "with"),
-        Conclusion::Unknown | Conclusion::Mistaken => (FaultOutcome::Undecided, "no verdict with"),
+        Conclusion::Unknown | Conclusion::ModelError => {
+            (FaultOutcome::Undecided, "no verdict with")
+        }
     };
     let of_table = check.deciding_table().and_then(|table| table.failure());
-    let failures = check.rows().filter(|row| row.status.is_failure());
+    let failures = check.properties().filter(|row| row.status.is_failure());
     let broken = (failures.map(|row| row.id)).chain(of_table.map(|(_, harm)| harm));
     if let (Some(trial), FaultOutcome::Breaks) = (&mut row.trial, outcome) {
         trial.properties = broken.collect();
@@ -418,10 +420,13 @@ fn caveats(base: &Searched, kind: &Kind, check: &Searched, excused: &[PropertyId
     let model = &check.plan.model;
     let mut notes = match excused {
         [] => Vec::new(),
-        _ if check.rows().all(|it| !it.id.is_liveness(&model.program)) => {
+        _ if check
+            .properties()
+            .all(|it| !it.id.is_liveness(&model.program)) =>
+        {
             vec!["safety holds, and liveness is not judged".to_owned()]
         }
-        _ if check.rows().all(|it| !is_progress(it.id)) => {
+        _ if check.properties().all(|it| !is_progress(it.id)) => {
             vec!["progress is not judged, and the rest holds".to_owned()]
         }
         _ => vec![format!(

@@ -102,7 +102,7 @@ pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckP
 }
 
 pub(crate) fn is_proof(alone: &Searched) -> bool {
-    alone.error.is_none() && alone.rows().all(|row| row.verdict.is_proof())
+    alone.error.is_none() && alone.properties().all(|row| row.verdict.is_proof())
 }
 
 /// Adds the proofs to the result of the other properties.
@@ -110,7 +110,7 @@ pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut Searched, alone: &Searched)
     let Some(search) = rest.searches.first() else {
         return;
     };
-    for row in alone.rows() {
+    for row in alone.properties() {
         let clients = own.has_any_clients().then_some(ClientScope::Any);
         let mut row = PropertyResult {
             plan: Arc::clone(own),

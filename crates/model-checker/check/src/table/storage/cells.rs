@@ -401,10 +401,15 @@ pub(super) fn check_fully(
 
 fn cell_of(check: &Searched) -> Cell {
     let has = |row, assessment| Assessment::of(row, false) == assessment;
-    match check.rows().find(|row| has(*row, Assessment::Violated)) {
+    match check
+        .properties()
+        .find(|row| has(*row, Assessment::Violated))
+    {
         Some(row) => Cell::Violates(row.id),
         None if check.error.is_some() => Cell::Error,
-        None if check.rows().all(|row| has(row, Assessment::Holds)) => Cell::Holds(Proof::Search),
+        None if check.properties().all(|row| has(row, Assessment::Holds)) => {
+            Cell::Holds(Proof::Search)
+        }
         None => Cell::Undecided,
     }
 }

@@ -40,8 +40,9 @@ pub(crate) fn without_faults(
     };
     let mut needed = plan.clone();
     (needed.properties).retain(|id| plan.requires(*id) && id.is_liveness(&plan.model.program));
-    let is_proof =
-        |found: &Searched| found.error.is_none() && found.rows().all(|row| row.verdict.is_proof());
+    let is_proof = |found: &Searched| {
+        found.error.is_none() && found.properties().all(|row| row.verdict.is_proof())
+    };
     let known = session.recall(&needed, &[]);
     if needed.properties.is_empty() || known.as_ref().is_some_and(is_proof) {
         return Ok(Progress::Sufficient);

@@ -190,7 +190,7 @@ fn proved_by(check: &Searched, fault: SingleFault) -> Vec<PropertyId> {
         SingleFault::Crash => check.without_lock == Some(WithoutLock::AnyClients),
         _ => check.without_lock.is_some(),
     };
-    let rows = check.rows().filter(|_| is_covered);
+    let rows = check.properties().filter(|_| is_covered);
     let proofs = rows.filter(|row| Assessment::of(row, false) == Assessment::Holds);
     proofs.map(|row| row.id).collect()
 }

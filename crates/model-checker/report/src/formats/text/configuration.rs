@@ -89,7 +89,7 @@ fn rest_in_brief(check: &CheckResult) -> String {
         text += ", every schedule";
     }
     let rest = check
-        .rows()
+        .properties()
         .filter(|row| !property_table::is_listed(check, row));
     match rest.count() {
         0 => text + ".",

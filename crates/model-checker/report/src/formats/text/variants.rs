@@ -131,7 +131,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
         lines.push(format!("cut off by {limit}"));
     } else if check.plan.model.omissions.is_empty()
         && check
-            .rows()
+            .properties()
             .any(|row| row.status == Status::Unknown && !row.is_vacuous_gap())
     {
         lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
@@ -143,7 +143,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
     );
     text.extend(
         check
-            .rows()
+            .properties()
             .filter_map(|row| unexpected_verdict(row, options)),
     );
     let detail = if verbose {
