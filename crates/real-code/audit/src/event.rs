@@ -1,4 +1,5 @@
-//! One line of a history.
+//! An event is one line of a history, which is the log that `audit` checks. It describes a call to the lock service or to the data
+//! store, or a change in a client's role.
 
 use std::borrow::Cow;
 
@@ -68,11 +69,11 @@ impl Op {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
-    /// It took effect at one instant between its start and its end.
+    /// The call took effect at one instant between its start and its end.
     Ok,
-    /// It had no effect.
+    /// The call had no effect.
     Refused,
-    /// It takes effect at any time after its start, or never.
+    /// The call may take effect at any time after its start, or never.
     Unknown,
 }
 

@@ -1,4 +1,6 @@
-//! The events of an audit, stored compactly.
+//! The history that an audit checks: all events that were read from the logs, stored compactly.
+//!
+//! A *hold* is a period in which a client believes that it holds a lock.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,11 +34,11 @@ pub(crate) type Id = u32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Begins {
     Nothing,
-    /// It does not continue the client's previous hold.
+    /// The event does not continue the client's previous hold.
     NewHold,
-    /// It may continue that hold, but its rule also fits the first line of a hold.
+    /// The event may continue the previous hold, but the rule that matched it also fits the first line of a hold.
     PossibleHold,
-    /// It is the first line of a hold that began before the log.
+    /// The event is the first logged line of a hold that began before the log.
     EarlierHold,
 }
 
@@ -179,7 +181,7 @@ pub(crate) enum Suggests {
 pub(crate) struct SpareField {
     pub(crate) path: String,
     pub(crate) suggests: Suggests,
-    /// Its values, by [`Record::row`].
+    /// The values of the field, indexed by [`Record::row`].
     pub(crate) values: Vec<Option<Name>>,
 }
 

@@ -1,4 +1,4 @@
-//! The result of an audit.
+//! The result of an audit: a verdict for each property, with the findings that support it.
 
 use crate::property::Property;
 use crate::time::Nanos;
@@ -6,13 +6,13 @@ use crate::time::Nanos;
 /// What a history shows about a property. A history never proves one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
-    /// Every execution that fits the history violates it.
+    /// Every execution that fits the history violates the property.
     Violated,
     /// The history shows a violation that skew, an unknown outcome or an unknown order could explain away.
     Possible,
-    /// Neither.
+    /// The history shows neither a certain nor a possible violation.
     NotSeen,
-    /// The history lacks the fields that it [needs](Property::needs).
+    /// The history does not have the fields that the property [needs](Property::needs).
     NotAsked,
 }
 
@@ -33,11 +33,11 @@ impl Verdict {
 pub struct Finding {
     /// What happened, in one sentence without a full stop.
     pub message: String,
-    /// The events that show it, as indexes into the history, in the order of their starts.
+    /// The events that show the violation, as indexes into the history, in the order of their starts.
     pub events: Vec<usize>,
-    /// The one among them that commits the violation.
+    /// The event in `events` that commits the violation.
     pub culprit: usize,
-    /// The least skew that would explain it away, if any would.
+    /// The smallest clock skew that would explain the violation away, if any skew would.
     pub skew: Option<Nanos>,
 }
 
@@ -46,13 +46,13 @@ pub struct Finding {
 pub struct PropertyResult {
     /// The property.
     pub property: Property,
-    /// Its verdict.
+    /// The verdict on the property.
     pub verdict: Verdict,
-    /// Whether its findings are tolerated, and so do not fail an audit.
+    /// Whether the findings of the property are tolerated, and so do not fail an audit.
     pub is_note: bool,
     /// The number of certain violations.
     pub violations: usize,
-    /// The number of further, possible ones.
+    /// The number of further violations that are only possible.
     pub possible: usize,
     /// The earliest findings that have the verdict, at most [`Options::examples`](crate::Options::examples).
     pub findings: Vec<Finding>,
@@ -74,7 +74,7 @@ pub enum NearMissKind {
 pub struct NearMiss {
     /// The measure.
     pub kind: NearMissKind,
-    /// Its value. A lease that may have ended has a negative time left.
+    /// The measured value. A lease that may have ended has a negative time left.
     pub value: Nanos,
     /// The event at which it was measured.
     pub event: usize,

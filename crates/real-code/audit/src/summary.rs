@@ -1,4 +1,4 @@
-//! What a history was understood to contain, so that a wrong field or unit shows.
+//! Summarises what the audit understood a history to contain, so that the user notices a wrong field or unit.
 
 use std::collections::HashSet;
 
@@ -68,7 +68,7 @@ fn counts_days(history: &History) -> bool {
         && records.iter().any(|it| it.start % 1_000 != 0)
 }
 
-/// The same as [`lease`], unless the record gives it with a unit.
+/// The result of [`lease`], or `None` if the record states its lease with a unit.
 pub(crate) fn plain_lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
     lease(record, default).filter(|_| !record.has_ttl_unit)
 }

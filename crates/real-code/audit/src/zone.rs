@@ -116,7 +116,7 @@ impl Zone {
         }
     }
 
-    /// Its offsets in the year from a time on, except those that have another abbreviation.
+    /// The offsets of the zone during the year that starts at `from`, except for offsets whose abbreviation differs from `name`.
     pub(crate) fn offsets_called(self, name: &str, from: Nanos) -> impl Iterator<Item = Offset> {
         const SEASON: Nanos = 91 * 24 * 3600 * SECOND;
         (0..4).filter_map(move |seasons| match self.0 {

@@ -1,4 +1,4 @@
-//! One fault of a schedule, and its text.
+//! One fault that a schedule injects, such as a pause or a lost reply, and its notation in the text of a schedule.
 
 use std::fmt;
 use std::num::NonZeroUsize;
@@ -17,7 +17,7 @@ pub(crate) enum Trigger {
     Drop,
     /// The store has executed this many requests of other workers since the fault began.
     Store(u32),
-    /// The same for all servers of an application.
+    /// The servers of an application have together executed this many requests of other copies since the fault began.
     Request(u32),
 }
 
@@ -70,7 +70,7 @@ const UNTIL: &str = "-until-";
 const CONNECTION: &str = "-connection-";
 
 impl Fault {
-    /// One that no event ends.
+    /// Creates a fault that is not ended early by any event.
     pub(crate) fn new(worker: usize, request: u32, kind: Kind) -> Fault {
         Fault {
             worker,

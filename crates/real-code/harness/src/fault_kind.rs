@@ -1,4 +1,4 @@
-//! The kinds of fault, and where each applies.
+//! The kinds of fault that `test` can inject, and the servers and programs to which each kind applies.
 
 use clap::ValueEnum;
 
@@ -27,7 +27,7 @@ pub(crate) enum Kind {
     Reset,
     /// Nothing passes between the worker and the lock servers for 2.5 leases
     Partition,
-    /// The same, for ever
+    /// Nothing ever passes again between the worker and the lock servers
     Isolate,
     /// A lock server restarts with its data
     Restart,
@@ -37,19 +37,19 @@ pub(crate) enum Kind {
     Refuse,
     /// The worker's wall clock is 1.5 leases ahead from the start
     ClockAhead,
-    /// The same, behind
+    /// The worker's wall clock is 1.5 leases behind from the start
     ClockBehind,
     /// The worker's wall clock jumps 1.5 leases forward
     ClockJump,
-    /// The same, back
+    /// The worker's wall clock jumps 1.5 leases back
     ClockJumpBack,
     /// The first lock server's wall clock is 1.5 leases ahead from the start
     ServerClockAhead,
-    /// The same, behind
+    /// The first lock server's wall clock is 1.5 leases behind from the start
     ServerClockBehind,
     /// A lock server's wall clock jumps 1.5 leases forward; only on request
     ServerClockJump,
-    /// The same, back; only on request
+    /// A lock server's wall clock jumps 1.5 leases back; only on request
     ServerClockJumpBack,
     /// A lock server answers with its usual transient error, and does not execute the request
     ErrorReply,
@@ -63,11 +63,11 @@ pub(crate) enum Kind {
     DeleteKey,
     /// With --replicas: a replica is promoted, and all connections to the lock server break
     Failover,
-    /// The same, but they stay with the old primary, now a replica; only Redis
+    /// With --replicas: a replica is promoted, but the connections stay with the old primary, which is now a replica; only Redis
     Demote,
     /// A replica receives nothing until the next `hold` or for 1.5 leases, and then `failover` promotes it
     LagFailover,
-    /// The same with `demote`
+    /// A replica receives nothing until the next `hold` or for 1.5 leases, and then `demote` promotes it
     LagDemote,
     /// A server breaks the connections of all copies, and refuses new ones; only for an application
     Outage,
@@ -76,7 +76,7 @@ pub(crate) enum Kind {
     /// No fault: the other workers go first, until they wait
     #[value(hide = true)]
     Yield,
-    /// No fault: they do so between a statement and its implicit commit
+    /// No fault: the other workers go first between a statement and its implicit commit
     #[value(hide = true)]
     Overlap,
 }

@@ -1,4 +1,7 @@
-//! What a search has found, before it is judged against expectations.
+//! The results of a search by `test`, before they are compared with the user's expectations.
+//!
+//! A *schedule* says which work and which faults one run has. An *excuse* is a reason, such as a pause, for which a violation is not the
+//! fault of the lock library.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -41,7 +44,7 @@ pub(crate) struct Pattern {
 }
 
 impl Pattern {
-    /// Of a step that repeats only with the same text.
+    /// Creates the pattern of a step whose repetitions must have exactly the same text.
     pub(crate) fn of_text(text: &str) -> Pattern {
         Pattern {
             request: text.to_owned(),
@@ -74,9 +77,9 @@ pub enum Action {
     Notice,
     /// An injected fault.
     Fault,
-    /// The worker begins to act as holder.
+    /// The worker begins to believe that it holds the lock.
     Hold,
-    /// It drops the lock, or ends.
+    /// The worker stops believing that it holds the lock, or its process ends.
     Drop,
     /// A violation in the rows before.
     Violation,
@@ -89,10 +92,10 @@ pub enum Action {
 pub(crate) struct Violation {
     pub(crate) property: Property,
     pub(crate) cause: Cause,
-    /// Its excuse, or all of its defects, and then any clues to its cause.
+    /// The excuse for the violation, or all defects behind it, followed by any clues to its cause.
     pub(crate) evidence: Vec<Evidence>,
     pub(crate) message: String,
-    /// The number of steps up to it.
+    /// The number of steps up to the violation.
     pub(crate) steps: usize,
 }
 
@@ -155,9 +158,9 @@ pub(crate) enum Premise {
 /// A check that has failed after a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Failure {
-    /// Its output or exit code, for a report.
+    /// The output or the exit code of the check, for a report.
     pub(crate) seen: String,
-    /// The faults of its run, in a sentence or two.
+    /// The faults of the failing run, in a sentence or two.
     pub(crate) cause: String,
     /// Only an example that a report shows is sure to have it.
     pub(crate) sequel: Option<Sequel>,
@@ -187,11 +190,12 @@ pub(crate) struct Comparison {
 /// What a check sees if its failing run goes on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Sequel {
-    /// It still fails this much later.
+    /// The check still fails this much later.
     Persists(Millis),
-    /// It passes in the end, but the search was stopped before it knew why.
+    /// The check passes in the end, but the search was stopped before it knew why.
     Unmeasured,
-    /// A write of the program makes it pass, this long `after` the faults end, and a run with this `recovery` would include that.
+    /// A write of the program makes the check pass, this long `after` the faults end. A run with this `recovery` would include the
+    /// write.
     Heals { after: Millis, recovery: Millis },
 }
 
@@ -220,9 +224,9 @@ impl Example {
 /// A request by which a lone holder renews or checks its lock.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Renewal {
-    /// Its [pattern](Step::pattern), without the server and the answer.
+    /// The [pattern](Step::pattern) of the request, without the server and the reply.
     pub(crate) request: String,
-    /// The whole pattern, if it was answered within the first lease.
+    /// The whole pattern, if the request got a reply within the first lease.
     pub(crate) success: Option<Pattern>,
     /// Whether it is sent during endless work, and not only before the write.
     pub(crate) is_periodic: bool,
@@ -285,11 +289,11 @@ pub(crate) struct Traits {
     pub(crate) has_tokens: bool,
     /// Whether an experiment has shown that no data is lost if a holder loses its lock just before its write.
     pub(crate) has_fence: bool,
-    /// Whether the lock tells its holders apart by a value that they send.
+    /// Whether the lock distinguishes its holders by an owner value that they send.
     pub(crate) compares_owner: bool,
-    /// That value, if the first two workers send the same one when each is alone.
+    /// The owner value, if the first two workers send the same value when each runs alone.
     pub(crate) constant_owner: Option<String>,
-    /// The faults that [need consent](Kind::needs_consent), and have that of a worker.
+    /// The kinds of fault that [need consent](Kind::needs_consent), and to which a worker has consented.
     pub(crate) consents: BTreeSet<Kind>,
     /// The workers that write.
     pub(crate) writers: BTreeSet<usize>,
@@ -356,7 +360,7 @@ pub(crate) enum EarlyEnd {
 /// Why a commit has not waited, although its schedule delays it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum UndelayedCommit {
-    /// Its own request has turned `synchronous_commit` off.
+    /// The request that contains the commit has turned `synchronous_commit` off.
     Asynchronous,
     Unlogged,
 }
@@ -413,7 +417,7 @@ impl Observations {
 pub struct Progress {
     /// The schedules that have run.
     pub done: usize,
-    /// Those known so far. It grows, because a run shows where the next faults can go.
+    /// The number of schedules that are known so far. The number grows, because a run shows where the next faults can go.
     pub planned: usize,
     /// The defects and properties that fail the test so far.
     pub violated: usize,
@@ -531,10 +535,10 @@ pub(crate) struct Findings {
     pub(crate) kinds_of_other_parts: BTreeSet<Kind>,
     /// Whether a timeout, Ctrl-C, an error or a failure ended the search.
     pub(crate) was_stopped: bool,
-    /// Whether `--timeout` has stopped it.
+    /// Whether `--timeout` has stopped the search.
     pub(crate) has_timed_out: bool,
     pub(crate) has_ended_at_failure: bool,
-    /// That error, which came after a finding.
+    /// The error that ended the search, if it came after a finding.
     pub(crate) error: Option<String>,
     pub(crate) single_run: Option<SingleRun>,
 }

@@ -69,7 +69,7 @@ pub struct Case {
     verdict: &'static str,
     block: Block,
     evidence: String,
-    /// Its line in the expectations file, or else in the application file.
+    /// The line of the property or check in the expectations file, or else in the application file.
     pub line: Option<usize>,
 }
 

@@ -1,4 +1,6 @@
-//! The arguments of `fencepost test`.
+//! The command-line options of `fencepost test`, their validation, and the settings that follow from them.
+//!
+//! The doc comments of the options are the text of `--help`.
 
 use std::num::NonZeroUsize;
 use std::ops::RangeInclusive;
@@ -56,7 +58,7 @@ impl StoreKind {
         }
     }
 
-    /// Where it has the data.
+    /// Where this kind of server keeps the data, in words for a message.
     pub(crate) fn place(self) -> &'static str {
         match self {
             StoreKind::Redis => "the key `data`, without a prefix, in database 0",
@@ -99,59 +101,60 @@ impl ValueEnum for Accepted {
 #[derive(Args, Clone, Debug)]
 #[command(about = None, long_about = None)]
 pub struct Options {
-    /// The lock server to start: one of these names, or the path of a server file, whose commands are run
+    /// The lock server to start: one of these names, or the path of a server file. Fencepost runs the commands in a server file
     #[arg(long, value_parser = ServerParser, default_value = "redis", help_heading = WORKERS)]
     pub(crate) server: ServerKind,
 
-    /// The data store to start; except for Redis, one of the same kind as --server is that server
+    /// The data store to start. If it is of the same kind as --server, one server has both the lock and the data, except with Redis
     #[arg(long, value_enum, default_value = "redis", help_heading = WORKERS)]
     pub(crate) store: StoreKind,
 
-    /// Number of independent Redis servers; a lock needs a majority
+    /// The number of independent Redis servers. A worker needs a majority of them to hold the lock
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = WORKERS)]
     pub(crate) nodes: u8,
 
-    /// Number of replicas of Redis or PostgreSQL behind the lock's port; adds the faults of a failover
+    /// The number of Redis or PostgreSQL replicas behind the lock's port. With replicas, the test also injects failovers
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = value_parser!(u8).range(0..=4), help_heading = "Set-up")]
     pub(crate) replicas: u8,
 
-    /// The key, node or advisory lock that shows who has the lock [default: found by trying each]
+    /// The key, node or advisory lock that shows who holds the lock [default: found by trying each candidate]
     #[arg(long, value_name = "KEY", help_heading = WORKERS)]
     pub(crate) lock_key: Option<String>,
 
-    /// The lease that workers are told to use; work and faults are measured in leases
+    /// The lease (the lock's time to live) that workers are told to use. The lengths of work and faults are multiples of it
     #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = WORKERS)]
     pub(crate) lease: Millis,
 
-    /// Number of workers, or of copies of an application [default: one more than --permits, and another in a few schedules]
+    /// The number of workers, or of copies of an application [default: one more than --permits, and another worker in a few schedules]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Set-up")]
     workers: Option<u8>,
 
-    /// How many workers may hold at once, for a semaphore
+    /// How many workers may hold the lock at the same time, for a semaphore
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..MOST_WORKERS as i64), help_heading = WORKERS)]
     permits: u8,
 
-    /// How often each worker takes the lock, with the same lock object [default: 1, and 2 in one schedule]
+    /// How many times each worker takes the lock, with the same lock object [default: 1, and 2 in some schedules]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=20), help_heading = WORKERS)]
     rounds: Option<u8>,
 
-    /// The work of A, or of each worker: short, long or endless, as in `long,short` (repeatable) [default: all three]
+    /// How long worker A, or each worker, works: short, long or endless, as in `long,short` (repeatable) [default: all three]
     #[arg(long, value_name = "WORK", help_heading = WORKERS)]
     workload: Vec<Workload>,
 
-    /// Start a Python script, module or console script faster: run its imports once, and fork it for each start
+    /// Start a Python script, module or console script faster, by running its imports once and forking the process for each start
     #[arg(long, help_heading = "Set-up")]
     pub(crate) fork: bool,
 
-    /// Seed of the programs' random numbers
+    /// The seed for the random numbers of the programs under test
     #[arg(long, value_name = "N", default_value_t = 1, help_heading = "Set-up")]
     pub(crate) seed: u16,
 
-    /// Most faults in one schedule
+    /// The maximum number of faults in one schedule. A schedule is one run, with its faults at particular requests
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(0..=2), help_heading = "Schedules")]
     pub(crate) faults: u8,
 
-    /// Kinds of fault to try, separated by commas. `fencepost explain` lists them [default: all but restart-empty, delete-key and jumps of a server's clock]
+    /// The kinds of fault to inject, separated by commas. `fencepost explain` lists them [default: all except restart-empty, delete-key
+    /// and jumps of a server's clock]
     #[arg(
         long,
         value_name = "KIND",
@@ -162,19 +165,19 @@ pub struct Options {
     )]
     kinds: Vec<Kind>,
 
-    /// Most times that a worker lets the others overtake it in one schedule [default: 2, or 1 for an application]
+    /// The maximum number of times that a worker lets the other workers go first in one schedule [default: 2, or 1 for an application]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(0..=8), help_heading = "Schedules")]
     yields: Option<u8>,
 
-    /// Most schedules with two faults; they are a repeatable sample of all [default: 1000]
+    /// The maximum number of schedules with two faults. They are a repeatable sample of all such schedules [default: 1000]
     #[arg(long, value_name = "SCHEDULES", help_heading = "Schedules")]
     budget: Option<NonZeroUsize>,
 
-    /// How many leases a run goes on after its last fault or progress
+    /// How long a run continues after its last fault or its last progress, in leases
     #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = WORKERS)]
     pub(crate) horizon: u64,
 
-    /// How long the copies of an application get after the last fault [default: the file's `recovery`]
+    /// How long the copies of an application get to recover after the last fault [default: the file's `recovery`]
     #[arg(long, value_name = "DURATION", value_parser = recovery, help_heading = APPLICATIONS)]
     pub(crate) recovery: Option<Millis>,
 
@@ -182,11 +185,11 @@ pub struct Options {
     #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "yields", "budget", "expect"], help_heading = "Schedules")]
     pub(crate) schedule: Option<Schedule>,
 
-    /// Stop at the first confirmed failure that is not accepted or expected
+    /// Stop at the first confirmed failure that is neither accepted nor expected
     #[arg(long, conflicts_with = "schedule", help_heading = "Schedules")]
     pub(crate) fail_fast: bool,
 
-    /// Run only part K of N of the search, as in `2/8`; the test passes if all N parts do
+    /// Run only part K of N of the search, as in `2/8`. The whole test passes if all N parts pass
     #[arg(
         long,
         value_name = "K/N",
@@ -199,15 +202,16 @@ pub struct Options {
     #[arg(skip)]
     pub ends_at_failure_without_fault: bool,
 
-    /// Schedules to run at once; the result does not depend on it [default: the number of cores, at most 8]
+    /// The number of schedules to run in parallel. The result does not depend on it [default: the number of cores, at most 8]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=64), help_heading = "Schedules")]
     threads: Option<u8>,
 
-    /// Stop after this real time, as in `90s` or `5m`, and report what was found
+    /// Stop after this much real time, as in `90s` or `5m`, and report what was found so far
     #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
     pub(crate) timeout: Option<Duration>,
 
-    /// Defects that do not fail the test, separated by commas; `lease` ignores the failures that any lock that expires has without a fence. `fencepost explain` lists them
+    /// The defects that do not fail the test, separated by commas. `fencepost explain` lists them. The name `lease` accepts the failures
+    /// that any expiring lock has if the data store does not reject late writes
     #[arg(
         long,
         value_enum,
@@ -217,7 +221,7 @@ pub struct Options {
     )]
     pub(crate) accept: Vec<Accepted>,
 
-    /// Fail if there is a warning
+    /// Fail the test if there is a warning
     #[arg(long)]
     pub(crate) deny_warnings: bool,
 
@@ -229,7 +233,7 @@ pub struct Options {
     #[arg(skip)]
     pub(crate) expectations: Expectations,
 
-    /// Pass only if the findings are those that this TOML file lists
+    /// Pass only if the findings match the expectations in this TOML file
     #[arg(long, value_name = "FILE")]
     pub expect: Option<PathBuf>,
 
@@ -262,7 +266,8 @@ fn timeout(text: &str) -> Result<Duration, String> {
 }
 
 impl Options {
-    /// These options for the program that an application file describes. Its command, lease and servers replace theirs.
+    /// Returns these options, adapted to the program that an application file describes. The file's command, lease and servers take
+    /// precedence.
     ///
     /// # Errors
     /// If the file cannot be read or is invalid.

@@ -1,4 +1,5 @@
-//! The properties of a test: those of an audit, those that need more than a history, and the checks of an application.
+//! The properties that `test` checks: the properties of an audit, the properties that need more than a history of events, and the checks
+//! of an application.
 
 use fencepost_audit::Property as Audited;
 
@@ -39,7 +40,7 @@ impl From<Audited> for Property {
 }
 
 impl Property {
-    /// Those of a worker.
+    /// All properties that apply to a test of workers.
     pub(crate) fn all() -> impl Iterator<Item = Property> {
         let own = [
             Property::BeliefWithoutEnd,

@@ -1,4 +1,5 @@
-//! [`Schedule`]: everything that varies between two runs, and its text.
+//! A [`Schedule`] is everything that varies between two runs of `test`, such as the work and the faults. This file also has its
+//! notation, as in `short,short/A:3:pause`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -22,7 +23,7 @@ const LATE: &str = "late";
 const START: &str = "start-";
 
 impl Rest {
-    /// They fall between the usual periods of renewal, and after the end of a lease.
+    /// The rests that the search tries. They fall between the usual periods of renewal, and after the end of a lease.
     const VARIED: [Rest; 6] = [Rest(1), Rest(2), Rest(4), Rest(7), Rest(11), Rest(25)];
     /// A run goes on for at least three leases after a `drop`.
     const LONGEST: u8 = 25;

@@ -1,4 +1,4 @@
-//! The files that earlier releases wrote load with all of their content. Never edit them.
+//! Tests that the files which earlier releases wrote still load with all of their content. Never edit those files.
 //!
 //! | In `tests/released` | Release | Saved for |
 //! |---|---|---|
@@ -29,7 +29,7 @@ fn released(name: &str) -> PathBuf {
         .join(name)
 }
 
-/// The same text with each number up to `newest` as its `format`, and with none. All other lines keep their numbers.
+/// Returns copies of `text` with each number up to `newest` as its `format`, and without a `format`. All other lines keep their numbers.
 fn in_every_format(text: &str, newest: u8) -> Vec<String> {
     let Some(line) = text.lines().find(|line| line.starts_with("format = ")) else {
         return Vec::from_iter((1..=newest).map(|format| format!("{text}\nformat = {format}")));
@@ -42,7 +42,7 @@ fn in_every_format(text: &str, newest: u8) -> Vec<String> {
     )
 }
 
-/// Also checks that the file's `format` changes nothing.
+/// Reads an expectations file, and checks that the file's `format` changes nothing.
 fn read_expectations(path: &Path, properties: &[Property]) -> Expectations {
     let read = expectations::read(path, properties).unwrap();
     for text in in_every_format(&fs::read_to_string(path).unwrap(), expectations::FORMAT) {

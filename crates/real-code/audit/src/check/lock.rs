@@ -1,4 +1,7 @@
-//! The grants, leases, beliefs and writes of one lock, rebuilt from each client's events.
+//! Rebuilds the grants, leases, beliefs and writes of one lock from each client's logged events.
+//!
+//! A *grant* is one successful acquisition, and a *lease* is the time for which the lock service guarantees it. A *belief* is a period
+//! in which a client behaves as if it held the lock, whether or not it really does.
 
 use std::collections::BTreeMap;
 
@@ -17,30 +20,31 @@ use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::Nanos;
 
-/// One tenure of one client. A renewal is not a new grant.
+/// One successful acquisition of the lock by one client. A renewal is not a new grant.
 #[derive(Clone, Copy)]
 pub(super) struct Grant {
-    /// The acquisition; or else the `hold`, or the first renewal of a grant that began before the history.
+    /// The event that shows the grant: the acquisition, or else the `hold`, or the first renewal of a grant that began before the
+    /// history.
     pub(super) event: Id,
-    /// It began between these.
+    /// The grant began between `earliest` and `latest`.
     pub(super) earliest: Point,
     pub(super) latest: Point,
-    /// The start of its release, or its `lost` or `drop`.
+    /// When the client gave the grant up: the start of its release, or its `lost` or `drop` event.
     given_up: Point,
-    /// Its position in the lock service's order.
+    /// The position of the grant in the lock service's order.
     pub(super) seq: Option<u64>,
-    /// Its token, and the event that states it.
+    /// The fencing token of the grant, and the event that states the token.
     pub(super) token: Option<(u64, Id)>,
 }
 
-/// A time in which a client has the lock, or acts as if it had.
+/// A period in which a client holds the lock, or behaves as if it did.
 #[derive(Clone, Copy)]
 pub(super) struct Span {
     pub(super) first: Id,
     pub(super) last: Option<Id>,
-    /// It has begun by then.
+    /// The period has certainly begun by this point.
     pub(super) from: Point,
-    /// It lasts at least until then.
+    /// The period lasts at least until this point.
     pub(super) until: Point,
 }
 
@@ -217,13 +221,13 @@ struct Client<'a, 'b> {
     anchor: Id,
     lock: &'a mut Lock,
     found: &'a mut Collector<'b>,
-    /// Its latest grant.
+    /// The index of the client's latest grant.
     grant: Option<usize>,
-    /// Whether it has not given that up.
+    /// Whether the client has not yet given up its latest grant.
     is_open: bool,
-    /// The first lease that it has not given up.
+    /// The index of the first lease that the client has not given up.
     claims_from: usize,
-    /// Its current belief, up to its latest event.
+    /// The period in which the client currently believes that it holds the lock, up to its latest event.
     belief: Option<Span>,
 }
 

@@ -1,4 +1,7 @@
-//! `grant-overlap` and `belief-overlap`.
+//! Checks the two properties of mutual exclusion in a recorded history.
+//!
+//! `grant-overlap` is violated if two clients have a lease on the same lock at the same time. `belief-overlap` is violated if two
+//! clients believe at the same time that they hold the lock, even if the lease of one client has expired.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +20,7 @@ use crate::time::{FOREVER, Nanos, show};
 #[derive(Clone, Copy)]
 struct Claim {
     client: Name,
-    /// It begins between these.
+    /// The lease begins between `earliest` and `latest`.
     earliest: Point,
     latest: Point,
     ttl: Nanos,

@@ -1,4 +1,4 @@
-//! `stale-overwrite`.
+//! Checks `stale-overwrite` in a recorded history: a write of an earlier holder of the lock replaces a write of a later holder.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
@@ -18,16 +18,16 @@ enum Rank {
     Time(Point),
 }
 
-/// A write whose grant has a known position.
+/// A write whose grant has a known position in the order of the grants.
 #[derive(Clone, Copy)]
 struct Ranked<'a> {
     write: Write,
     data: Option<Name>,
     start: Point,
-    /// Its position in the store's order, from `seq` or from `based-on`.
+    /// The position of the write in the store's order, taken from `seq` or from `based-on`.
     seq: Option<u64>,
     grant: Option<&'a Grant>,
-    /// The grant's position is between these.
+    /// The position of the grant is between `earliest` and `latest`.
     earliest: Rank,
     latest: Rank,
 }

@@ -1,4 +1,6 @@
 //! Combines the reports on two readings of one log.
+//!
+//! A *reading* is one way to interpret an ambiguous log. A finding that depends on the reading is only reported as *possible*.
 
 use crate::error::Error;
 use crate::history::History;
@@ -14,7 +16,7 @@ pub(super) enum Reading {
     Other,
 }
 
-/// The more serious a result is, the lower is its rank.
+/// Ranks a result by its severity. A more serious result has a lower rank.
 fn rank(result: &PropertyResult) -> (bool, Verdict) {
     let verdict = result.verdict.min(Verdict::NotSeen);
     (result.is_note || verdict == Verdict::NotSeen, verdict)
@@ -44,7 +46,7 @@ pub(super) fn doubt_differences(
     }
 }
 
-/// The same for a reading that can only explain findings away. The findings that it adds are ignored.
+/// Works like `doubt_differences`, for a reading that can only explain findings away. Findings that only `other` has are ignored.
 pub(super) fn doubt_findings(
     report: &mut Report,
     mut other: Report,

@@ -1,4 +1,4 @@
-//! How a log differs from Fencepost's own format.
+//! The dialect of a log: how its names, units and time zones differ from Fencepost's own format, as the user has stated them.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -13,13 +13,13 @@ use crate::zone::Zone;
 /// What the user says about the files of a history.
 #[derive(Clone, Debug, Default)]
 pub struct Dialect {
-    /// Their names for fields, events and results.
+    /// The names that the files use for fields, events and results.
     pub aliases: Vec<Alias>,
-    /// The unit of leases that are plain numbers. By default, that of the times.
+    /// The unit of leases that are plain numbers. The default is the unit of the times.
     pub ttl_unit: Option<Unit>,
-    /// The zone of times that have none.
+    /// The time zone of timestamps that do not state a zone.
     pub zone: Option<Zone>,
-    /// The same for single files, by their names. It overrides `zone`.
+    /// The time zones of single files, by file name. An entry overrides `zone`.
     pub file_zones: BTreeMap<String, Zone>,
     /// Lines that show a restart, beside those that the profile knows.
     pub restarts: Vec<Restart>,

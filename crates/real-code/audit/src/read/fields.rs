@@ -104,7 +104,7 @@ impl<'a> Fields<'a> {
         self.event_with(units, dialect, |unit, text| unit.time(text, dialect.zone))
     }
 
-    /// The same, with another reader of times.
+    /// Builds the event as `event` does, but parses times with the function `time`.
     pub(super) fn event_with(
         &self,
         [unit, ttl_unit]: [Unit; 2],

@@ -1,4 +1,5 @@
-//! A zone such as `CST` needs no meaning while no time of the history has another zone.
+//! Keeps track of ambiguous time zones, such as `CST`. The offset of an ambiguous zone does not matter as long as no timestamp of the
+//! history has another zone.
 
 use crate::error::Error;
 use crate::history::History;
@@ -34,7 +35,8 @@ impl FileZones {
         reading.or_else(|it| self.add(it, true, line, given))
     }
 
-    /// The same for another line. There, only a certain zone counts, since a message can start with anything.
+    /// The time of a line that is not an event. Only a word that is certainly a zone counts here, since a message can start with
+    /// anything.
     pub(super) fn of_other_line(&mut self, reading: Reading, line: u32) -> Reading {
         reading.or_else(|refusal| match &refusal.unclear {
             Some(zone) if !zone.is_certain => Ok(zone.rest),
@@ -70,7 +72,7 @@ impl FileZones {
     }
 }
 
-/// Those of the files that have been read.
+/// The time zones of the files that have been read.
 #[derive(Debug, Default)]
 pub(super) struct Zones {
     unclear: Vec<(String, Use)>,

@@ -1,4 +1,4 @@
-//! The abbreviations of zones that the IANA database, Java and German locales write.
+//! The abbreviations of time zones that the IANA database, Java and German locales write, with their offsets from UTC.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use crate::time::Nanos;
 use crate::zone::{Offset, Zone};
 
-/// These need no confirmation.
+/// The abbreviations that the user does not have to confirm.
 const COMMON: &str = "
     -10:00 HST
     -09:00 AKST
@@ -30,7 +30,7 @@ const COMMON: &str = "
     +12:00 NZST
     +13:00 NZDT";
 
-/// These have several meanings, or are so rare that they may be something else. `--time-zone` must confirm them.
+/// The abbreviations that have several meanings, or are so rare that they may not be a zone. `--time-zone` must confirm them.
 const OTHERS: &str = "
     -11:00 NUT SST
     -10:00 CKT HAST TAHT
@@ -122,7 +122,8 @@ impl Abbreviation {
         self.meanings.contains(&offset)
     }
 
-    /// Its meaning in the zone that the user has given, or else its usual one, if it is surely a zone.
+    /// The offset that the abbreviation has in the zone that the user has given. Failing that, returns its usual offset if `is_sure`
+    /// says that the word is certainly a zone.
     pub(super) fn offset(
         &self,
         local: Nanos,

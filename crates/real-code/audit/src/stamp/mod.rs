@@ -1,4 +1,4 @@
-//! Reads timestamps, in fields and in free text. One is read with all its parts, or refused.
+//! Reads timestamps, in fields and in free text. A timestamp is either read with all of its parts or rejected.
 //!
 //! A pattern finds the time of day and the date before it. `day` reads that date, and `suffix` what follows the time.
 
@@ -38,9 +38,9 @@ pub(crate) struct Stamp {
 #[derive(Clone, Debug)]
 pub(crate) struct Refusal {
     text: String,
-    /// With the way out.
+    /// Why the timestamp was rejected, and what the user can do about it.
     why: String,
-    /// Its zone, if all else is clear.
+    /// The time zone of the timestamp, if the zone is its only unclear part.
     pub(crate) unclear: Option<Unclear>,
 }
 

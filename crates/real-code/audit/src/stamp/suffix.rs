@@ -1,4 +1,4 @@
-//! What follows the time of day: AM or PM, an offset, the name of a zone and the year, in any order.
+//! Reads the part of a timestamp that follows the time of day: AM or PM, an offset, the name of a zone and the year, in any order.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -26,10 +26,10 @@ static WORD: LazyLock<Regex> = LazyLock::new(|| {
 
 enum Name {
     Short(&'static Abbreviation),
-    /// One in lower case in free text, where it may be the name of a host.
+    /// An abbreviation in lower case in free text, where it may be the name of a host.
     Doubtful(&'static Abbreviation),
     Region(TimeZone),
-    /// It is a zone, but only an offset beside it tells which.
+    /// The word is a time zone, but only an offset beside it tells which zone.
     Unknown,
 }
 

@@ -1,4 +1,4 @@
-//! The system calls that the tracer intercepts, and its answers to those that do not wait.
+//! The system calls that the tracer intercepts to give a process virtual time, and the tracer's responses to the calls that do not wait.
 
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
@@ -137,7 +137,7 @@ impl State {
         Ok(previous.map_or(0, |it| (it - now).max(0)))
     }
 
-    /// One that repeats is only noted, which stops the test.
+    /// Handles `setitimer`. A repeating timer is not simulated: it is only noted, which stops the test.
     fn set_interval_timer(&self, tracee: Tracee, new: u64, old: u64) -> Outcome<Action> {
         let interval = tracee.read_time(new, Format::Timeval)?;
         let duration = tracee.read_time(new + VALUE, Format::Timeval)?;

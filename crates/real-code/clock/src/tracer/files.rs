@@ -43,7 +43,7 @@ const PLAIN_CALLS: &[(c_long, Kind, &[usize])] = &[
     (libc::SYS_unlink, Write, &[0]),
 ];
 
-/// The same, where the argument before each path is its directory.
+/// The system calls in which the argument before each path is its directory. The entries have the same form as in `PLAIN_CALLS`.
 const AT_CALLS: &[(c_long, Kind, &[usize])] = &[
     (libc::SYS_faccessat, Inspect, &[1]),
     (libc::SYS_faccessat2, Inspect, &[1]),
@@ -86,7 +86,7 @@ const OTHER_CALLS: &[c_long] = &[
     libc::SYS_utimes,
 ];
 
-/// Those that the tracer intercepts only for the log.
+/// The system calls that the tracer intercepts only in order to log the use of files.
 pub(super) fn calls() -> impl Iterator<Item = c_long> {
     let with_paths = PLAIN_CALLS.iter().chain(AT_CALLS).map(|it| it.0);
     with_paths

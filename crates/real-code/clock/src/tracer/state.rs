@@ -28,7 +28,7 @@ pub(super) struct Thread {
 #[derive(Clone, Copy)]
 pub(super) struct Wait {
     pub(super) call: Call,
-    /// The same wait without a timeout.
+    /// The system call that waits as `call` does, but without a timeout.
     pub(super) untimed: Call,
     pub(super) error: i32,
     pub(super) duration: i64,

@@ -1,4 +1,5 @@
-//! An application: a program that knows nothing of the test, with its servers and its owner's checks.
+//! Describes an application under test: a program that knows nothing of Fencepost, the servers that it uses, and the checks with which
+//! its owner decides whether the data is correct after a run.
 
 mod file;
 
@@ -50,7 +51,7 @@ pub(crate) struct Check {
     pub(crate) run: String,
     /// For a query, the index of its server.
     pub(crate) server: Option<usize>,
-    /// Its [trimmed] output. Without one, the exit code decides.
+    /// The expected output of the check, [trimmed]. If there is no expected output, the exit code decides.
     pub(crate) expect: Option<String>,
 }
 

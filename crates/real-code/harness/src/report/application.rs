@@ -1,4 +1,4 @@
-//! The parts of a report that differ for an application.
+//! The parts of the report of `test` that differ when it tests an application instead of a lock library.
 
 use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
@@ -59,7 +59,7 @@ impl Example {
         self.comparison.as_ref().map_or("", |it| &it.sentences)
     }
 
-    /// These steps of its run, with the differences marked.
+    /// Renders `steps` of the example's run as a timeline, and marks how they differ from the runs that pass.
     pub(super) fn marked_timeline(&self, steps: &[Step]) -> String {
         let comparison = self.comparison.as_ref();
         timeline::render_with(steps, comparison.map_or(&[], |it| &it.remarks))

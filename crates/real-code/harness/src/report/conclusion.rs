@@ -1,4 +1,4 @@
-//! The first lines of the report for people.
+//! The first lines of the text report of `test`: the result, and advice on what to do about it.
 
 use fencepost_document::collections::IntoTree;
 
@@ -9,7 +9,7 @@ use crate::defect::Defect;
 use crate::findings::Class;
 use crate::property::{Cause, Property};
 
-/// A further sentence for the first line, unless there are no defects.
+/// A further sentence for the first line that lists `defects`. It is empty if there are no defects.
 fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
     match joined(defects, ", ").as_str() {
         "" => String::new(),
@@ -17,7 +17,7 @@ fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
     }
 }
 
-/// The legitimate design that no run can tell from this finding.
+/// A legitimate design that no run can distinguish from this finding.
 fn similar_design(class: &Class) -> Option<&'static str> {
     Some(match (class.property, class.defects.first()) {
         (Property::UnfinishedWork, Some(Defect::AbandonedWork)) => "a maximum holding time",
@@ -32,7 +32,7 @@ fn similar_design(class: &Class) -> Option<&'static str> {
 }
 
 impl Report {
-    /// It starts with the status, and has all names, so it is never wrapped.
+    /// The first line of the report, which starts with the status and names all findings. The line is never wrapped.
     pub(super) fn first_line(&self) -> String {
         let rules = self.rules();
         let stopped = match (

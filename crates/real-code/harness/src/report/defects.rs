@@ -1,4 +1,4 @@
-//! Groups the findings by defect.
+//! Groups the findings of `test` by defect. A *defect* is a named mistake of a lock library or a program, such as `unchecked-release`.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -15,9 +15,9 @@ pub(super) struct Found<'a> {
     pub(super) standing: Standing,
     /// The properties that it violates.
     pub(super) properties: Vec<&'static str>,
-    /// The kinds of fault that show it, the simplest first.
+    /// The kinds of fault that show the defect, starting with the simplest.
     pub(super) kinds: Vec<String>,
-    /// Its violations in the schedule that shows it best. Never empty.
+    /// The violations that the defect causes in the schedule that shows it best. The list is never empty.
     pub(super) shown: Vec<&'a Example>,
 }
 

@@ -6,7 +6,7 @@ use crate::defect::{Defect, Evidence};
 use crate::findings::{Example, Premise};
 use crate::property::Property;
 
-/// The same code works without the fault, so the usual repair of its defect does not apply.
+/// The repair for code that works without the earlier fault. The usual repair of the defect does not apply to such code.
 const AFTER_FAULT: &str = "The same round works without the earlier fault. Clear what the worker remembers about its lock \
     after a fault too, and set up again what the server may have lost: a connection, a session or a script.";
 

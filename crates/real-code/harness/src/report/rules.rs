@@ -124,7 +124,7 @@ impl<'a> Rules<'a> {
         classes.flat_map(|it| self.unaccepted(it)).into_set()
     }
 
-    /// Those that the expectations file lacks, if it lists defects.
+    /// The defects that the expectations file does not list. The set is empty if the file has no list of defects.
     pub(super) fn new_defects(self) -> BTreeSet<Defect> {
         let listed = self.options.expectations.defects.as_ref();
         listed

@@ -21,7 +21,7 @@ pub(super) enum Verdict {
     NotFound,
     Unknown(String),
     NotAsked(&'static str),
-    /// It applies to the subject, but these schedules have not decided it.
+    /// The property applies to the program under test, but the schedules that ran have not decided it.
     NotJudged(String),
 }
 

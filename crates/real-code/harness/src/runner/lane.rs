@@ -1,4 +1,4 @@
-//! The servers, workers and ports with which one thread runs its schedules.
+//! A *lane* is the set of servers, workers and ports with which one thread of `test` runs its schedules.
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub(crate) struct Lane {
     pub(crate) nodes: Nodes,
     /// The time of the wall clocks at the start of the run.
     pub(crate) wall_start: Millis,
-    /// Of an application's `setup`.
+    /// The recording of an application's `setup` command.
     pub(crate) recording: Option<Recording>,
     /// False once a server has answered a replay differently.
     pub(crate) can_replay: bool,

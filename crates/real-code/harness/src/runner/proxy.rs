@@ -1,4 +1,4 @@
-//! One connection of a worker, held at the proxy: nothing passes until the run says so.
+//! One connection from a worker to a server. The harness sits between the two as a proxy, and forwards nothing until the run allows it.
 
 use std::collections::VecDeque;
 use std::net::TcpStream;
@@ -21,12 +21,13 @@ use crate::server_file::{Protocol, ServerFile};
 /// What a worker has sent on one connection in one step: a message, or a pipeline of them.
 #[derive(Default)]
 pub(crate) struct Request {
-    /// Its position among all requests of the run.
+    /// The position of this request among all requests of the run.
     pub(crate) order: usize,
     pub(crate) sent: Moment,
-    /// The worker's latest hold when it was sent, as an index into the record.
+    /// The worker's latest hold when the request was sent, as an index into the record.
     pub(crate) hold: Option<usize>,
-    /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
+    /// The position among the worker's requests, assigned when the request is first due. Requests that set up a connection have no
+    /// number.
     pub(crate) number: Option<u32>,
     pub(crate) bytes: Vec<u8>,
     pub(crate) rejection: Option<Rejection>,
@@ -96,12 +97,12 @@ impl Request {
         self.messages.iter().map(|it| it.name.as_str()).collect()
     }
 
-    /// What it shares with its repetitions.
+    /// The text that the request shares with its repetitions.
     pub(crate) fn pattern(&self) -> String {
         self.messages.iter().map(|it| it.pattern.as_str()).collect()
     }
 
-    /// The same, together with its server and its reply.
+    /// The pattern of the request, together with its server and its reply.
     pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> Pattern {
         let answer = reply.pattern.clone();
         let is_random = self.has_random_reply() && !reply.is_error;

@@ -1,4 +1,4 @@
-//! Everything that one run shows. The judge sees nothing else.
+//! The record of everything that happened in one run of a schedule. The judge, which looks for violations, sees nothing else of the run.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -129,9 +129,9 @@ pub(crate) struct Exchange {
     pub(crate) request: String,
     /// Empty if it comes later.
     pub(crate) reply: String,
-    /// Those of the request, without any that may be there by chance. Most runs never read them.
+    /// The words of the request, without any words that may be there by chance. Most runs never read them.
     pub(crate) words: Arc<LazyWords>,
-    /// False only if it is known to have changed no data.
+    /// False only if the request is known to have changed no data.
     pub(crate) is_write: bool,
     pub(crate) has_other_connection: bool,
     /// Empty if the reply is an error.
@@ -314,17 +314,17 @@ impl Origin {
 /// How a grant has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// By its own worker.
+    /// The worker that owned the grant released it.
     Released,
-    /// Its key or session timed out, or a rival took it after a whole lease without a sign of life.
+    /// The key or session of the grant timed out, or a rival took the lock after a whole lease without a sign of life.
     Expired,
-    /// The server ended its session at once, because a fault broke the connection.
+    /// The server ended the session of the grant immediately, because a fault broke the connection.
     Disconnected,
     /// The server lost its data, its clock jumped, or the key was deleted from outside.
     Lost,
-    /// By a rival, before its time.
+    /// A rival deleted the grant before it had expired.
     Deleted,
-    /// Likewise, by overwriting.
+    /// A rival overwrote the grant before it had expired.
     Replaced,
 }
 
@@ -467,13 +467,13 @@ pub(crate) struct Record {
     pub(crate) grants: Vec<Grant>,
     /// When each request was sent, by the moment of its step.
     pub(crate) sendings: BTreeMap<Moment, Moment>,
-    /// Likewise, the id of its connection.
+    /// The id of each request's connection, by the moment of the request's step.
     pub(crate) request_connections: BTreeMap<Moment, usize>,
     /// When each connection was closed, by its id.
     pub(crate) closings: BTreeMap<usize, Moment>,
     /// The errors with which lock servers have answered workers, by the moment of their step.
     pub(crate) error_replies: BTreeMap<Moment, String>,
-    /// Likewise, the commands in each request of a lone worker.
+    /// The commands in each request of a worker that runs alone, by the moment of the request's step.
     pub(crate) accesses: BTreeMap<Moment, Vec<Access>>,
     pub(crate) changes: Vec<Change>,
     pub(crate) holds: Vec<Hold>,

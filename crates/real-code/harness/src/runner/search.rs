@@ -71,7 +71,7 @@ pub(crate) fn search(
     Ok(findings)
 }
 
-/// Of two examples with the same kinds of fault, the shorter is kept.
+/// The length by which examples are compared. Of two examples with the same kinds of fault, the search keeps the shorter.
 fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
     (schedule.complexity(), steps)
 }

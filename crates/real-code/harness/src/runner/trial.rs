@@ -1,4 +1,4 @@
-//! A schedule to try, and its outcome.
+//! A *trial* is a schedule that the search plans to run, with its priority. Its *outcome* is what the run has shown.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,14 +19,14 @@ pub(crate) enum Priority {
     FirstStop,
     /// One fault of each other kind, except for wrong clocks.
     FirstOfKind,
-    /// The same faults, ending at an event or breaking only one connection.
+    /// The faults of the two previous priorities, but ending at an event or breaking only one connection.
     FirstEndingEarly,
     /// All schedules with an added worker, and no others.
     AddedWorker,
     Yield,
     /// The other pauses and crashes of a holder.
     Stop,
-    /// Those at an application's reads.
+    /// The pauses and crashes at an application's reads, and its delayed commits.
     StopAtRead,
     /// One wrong clock of each kind, and the starts within a second.
     FirstWrongClock,
@@ -55,7 +55,7 @@ pub(crate) struct Trial {
 pub(crate) struct Outcome {
     pub(crate) trial: Trial,
     pub(crate) record: Record,
-    /// Those that need its last fault.
+    /// The violations that do not occur without the last fault of the schedule.
     pub(crate) violations: Vec<Violation>,
     pub(crate) observations: Observations,
 }
@@ -100,7 +100,7 @@ impl Outcome {
             .into_map()
     }
 
-    /// The same schedule, with each of these faults added.
+    /// Returns one trial for each of `faults`, whose schedule is this outcome's schedule with that fault added.
     pub(super) fn extensions(&self, faults: Vec<Extension>) -> Vec<Trial> {
         let mut inherited = Arc::clone(&self.trial.inherited);
         Arc::make_mut(&mut inherited).extend(self.violations.iter().map(Violation::class));
@@ -118,7 +118,8 @@ impl Outcome {
         faults.into_iter().map(trial).collect()
     }
 
-    /// The same schedule, with its last fault ending at each event that happened during it, or breaking only the lock's connection.
+    /// Returns variants of this outcome's schedule. In each variant, the last fault ends at one of the events that happened during it,
+    /// or breaks only the lock's connection.
     pub(super) fn milder_faults(&self) -> impl DoubleEndedIterator<Item = Trial> {
         let ends = self.record.triggers.iter().map(|it| (Some(*it), None));
         let connections = self.record.lock_connections.iter();

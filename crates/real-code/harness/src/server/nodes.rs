@@ -1,4 +1,5 @@
-//! The named servers of a lane, by the index of a worker's port: the data store, then the others.
+//! The named servers that one thread of `test` uses. They are indexed like a worker's ports: first the data store, then the other
+//! servers.
 
 use std::ops::{Index, IndexMut, Range};
 use std::path::Path;
@@ -25,9 +26,9 @@ pub(crate) enum Store {
 /// The servers to start.
 pub(crate) struct Layout {
     pub(crate) store: Store,
-    /// Those that can fail, with their names. Never empty.
+    /// The servers that can get faults, with their names. The list is never empty.
     pub(crate) servers: Vec<(String, ServerKind)>,
-    /// Of the first of them.
+    /// The number of replicas of the first server in `servers`.
     pub(crate) replicas: u8,
 }
 

@@ -1,4 +1,4 @@
-//! A port that stays free while its program is not listening, such as between two starts.
+//! Reserves a port, so that the port stays free while its program is not listening, such as between two starts.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
@@ -14,7 +14,7 @@ const SPACING: usize = 10;
 
 pub(crate) struct ReservedPort {
     pub(crate) number: u16,
-    /// Its abstract name keeps other tests from the port. Binding the port itself would keep the program from it too.
+    /// A socket whose abstract name keeps other tests from using the port. Binding the port itself would also lock the program out.
     _lock: UnixDatagram,
 }
 

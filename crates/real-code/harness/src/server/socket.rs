@@ -30,7 +30,7 @@ pub(crate) fn listen() -> Result<TcpListener> {
 pub(crate) struct Peer {
     pub(crate) stream: TcpStream,
     pub(crate) has_closed: bool,
-    /// Its own port and that of the other end, unless it is a Unix socket.
+    /// The local port and the port of the other end, or `None` for a Unix socket.
     ports: Option<(u16, u16)>,
     received: Vec<u8>,
     unsent: VecDeque<u8>,

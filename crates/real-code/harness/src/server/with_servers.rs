@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::codec::etcd::messages::Number;
+use super::codec::etcd::messages::LeaseNumber;
 use super::codec::resp::{Client, NEVER_REJECTED, SETUP};
 use super::node::Node;
 use super::service::Key;
@@ -32,7 +32,7 @@ fn the_commands_that_get_fewer_faults_have_the_flags_for_it() {
 fn a_lease_that_has_just_expired_is_no_error() {
     let node = Node::start(ServerKind::Etcd, 10_000, &Arc::default()).unwrap();
     let mut mirror = Mirror::connect(node.port).unwrap();
-    assert_eq!(mirror.revoke(&Number { value: 7 }), Ok(()));
+    assert_eq!(mirror.revoke(&LeaseNumber { value: 7 }), Ok(()));
     assert_eq!(mirror.term(7), Ok(0));
     assert_eq!(mirror.delete(b"gone".into()), Ok(()));
 }

@@ -1,4 +1,4 @@
-//! Imports the lock operations of a Jepsen history.
+//! Imports the lock operations from a history that was recorded by Jepsen, a tool that tests distributed systems.
 
 mod grants;
 mod values;
@@ -49,7 +49,7 @@ struct Call {
     reply: Option<Value>,
     start: Stamp,
     end: Option<Stamp>,
-    /// That of the completion, if there is one.
+    /// The line number of the completion, or of the invocation if there is no completion.
     line: u32,
 }
 

@@ -1,4 +1,6 @@
-//! Adds the lines that a profile matches to a history. What depends on other lines is filled in at the end.
+//! Adds the lines that a profile matches to a history. A *profile* is a set of rules that turn a library's own log into events.
+//!
+//! Values that depend on other lines are filled in at the end.
 
 use std::collections::BTreeMap;
 
@@ -32,9 +34,9 @@ use crate::zone::Zone;
 struct File {
     logs: BTreeMap<Option<Source<Name>>, usize>,
     marks: usize,
-    /// The number of lines that have matched, and the first.
+    /// The number of lines that have matched, and the line number of the first match.
     matched: Option<(usize, u32)>,
-    /// It waits for the end of the file, which may turn out to need no profile.
+    /// An error that is held back until the end of the file, because the file may turn out to need no profile.
     error: Option<BadLine>,
     zones: FileZones,
     /// The most words before the first time of an event.

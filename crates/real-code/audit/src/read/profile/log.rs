@@ -24,7 +24,7 @@ pub(super) struct Mark {
     pub(super) doubt: Option<Doubt>,
     /// See [`super::earlier::lead`].
     pub(super) lead: Option<Nanos>,
-    /// Its start, unless that is a plain number.
+    /// The start time of the line, unless that time is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.
     pub(super) zone: Option<Offset>,
@@ -47,22 +47,22 @@ pub(super) enum StoredTtl {
 pub(super) struct Log {
     pub(super) file: String,
     pub(super) source: Option<Source<Name>>,
-    /// Whether a rule fits any of its lines.
+    /// Whether a rule of the profile fits any line of this log.
     pub(super) has_matches: bool,
     /// See [`super::earlier::has_unread_number`]. One such event is enough.
     pub(super) has_unread_number: bool,
-    /// Whether an event has no [`Mark::lead`]. Those of the others then do not matter.
+    /// Whether an event has no [`Mark::lead`]. The leads of the other events then do not matter.
     pub(super) lacks_lead: bool,
-    /// The zone that the user has given for its file.
+    /// The time zone that the user has given for the file of this log.
     pub(super) given_zone: Option<Zone>,
-    /// Whether it has lines that are no events, and nothing gives their zone.
+    /// Whether the log has lines that are not events, and whose time zone is unknown.
     pub(super) has_local_lines: bool,
     /// The latest zone that follows from the collector's times, and the latest of those times.
     pub(super) zone: Option<Offset>,
     pub(super) last_collected: Option<Nanos>,
     /// The lines without a mark.
     pub(super) other_lines: OtherLines,
-    /// Those of its last event that has a collector's time before its own.
+    /// The timestamps of the last event in which a log collector's time precedes the event's own time.
     pub(super) wrapped_event: Option<Stamps>,
     /// The first line whose time cannot be placed after a line of `activity`, by the number of that line.
     pub(super) untimed_after: BTreeMap<u32, u32>,

@@ -66,7 +66,8 @@ struct Definition {
     rules: Vec<Rule>,
     /// The patterns of the rules, if each has one. Most lines fit none, and one search shows that.
     patterns: Option<RegexSet>,
-    /// The same with the signs and the exceptions of `headers`. It is compiled when a log first needs it.
+    /// The patterns of the rules, of `signs` and of the exceptions of `headers`, in one set. The set is compiled when a log first needs
+    /// it.
     notable: OnceLock<Option<RegexSet>>,
 }
 
@@ -94,15 +95,15 @@ enum Kind {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Meaning {
     Event(Op),
-    /// It is no holder. An earlier hold has ended at an unknown time.
+    /// The client does not hold the lock. Any earlier hold has ended at an unknown time.
     Idle,
-    /// It was idle, and now holds.
+    /// The client was idle, and now holds the lock.
     NewHold,
-    /// If it was a holder, it still is.
+    /// If the client held the lock, it still does.
     Alive,
-    /// It has tried to renew. It is a holder, or at most a possible one if its log shows a candidate.
+    /// The client has tried to renew. It is a holder, or at most a possible holder if its log shows that it is a candidate.
     Renewing,
-    /// It has held until now, and may go on until a line shows the end.
+    /// The client has held the lock until now, and may go on holding it until a line shows the end.
     Demoting,
     #[default]
     Skip,

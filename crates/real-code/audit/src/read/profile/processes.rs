@@ -1,4 +1,4 @@
-//! Works out which process wrote each log, and whose line each is.
+//! Works out which process wrote each log, and which client each line belongs to.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
@@ -12,13 +12,13 @@ use super::log::{Log, Mark};
 use crate::history::{History, Name};
 use crate::time::Nanos;
 
-/// Whose lines the logs have.
+/// The clients that wrote the lines of the logs.
 pub(super) struct Clients {
     /// The client of each log that has exactly one.
     pub(super) of_logs: Vec<Option<Name>>,
-    /// For each client that only its process id tells apart, the client of its logs.
+    /// Maps each client that is distinguished only by its process id to the client of its logs.
     pub(super) by_pid: BTreeMap<Name, Name>,
-    /// Those for which nothing but the name of a file stands.
+    /// The clients that are identified only by the name of a file.
     pub(super) unnamed: BTreeSet<Name>,
 }
 

@@ -1,4 +1,4 @@
-//! Refuses a line about a lock that runs into a line of another layout, at which `joined` cannot split it.
+//! Rejects a log line about a lock that runs into a line with another layout, where `joined` cannot split the two lines.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ pub(super) fn has_two_events(profile: &Definition, found: &Match<'_>) -> bool {
 /// The name of a lock can end its line, and so take in the next line's first word or be cut off. An election logs each lock
 /// more than once, so the only line with a name that differs just so from another is refused.
 pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), Error> {
-    /// That of a Lease, with its namespace.
+    /// The longest name of a Kubernetes Lease, including its namespace.
     const LONGEST_NAME: usize = 320;
     // For each name, its only line, unless that is a candidate's.
     let mut names = BTreeMap::<&str, Option<usize>>::new();

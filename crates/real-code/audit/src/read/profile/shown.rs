@@ -1,4 +1,4 @@
-//! What a line shows about its process.
+//! Classifies what a log line shows about the process that wrote it, such as a start, a shutdown or a use of the lock.
 
 use crate::stamp::Stamp;
 use crate::time::Nanos;
@@ -25,19 +25,19 @@ pub(super) struct Stamps {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shows {
     Nothing,
-    /// It is a [`Mark`](super::log::Mark).
+    /// The line is a [`Mark`](super::log::Mark), so it concerns the lock.
     LockUse,
-    /// A rule skips it, as one does an error of the lock service.
+    /// A rule skips the line, for example because it is an error of the lock service.
     Skipped,
-    /// The profile's pattern of that name fits it.
+    /// The line fits the profile's pattern of the same name. This also applies to the next three variants.
     Startup,
     Shutdown,
     Release,
     Releasing,
-    /// The profile's pattern for a start fits it.
+    /// The line fits the profile's pattern for a start.
     Restart,
-    /// One of `--restart` does.
+    /// The line fits a pattern that the user has given with `--restart`.
     StatedRestart,
-    /// It has been silent for a second or more, as before a restart. The number is a hash of the line's key words.
+    /// The process has been silent for a second or more, as it is before a restart. The number is a hash of the line's key words.
     Silence(u32),
 }

@@ -1,4 +1,5 @@
-//! Chooses the timestamps of a line. `zone` is the one that the user has given.
+//! Chooses among the timestamps of a log line. A line can have several, because a *wrapper*, such as the record of a log collector, can
+//! enclose the original message. In this file, `zone` is the time zone that the user has given.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -27,11 +28,11 @@ const LONGEST_PREFIX: usize = 12;
 
 /// The timestamps of a line.
 pub(super) struct LineTimes {
-    /// Those before any wrapper.
+    /// The timestamps that precede any wrapper.
     outer: Vec<Reading>,
-    /// From the innermost.
+    /// The timestamps in fields, starting with the innermost.
     fields: Vec<Reading>,
-    /// Those in a wrapped message.
+    /// The timestamps inside a wrapped message.
     inner: Vec<Reading>,
     /// Whether a rule has matched outside any wrapper.
     is_bare: bool,
@@ -144,7 +145,7 @@ impl LineTimes {
         }
     }
 
-    /// Those of an event, from the one that is closest to its message.
+    /// The timestamps of an event, starting with the timestamp that is closest to its message.
     pub(super) fn outwards(&self) -> impl Iterator<Item = &Reading> + Clone {
         // The fields of a bare line are about its subject, so its own timestamp comes first.
         let (near, far) = if self.is_bare {

@@ -1,4 +1,4 @@
-//! Runs one schedule.
+//! Runs one schedule: one execution of the programs under test, with the faults that the schedule names.
 //!
 //! Apart from its faults, every run follows one policy: replies first, then closed connections, then the oldest
 //! request, then a timer that is due, then the requests of workers that have yielded, then a commit that has waited. Only when nothing is left does the
@@ -74,7 +74,7 @@ pub(crate) trait Driver: Sized {
     /// Calls [`Run::send`], [`Run::receive`] and [`Run::add_step`] for a request of a connection, and observes its effect.
     fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()>;
 
-    /// Of a fault at a request to `node`.
+    /// The impact of a fault of this `kind` at a request to `node`.
     fn impact(&self, kind: Kind, node: usize, lease: Millis) -> Impact;
 
     /// Does its own part of a fault that takes effect.
@@ -159,7 +159,7 @@ impl<'a, D: Driver> Run<'a, D> {
         self.finish_when(&mut |_| false)
     }
 
-    /// The same, but it ends as soon as the run `is_over`.
+    /// Runs as `finish` does, but stops as soon as `is_over` returns true.
     pub(crate) fn finish_when(
         mut self,
         is_over: &mut dyn FnMut(&Record) -> bool,

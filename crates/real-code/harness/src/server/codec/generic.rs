@@ -1,4 +1,5 @@
-//! The codecs for a server file whose API the harness does not know: any bytes, and any requests over HTTP.
+//! The codecs for a server that a server file describes, and whose API the harness does not know. One codec accepts any bytes, and the
+//! other accepts any HTTP requests. A *codec* splits traffic into requests and describes them for timelines.
 
 use fencepost_document::wording::truncated;
 
@@ -7,7 +8,7 @@ use super::text::{LONGEST_SQL, without_identifiers};
 use super::{Codec, Message, Reply};
 
 const LONGEST_TEXT: usize = 100;
-/// That text is looked for only at the start of a large message.
+/// How many bytes at the start of a large message are searched for printable text.
 const SEARCHED_BYTES: usize = 64 << 10;
 /// Shorter runs of printable bytes are mostly parts of binary numbers.
 const SHORTEST_RUN: usize = 3;

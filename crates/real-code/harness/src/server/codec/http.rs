@@ -1,4 +1,4 @@
-//! HTTP/1.1. `httparse` reads the heads and chunks, and an [`Api`] words the bodies.
+//! The codec for HTTP/1.1. `httparse` reads the heads and chunks, and an [`Api`] describes the bodies for timelines.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -139,7 +139,7 @@ impl<'a> Request<'a> {
         })
     }
 
-    /// Its method, path and conditions, followed by `content`.
+    /// Describes the request by its method, path and conditions, followed by `content`.
     pub(crate) fn message(&self, content: &str) -> Message {
         let mut name = format!("{} {}", self.method, without_identifiers(self.path));
         let mut text = format!(
@@ -233,12 +233,12 @@ impl Iterator for Responses {
     }
 }
 
-/// Words the requests of one kind of server, and the bodies of its successful responses.
+/// Describes the requests of one kind of server, and the bodies of its successful responses.
 #[derive(Clone, Copy)]
 pub(crate) struct Api {
     pub(crate) request: fn(&Request<'_>) -> Message,
     pub(crate) body: fn(&[u8]) -> String,
-    /// Its transient error: the status line and the headers, an empty line, and the body.
+    /// The server's transient error response: the status line and the headers, an empty line, and the body.
     pub(crate) error: &'static str,
 }
 

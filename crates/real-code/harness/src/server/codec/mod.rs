@@ -26,15 +26,15 @@ pub(crate) type Session = i64;
 /// What a message can do to the data. A pipeline has the greatest effect among its messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Effect {
-    /// It only prepares a statement or a session, or ends a session.
+    /// The message only prepares a statement or a session, or ends a session.
     Preparation,
-    /// It reads, or only keeps a session or a lease alive.
+    /// The message reads, or only keeps a session or a lease alive.
     Read,
-    /// It commits or rolls back the writes before it, if there are any.
+    /// The message commits or rolls back the writes before it, if there are any.
     TransactionEnd,
     #[default]
     Write,
-    /// It reaches other clients or changes data, although the server may not count it as a write.
+    /// The message reaches other clients or changes data, although the server may not count it as a write.
     UncountedWrite,
 }
 
@@ -56,13 +56,13 @@ pub(crate) enum Timeout {
 pub(crate) struct Message {
     /// The part that no token or time changes.
     pub(crate) name: String,
-    /// What it shares with its repetitions, such as further polls.
+    /// The text that the message shares with its repetitions, such as further polls.
     pub(crate) pattern: String,
     pub(crate) text: String,
-    /// That of an SQL statement, for timelines. The other text is then only its start.
+    /// The whole text of an SQL statement, for timelines. The field `text` then has only the start of the statement.
     pub(crate) whole_text: Option<String>,
     pub(crate) effect: Effect,
-    /// The keys or tables that it names, as far as they are known. No verdict depends on them.
+    /// The keys or tables that the message names, as far as they are known. No verdict depends on them.
     pub(crate) targets: Vec<String>,
     /// The keys that it polls, if it can poll several.
     pub(crate) queues: Vec<String>,
@@ -121,7 +121,7 @@ pub(crate) struct Reply {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Completion {
     Done,
-    /// It has failed, or matched no row.
+    /// The request has failed, or matched no row.
     Refused,
     RolledBack,
 }
@@ -139,12 +139,12 @@ impl Reply {
         (!self.text.is_empty()).then_some(completion)
     }
 
-    /// The server's words, if it has refused the request or a part of it.
+    /// The server's error message, if the server has rejected the request or a part of it.
     pub(crate) fn error(&self) -> Option<&str> {
         self.any_error().filter(|_| !self.asks_to_resend)
     }
 
-    /// The same, even if a client should just send the request again.
+    /// The server's error message, even if the error only asks the client to send the request again.
     pub(crate) fn any_error(&self) -> Option<&str> {
         let whole = self.is_error.then_some(&self.text);
         let text = self.first_error.as_ref().or(whole)?;
@@ -184,7 +184,7 @@ impl Delivery {
 /// A name that no server knows. A request with it fails on the server, which aborts a transaction as any error does.
 const UNKNOWN_NAME: &str = "fencepost_rejected";
 
-/// That name, for a [permanent](Rejection::Permanent) error.
+/// The name that replaces `UNKNOWN_NAME` for a [permanent](Rejection::Permanent) error.
 const DENIED_NAME: &str = "fencepost_rejected_denied";
 
 fn mentions_unknown_name(bytes: &[u8]) -> bool {

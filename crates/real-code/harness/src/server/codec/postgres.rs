@@ -295,7 +295,7 @@ impl Codec for Postgres {
         started.replace(reply, |tag, _| matches!(tag?, b'K' | b'T').then(Vec::new))
     }
 
-    /// Of several statements, those fail that can conflict, if there are any.
+    /// Makes the request fail. If the request has several statements and some of them can conflict, those statements fail.
     fn reject(&self, request: &[u8], rejection: Rejection) -> Delivery {
         let decoder = || Postgres {
             has_started: true,

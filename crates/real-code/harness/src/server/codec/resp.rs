@@ -1,4 +1,5 @@
-//! Redis's protocol, RESP 2 and 3: splits requests, words them and their replies, and sends the harness's own.
+//! The codec for Redis's protocol, RESP 2 and 3. It splits requests, describes them and their replies, and sends the harness's own
+//! requests.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -22,7 +23,7 @@ pub(in crate::server) const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
 
-/// Their subcommands that concern other clients.
+/// The subcommands of the `SETUP` commands that concern other clients.
 const ABOUT_OTHERS: [&str; 6] = ["FLUSH", "KILL", "LIST", "PAUSE", "UNBLOCK", "UNPAUSE"];
 
 /// Other commands that get no `LOADING`, besides subscriptions. Except for PING, Redis executes them while it loads.
@@ -245,7 +246,7 @@ fn replies_text(mut bytes: &[u8]) -> (String, usize) {
     (list(replies.into_iter(), "; "), answers)
 }
 
-/// Also among the replies to a pipeline or a transaction.
+/// The first error in `bytes`, which may be among the replies to a pipeline or a transaction.
 fn first_error(mut bytes: &[u8]) -> Option<String> {
     loop {
         let end = bytes.iter().position(|it| *it == b'\r')?;
@@ -321,7 +322,7 @@ impl Client {
         self.try_call(words)?.map_err(|it| no_answer(words[0], &it))
     }
 
-    /// The same, or the message of an error reply.
+    /// Works like `call`, but returns the message of an error reply as the inner error.
     pub(crate) fn try_call(&mut self, words: &[&str]) -> Result<Result<Vec<Vec<u8>>, String>> {
         let failure = |cause: &dyn std::fmt::Display| no_answer(words[0], cause);
         let frame = Frame::Array(

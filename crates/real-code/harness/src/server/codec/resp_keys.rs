@@ -1,4 +1,4 @@
-//! The keys among the arguments of a Redis command. Each `name` is in upper case.
+//! Finds the keys among the arguments of a Redis command. Each command `name` in this file is in upper case.
 
 type Arguments = [Vec<u8>];
 
@@ -7,7 +7,7 @@ fn texts(keys: Option<&Arguments>) -> Vec<String> {
     keys.map(|it| String::from_utf8_lossy(it).into()).collect()
 }
 
-/// Those that follow their number.
+/// The keys of a command that states their number at `position`, and lists them after that number.
 fn counted(arguments: &Arguments, position: usize) -> Option<&Arguments> {
     let count = str::from_utf8(arguments.get(position)?)
         .ok()?
@@ -33,7 +33,7 @@ pub(super) fn queues(name: &str, arguments: &Arguments) -> Vec<String> {
     })
 }
 
-/// Of most commands, only the first.
+/// The keys that a command names. For most commands, only the first argument is taken as a key.
 pub(crate) fn keys(name: &str, arguments: &Arguments) -> Vec<String> {
     match (name, queues(name, arguments)) {
         (_, queues) if !queues.is_empty() => queues,

@@ -1,4 +1,4 @@
-//! Tells from the tokens of an SQL text what it can do. No name, literal or comment is taken for a keyword.
+//! Works out from the tokens of an SQL text what the text can do. A name, a literal or a comment is never mistaken for a keyword.
 //!
 //! A printed token can differ from its source, so every text here is cut from the program's own bytes.
 
@@ -53,11 +53,11 @@ const ROW_CHANGES: [&str; 4] = ["insert", "update", "delete", "merge"];
 /// The transient errors that a statement can get.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Risk {
-    /// It controls a session or a transaction, or never waits.
+    /// The statement controls a session or a transaction, or never waits.
     #[default]
     None,
     Timeout,
-    /// It changes or locks rows, so it can also fail to serialize.
+    /// The statement changes or locks rows, so it can also fail to serialize.
     Conflict,
 }
 
@@ -68,7 +68,7 @@ type Located = (Token, Range<usize>);
 struct Statement {
     /// The offset after the previous statement's semicolon.
     start: usize,
-    /// Its tokens without white space and comments, in lower case. A quoted name keeps its quotes.
+    /// The tokens of the statement without white space and comments, in lower case. A quoted name keeps its quotes.
     words: Vec<String>,
 }
 
@@ -223,7 +223,7 @@ impl<'a> Sql<'a> {
         names.map(|it| it.replace('"', "")).collect()
     }
 
-    /// Those that it listens to.
+    /// The channels that the `LISTEN` statements of this text subscribe to.
     pub(super) fn channels(&self) -> impl Iterator<Item = String> {
         let statements = self.statements.iter().filter(|it| it.keyword() == "listen");
         statements.filter_map(|it| Some(it.words.get(1)?.replace('"', "")))

@@ -35,7 +35,7 @@ impl Drop for Stopped {
 }
 
 impl Node {
-    /// It uses the settings of replication for that, and can delay one commit at a time.
+    /// Whether the server can delay a commit now. The delay uses the settings of replication, and only one commit can wait at a time.
     pub(crate) fn can_delay_commit(&self) -> bool {
         self.service.can_delay_commits() && self.replicas.is_empty() && !self.delays_commits()
     }
@@ -50,7 +50,7 @@ impl Node {
         self.wait()
     }
 
-    /// Those of a server that is at rest.
+    /// The sessions of the server, which must be at rest.
     pub(crate) fn sessions(&mut self, wait: SessionWait) -> Result<Vec<Session>> {
         let sessions = self.ask(|service, _| service.sessions(wait))?;
         self.wait().map(|()| sessions)

@@ -5,7 +5,7 @@ use std::io;
 
 use crate::error::{Error, Result};
 use crate::server::codec::etcd::messages::{
-    Changes, Found, KeyValue, Leases, Number, Range, Term, Watch,
+    Changes, KeyValue, LeaseNumber, LeaseTimeToLiveResponse, Leases, Range, RangeResponse, Watch,
 };
 use crate::server::codec::grpc::Client;
 use crate::time::Millis;
@@ -35,7 +35,7 @@ impl Mirror {
             key: vec![0],
             end: vec![0],
         };
-        let found: Found = mirror.call("KV/Range", &everything)?;
+        let found: RangeResponse = mirror.call("KV/Range", &everything)?;
         mirror
             .items
             .extend(found.items.into_iter().map(|it| (it.key.clone(), it)));
@@ -79,7 +79,8 @@ impl Mirror {
 
     /// The time for which a lease was granted.
     pub(in crate::server) fn term(&mut self, lease: i64) -> Result<Millis> {
-        let term: Term = self.call("Lease/LeaseTimeToLive", &Number { value: lease })?;
+        let term: LeaseTimeToLiveResponse =
+            self.call("Lease/LeaseTimeToLive", &LeaseNumber { value: lease })?;
         Ok(term.granted_seconds.unsigned_abs() * 1000)
     }
 
@@ -109,7 +110,7 @@ impl Mirror {
     }
 
     /// The lease may have expired since it was listed.
-    pub(in crate::server) fn revoke(&mut self, lease: &Number) -> Result<()> {
+    pub(in crate::server) fn revoke(&mut self, lease: &LeaseNumber) -> Result<()> {
         match self.call("Lease/LeaseRevoke", lease) {
             Err(Error::Failed(message)) if message.ends_with(NO_SUCH_LEASE) => Ok(()),
             result => result,

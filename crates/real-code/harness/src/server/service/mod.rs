@@ -35,7 +35,7 @@ pub(crate) struct Key {
     pub(crate) is_collection: bool,
     /// Whether its server has conditional writes. Elsewhere, a rival may overwrite it before it learns that it has lost.
     pub(crate) is_versioned: bool,
-    /// Of a collection, its joined items.
+    /// The value of the key. For a collection, the value is its joined items.
     pub(crate) value: Vec<u8>,
     /// One for the value, or for each item of a collection. An entry that changes becomes another.
     pub(crate) entries: Entries,
@@ -156,7 +156,7 @@ pub(crate) trait Service {
         Err(Error::new("this server cannot delay a commit"))
     }
 
-    /// It takes effect when the server is next at rest.
+    /// Sets which commits wait. The setting takes effect when the server is next at rest.
     fn set_commits(&mut self, _: Commits) -> Result<()> {
         Err(Error::new("this server cannot delay a commit"))
     }
@@ -166,7 +166,7 @@ pub(crate) trait Service {
         Ok(())
     }
 
-    /// Its timers end at multiples of this. A coarse value saves the steps of a runtime's periodic tasks.
+    /// The server's timers end at multiples of this time. A coarse value saves the steps of a runtime's periodic tasks.
     fn timer_resolution(&self) -> Millis {
         1
     }
@@ -282,15 +282,15 @@ pub(crate) trait Replication {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Start {
     Immediate,
-    /// It has no process. [`Service::connect`] makes it listen.
+    /// The server has no process of its own. [`Service::connect`] makes it listen.
     Embedded,
-    /// Only its main thread prepares it, so a sleep of that thread would never end.
+    /// Only the main thread prepares the server, so a sleep of that thread would never end.
     SingleThreaded,
-    /// It can sleep before it is ready.
+    /// The server can sleep before it is ready.
     Sleeping,
-    /// It is written in Go, and needs this much virtual time.
+    /// The server is written in Go, and needs this much virtual time.
     Traced(Millis),
-    /// It gets as much virtual time as the commands of its file need.
+    /// The server gets as much virtual time as the commands of its server file need.
     File(&'static ServerFile),
 }
 

@@ -1,4 +1,5 @@
-//! PostgreSQL. `pg_locks` shows which session has an advisory lock or a table lock. A lease in a row is not observed.
+//! Starts and observes PostgreSQL. `pg_locks` shows which session has an advisory lock or a table lock. A lease in a row is not
+//! observed.
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
@@ -54,7 +55,7 @@ pub(super) const PROFILE: Profile = Profile {
 const ROLE: &str = "postgres";
 /// The harness's own role, with a name that no `setup` wants.
 const SUPERUSER: &str = "fencepost_harness";
-/// These outweigh what `setup` sets for the database, or for all roles.
+/// The settings of the harness's own session. They override what `setup` sets for the database, or for all roles.
 const SESSION: [(&str, &str); 7] = [
     ("user", SUPERUSER),
     ("database", "postgres"),

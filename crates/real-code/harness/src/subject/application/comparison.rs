@@ -1,6 +1,7 @@
 //! Compares a failing run with runs that pass. Nothing here decides a verdict.
 //!
-//! Most writes differ between two runs, in their tokens and times. So only those count that the failing check can see.
+//! Most writes differ between two runs in their tokens and times, so only the writes that the failing check can see are compared. A
+//! *lone run* is a run in which one copy of the application works alone.
 
 use std::collections::BTreeSet;
 
@@ -51,15 +52,15 @@ impl PassingRun {
 pub(super) struct PassingRuns {
     /// A lone run after which the checks have passed, with the errors of all lone runs.
     lone: PassingRun,
-    /// Of another lone run.
+    /// The writes of another lone run.
     other_writes: Vec<Write>,
     /// The run of all copies without a fault. Empty unless the checks pass after it.
     together: PassingRun,
-    /// Of the lone copies' writes.
+    /// The kinds of the writes in lone runs.
     kinds: BTreeSet<WriteKind>,
-    /// Those that go on when a lone copy's work is done.
+    /// The kinds of write that go on after a lone copy's work is done.
     routine: BTreeSet<WriteKind>,
-    /// Of the lone copies' requests, with their replies.
+    /// The patterns of the requests in lone runs, with their replies.
     patterns: BTreeSet<String>,
     /// The keys that expire in lone runs.
     expiring: BTreeSet<String>,

@@ -1,4 +1,5 @@
-//! Finds the first write that is extra, missing or different, in two lists of writes.
+//! Compares the writes of a failing run with the writes of runs that pass, and finds the first write that is extra, missing or
+//! different.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
@@ -8,20 +9,21 @@ use crate::runner::record::{FaultPoint, Record};
 
 #[derive(Clone, Copy)]
 pub(super) enum Difference {
-    /// With the write that it repeats.
+    /// The failing run has an extra write. The value is the earlier write that it repeats, if there is one.
     Extra(Option<FaultPoint>),
     Missing,
     /// A write has other values.
     Changed,
-    /// Likewise, and a rival has written since its copy's read. With that read, the rival's write, and its own.
+    /// A write has other values, and a rival has written since the writing copy read the data. The values are that read, the rival's
+    /// write and the copy's own write.
     LostUpdate([FaultPoint; 3]),
 }
 
 pub(super) struct Finding<'a> {
     pub(super) difference: Difference,
-    /// Of the passing run if it is missing, and else of the failing one.
+    /// The write that differs. A missing write comes from the passing run, and any other write from the failing run.
     pub(super) write: &'a Write,
-    /// For the timeline.
+    /// A remark on the write, for the timeline.
     pub(super) remark: String,
     pub(super) sentence: String,
 }
@@ -30,9 +32,9 @@ pub(super) struct Finding<'a> {
 pub(super) struct Runs<'a> {
     pub(super) failing: Vec<&'a Write>,
     pub(super) passing: Vec<&'a Write>,
-    /// Of another lone run. It shows which values vary anyway.
+    /// The writes of another run of a lone copy. They show which values vary anyway.
     pub(super) other: Vec<&'a Write>,
-    /// Of all copies, if they pass without a fault.
+    /// The writes of the run of all copies, if that run passes without a fault.
     pub(super) together: Vec<&'a Write>,
     pub(super) routine: &'a BTreeSet<WriteKind>,
 }

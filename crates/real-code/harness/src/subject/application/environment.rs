@@ -55,7 +55,7 @@ pub(super) fn share_files(lane: &Lane, owner: &Lane) -> Result<()> {
 }
 
 impl ApplicationTest {
-    /// The same test, whose processes run under the tracer so that their clocks log the files that they use.
+    /// Returns a copy of this test whose processes run under the tracer, so that their clocks log the files that they use.
     pub(super) fn traced(&self) -> ApplicationTest {
         ApplicationTest {
             logs_files: true,

@@ -30,7 +30,7 @@ enum Relevance {
     Other,
 }
 
-/// Of a long pipeline, only the commands that name a target.
+/// Shortens the text of a step. Of a long pipeline, only the commands that name one of the `targets` are kept.
 fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> Step {
     let text = match (exchange, &step.server) {
         (Some(exchange), Some(server)) => {
@@ -67,7 +67,7 @@ fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> St
     }
 }
 
-/// Of the steps before `end`, and the step `result`.
+/// Chooses the steps to show from the steps before `end`, and adds the step `result`.
 pub(super) fn excerpt(
     record: &Record,
     targets: &Targets,

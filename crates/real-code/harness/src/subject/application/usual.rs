@@ -1,4 +1,5 @@
-//! What a copy keeps doing when it runs alone and its work is done, and how a copy deviates from that.
+//! Learns which requests a copy of an application keeps sending when it runs alone and its work is done, and finds where a copy deviates
+//! from that behaviour.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -9,9 +10,9 @@ use crate::time::Millis;
 
 #[derive(Clone, Debug)]
 pub(super) struct UsualRequest {
-    /// The longest time between two of them. `None` for one that stays open.
+    /// The longest time between two of these requests. It is `None` for a request that stays open.
     pub(super) interval: Option<Millis>,
-    /// That of an example.
+    /// The text of one such request, as an example.
     pub(super) text: String,
 }
 

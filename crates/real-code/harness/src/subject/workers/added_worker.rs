@@ -1,4 +1,5 @@
-//! The few schedules with a second waiter: the first waiter leaves, or the two race after a holder's crash.
+//! Plans the few schedules that have a second waiting worker: either the first waiter leaves, or the two waiters race after a holder's
+//! crash.
 //!
 //! Their number is limited, so that they add at most a quarter to the time of a search.
 
@@ -162,7 +163,8 @@ fn point_of_first_holder(record: &Record) -> Option<FaultPoint> {
         .find(|it| it.worker == hold.worker && it.at >= hold.from)
 }
 
-/// Its last requests while the lock is held, and its first afterwards, when it may have used up the only wake-up.
+/// The requests of the first waiter that get faults: its last requests while the lock is held, and its first requests afterwards, when
+/// it may have used up the only wake-up.
 fn points_of_first_waiter(record: &Record) -> Option<Vec<FaultPoint>> {
     let drop = record.holds.first()?.until.unwrap_or(record.moment());
     let start_of_hold = |worker| {

@@ -160,7 +160,7 @@ pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(T
     Ok((traits, solos[0].server.clone()))
 }
 
-/// Also chooses the port that the workers get for the data.
+/// Runs each worker alone, and chooses the port that the workers get for the data.
 fn run_each_alone(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<Vec<SoloRun>> {
     let all = Vec::from_iter(0..workers.options.most_workers());
     let solos = pool.map(workers, all.clone(), run_alone)?;

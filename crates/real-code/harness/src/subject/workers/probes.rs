@@ -1,4 +1,4 @@
-//! Experiments that show how a lock ends, by when a rival gets it. They need no key.
+//! Experiments that show how a lock ends, by measuring when a rival worker gets it. They do not need to know the lock's key.
 
 use super::Workers;
 use super::judge::is_lock_request;
@@ -24,10 +24,10 @@ pub(super) struct Ending {
 /// What becomes of the rivals that start after the first holders have got all permits.
 #[derive(Clone, Copy)]
 enum Takeover {
-    /// The time from their start until one of them holds.
+    /// The time from the start of the rivals until one of them holds the lock.
     After(Millis),
     Never,
-    /// They have given up, or need no permit of those holders.
+    /// The rivals have given up, or do not need a permit of the first holders.
     NotObserved,
 }
 

@@ -1,4 +1,4 @@
-//! Learns from a lone holder which of its requests renew or check the lock.
+//! Learns from a holder that runs alone which of its requests renew or check the lock.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,8 @@ fn targets(record: &Record, is_wanted: impl Fn(Moment, &Access) -> bool) -> BTre
     targets
 }
 
-/// Those that a holder keeps writing and then releases, or else all that it uses outside its work.
+/// The keys or tables that make up the lock. These are the targets of a holder's release if the holder also keeps writing one of them,
+/// and otherwise all targets that it uses outside its work.
 fn lock_targets<'a>(short: &'a Record, endless: &'a Record) -> BTreeSet<&'a String> {
     let hold = &short.holds[0];
     let released = targets(short, |at, _| {

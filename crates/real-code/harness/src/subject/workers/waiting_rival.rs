@@ -16,7 +16,7 @@ use crate::workload::Work;
 const MOST_ATTEMPTS: usize = 5;
 
 impl Workers {
-    /// Those of the `workers` whose release in the last round nothing shows.
+    /// Returns the members of `workers` for which nothing in the run shows whether their release in the last round has worked.
     pub(super) fn unseen_releases(
         &self,
         schedule: &Schedule,

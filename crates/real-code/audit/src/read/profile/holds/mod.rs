@@ -1,4 +1,7 @@
-//! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
+//! Finds the holds in the logs of clients. A *hold* is a period in which a client believes that it holds the lock.
+//!
+//! The events of a log give the period that a hold certainly covers, and its other lines give the period that the hold may cover. A
+//! *mark* is a line that a rule of the profile has matched. A *candidate* is a client that does not hold the lock and waits for it.
 
 mod doubles;
 mod mid_term;
@@ -23,19 +26,19 @@ const HOLD: Meaning = Meaning::Event(Op::Hold);
 /// A client's role for one lock. The numbers are indexes of its marks.
 #[derive(Clone, Copy)]
 enum State {
-    /// The log has not yet shown whether it holds.
+    /// The log has not yet shown whether the client holds the lock.
     Unknown,
     Holding {
         first: usize,
         last: usize,
     },
-    /// It has logged the end of its hold, or the start of its demotion, and nothing since that shows it idle.
+    /// The client has logged the end of its hold or the start of its demotion, and no later line shows that it is idle.
     Ended {
         first: usize,
         last: usize,
         is_complete: bool,
     },
-    /// It has been a candidate from `first` on, without a long silence.
+    /// The client has been a candidate since the mark `first`, without a long silence.
     Idle {
         first: usize,
         last: usize,
@@ -203,9 +206,9 @@ struct Holder<'a> {
     contradictions: &'a mut Vec<usize>,
     /// The file and the line of each restart that has ended a hold.
     restarts: &'a mut BTreeSet<(String, u32)>,
-    /// The same for each release or shutdown.
+    /// The file and the line of each release or shutdown that is assumed to have ended a hold.
     resignations: &'a mut BTreeSet<(String, u32)>,
-    /// The same for each line without a time that may lengthen a hold.
+    /// The file and the number of each line that has no time and may lengthen a hold.
     untimed: &'a mut BTreeSet<(String, u32)>,
     unplaced: &'a BTreeMap<usize, Unplaced>,
     is_task: bool,

@@ -8,8 +8,8 @@ use std::collections::HashMap;
 use fencepost_document::collections::OrderBy;
 
 use self::messages::{
-    Change, Changes, Comparison, Count, Found, KeyValue, Lease, Number, Operation, Put, Range,
-    Transaction, Watch,
+    Change, Changes, Comparison, Count, KeyValue, Lease, LeaseNumber, Operation, Put, Range,
+    RangeResponse, Transaction, Watch,
 };
 use super::grpc::{self, Event, PREFACE, Reader, Stream};
 use super::http::Http;
@@ -88,9 +88,9 @@ fn request(method: &str, bytes: &[u8]) -> Message {
         "Range" | "DeleteRange" => range(&decode(bytes)),
         "Put" => put(&decode(bytes)),
         "Txn" => transaction(&decode(bytes)),
-        "LeaseGrant" => format!("{} s", decode::<Number>(bytes).value),
+        "LeaseGrant" => format!("{} s", decode::<LeaseNumber>(bytes).value),
         "LeaseKeepAlive" | "LeaseRevoke" | "LeaseTimeToLive" => {
-            format!("{:x}", decode::<Number>(bytes).value)
+            format!("{:x}", decode::<LeaseNumber>(bytes).value)
         }
         "Watch" => decode::<Watch>(bytes)
             .create
@@ -129,7 +129,7 @@ fn reply(method: &str, bytes: &[u8]) -> Option<String> {
     Some(match method {
         "Range" => format!(
             "[{}]",
-            list(decode::<Found>(bytes).items.iter().map(item), ", ")
+            list(decode::<RangeResponse>(bytes).items.iter().map(item), ", ")
         ),
         "Txn" => (decode::<Count>(bytes).value != 0).to_string(),
         "DeleteRange" if decode::<Count>(bytes).value == 0 => "not found".to_owned(),

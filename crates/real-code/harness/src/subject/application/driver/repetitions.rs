@@ -34,7 +34,7 @@ struct Candidate {
 /// Compares one run with the earlier runs.
 pub(in crate::subject::application) struct Observer {
     earlier: Arc<EarlierRuns>,
-    /// Otherwise the earlier runs only learn from this run.
+    /// Whether this run may be shortened. If it may not, it only adds to what is known about earlier runs.
     can_shorten: bool,
     schemas: Schemas,
     /// The connections that could notice the requests of another client, even if those leave the data unchanged.

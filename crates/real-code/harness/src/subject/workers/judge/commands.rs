@@ -1,10 +1,10 @@
-//! The few commands that the judge knows by name. A key, a value or a comment with such a name is none of them.
+//! The few server commands that the judge knows by name. A key, a value or a comment with the same name does not count as a command.
 
 use crate::findings::{Action, Step};
 
-/// They neither take a lock nor release one.
+/// The commands that neither take a lock nor release it.
 const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
-/// They ask for notifications.
+/// The commands that subscribe to notifications.
 const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
 
 fn is_among(names: &[&str], word: &str) -> bool {

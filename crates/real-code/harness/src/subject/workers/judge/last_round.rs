@@ -1,4 +1,15 @@
 //! Judges the last round of each worker as if the run had no faults.
+//!
+//! A *round* is one pass of a worker through acquiring the lock, working and releasing. Some defects only show in the round after
+//! a fault: for example, a library may not load its release script again after the server has restarted. The last round is judged only
+//! if it begins after the faults and the leases of their time are over, so a fault cannot excuse what goes wrong in it.
+//!
+//! `settings.last_round` is `Some` when only that round is judged, and then has the start of the round for each worker.
+//! When it is `None`, the helper methods here describe the whole run.
+//!
+//! - A *contact* is a moment at which a lock server executed a request of the worker, or sent something to the worker.
+//! - An *announcement* is the line `accept cancel`, which a worker's support file prints at the start of each round.
+//! - A *hold* is the period between a worker's lines `hold` and `drop`, in which the worker believes that it holds the lock.
 
 use super::{Control, Judge, Violation};
 use crate::error::Result;
@@ -7,7 +18,7 @@ use crate::property::Property;
 use crate::runner::record::{Applied, Moment};
 
 impl Judge<'_> {
-    /// The faults and changes of order that can excuse a worker.
+    /// The faults and changes of order that can excuse a worker. The list is empty if only the last round is judged.
     pub(super) fn applied(&self) -> &[Applied] {
         match self.settings.last_round {
             Some(_) => &[],
@@ -15,7 +26,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The moment after which a worker is judged.
+    /// The moment after which a worker is judged. For a worker whose last round cannot be judged, this is the end of the run.
     pub(super) fn start_of(&self, worker: usize) -> Moment {
         match self.settings.last_round {
             Some(starts) => starts[worker].unwrap_or(self.record.moment()),
@@ -23,8 +34,11 @@ impl Judge<'_> {
         }
     }
 
-    /// Whether a worker has begun to ask for the lock by then. A release that a fault has blocked
-    /// delays the last round, and the worker's session sends heartbeats meanwhile.
+    /// Whether a worker has begun to ask for the lock by the moment `by`.
+    ///
+    /// In the last round, not every contact shows this. A release that a fault has blocked delays the round, and the worker's
+    /// session sends heartbeats meanwhile. A contact therefore counts only if it follows the worker's announcement of the round.
+    /// Without an announcement, it counts if it may be an attempt to acquire the lock.
     pub(super) fn has_begun_round(&self, worker: usize, by: Moment) -> bool {
         let start = self.start_of(worker);
         let mut contacts = self.contacts(worker, start, by);
@@ -38,6 +52,7 @@ impl Judge<'_> {
         }
     }
 
+    /// Finds the violations in the last round, and leaves out the properties that cannot be checked for these workers.
     pub(crate) fn examine_last_round(&self, control: &mut Control<'_>) -> Result<Vec<Violation>> {
         let mut found = self.safety_violations()?;
         found.extend(
@@ -55,16 +70,19 @@ impl Judge<'_> {
         Ok(found)
     }
 
+    /// Whether a violation belongs to the last round, and not to an earlier round that a fault may have disturbed.
     fn is_in_last_round(&self, violation: &Violation) -> bool {
         let is_after_start = |worker, steps| steps > self.start_of(worker).step;
-        // What blocks a waiter can be older than its round.
+        // A stuck lock always counts, because the grant that blocks a waiter can be older than the waiter's round.
         if violation.property == Property::StuckLock {
             return true;
         }
         if violation.evidence.is_empty() {
-            // It must follow the earlier rounds of all workers.
+            // Without evidence that names a worker, the violation must follow the earlier rounds of all workers.
             let starts = self.settings.last_round.into_iter().flatten().flatten();
             let rounds = self.settings.rounds;
+            // Holds are counted from 0, so the hold of the round before the last has the index `rounds - 2`. If a worker has
+            // missed a round, the hold with that index can itself be in the last round, and then it need not have ended.
             let is_over = |worker| {
                 self.record
                     .holds_of(worker)
