@@ -37,7 +37,7 @@ fn no_proof_excuses_a_broken_fence() {
 #[test]
 fn a_version_column_passes() {
     for name in ["version-column", "own-version-column", "increment"] {
-        let reason = "This passes because no update is lost";
+        let reason = "The check passes because no update is lost";
         assert_check(&named(name), 0, &["stale-overwrite tolerated", reason]);
     }
     assert_check(&accepting("version-column"), 0, &["the model accepts"]);

@@ -98,7 +98,7 @@ fn a_pass_over_a_defect_is_not_green() {
 
 #[test]
 fn a_tolerated_loss_names_the_flag_that_fails_on_it() {
-    let reason = "the model accepts lost-update; `--property lost-update` requires more.";
+    let reason = "the model accepts lost-update; `--property lost-update` makes it fail.";
     shows(
         &run("check --fencing on"),
         0,
@@ -197,7 +197,7 @@ fn the_legend_of_a_bounded_proof_claims_no_more() {
     shows(
         &output,
         0,
-        &["are proved for every schedule within the bounds"],
+        &["are proved for every execution within the bounds"],
     );
 }
 

@@ -129,7 +129,7 @@ fn a_fence_excuses_two_holders_whether_or_not_it_has_to_refuse() {
 #[test]
 fn the_order_of_a_holders_own_writes_is_checked_or_named_as_unchecked() {
     let text = model("cli/models/late-put");
-    let claim = "stale writes under an older grant cannot happen.";
+    let claim = "stale writes under an older lease cannot happen.";
     let limit = "Not checked: the order of a holder's own blind writes.";
     assert_check(&text, 0, &[claim, limit]);
     let asserting = text.replace(

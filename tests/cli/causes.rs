@@ -64,7 +64,7 @@ fn a_job_that_takes_the_next_token_is_named() {
         "57 | resign: drop",
         "A pauses from tick 1 to 5. A's lease expires at tick 4. A stops acting as holder at tick 6 (line 57), but \
          its compactor keeps working. B pauses from tick 6 on. A's elector sets `term` to 3 at tick 8 (line 49). A's \
-         write at tick 8, under an older grant, overwrites B's write.",
+         write at tick 8, under an older lease, overwrites B's write.",
     );
 }
 

@@ -78,7 +78,7 @@ fn an_accepted_violation_passes_and_is_still_named() {
         &accept("--variant unfenced --accept lost-update,stale-overwrite"),
         0,
         &[
-            "Writes can still be stale and updates can still be lost; `--set fenced=true` prevents that (checked). This passes because of `--accept lost-update,stale-overwrite`.",
+            "Writes can still be stale and updates can still be lost; `--set fenced=true` prevents that (checked). The check passes because of `--accept lost-update,stale-overwrite`.",
         ],
     );
     shows(

@@ -224,7 +224,7 @@ fn a_blocked_waiter_is_named_with_its_line() {
         &["calls subscribe"],
         &[
             "A's `unlock` reads `listeners` at tick 2, before B's `subscribe`",
-            "B waits for ever at `await freed` (line 38)",
+            "B waits forever at `await freed` (line 38)",
         ],
     );
 }
@@ -373,7 +373,7 @@ fn an_assignment_that_blocks_a_thread_is_shown() {
         &["sets busy = yes"],
         &[
             "sets `busy` to yes",
-            "waits for ever at `wait until",
+            "waits forever at `wait until",
             "with busy = yes",
         ],
     );

@@ -150,13 +150,13 @@ fn expected() -> Vec<String> {
 #[test]
 fn uncovered_code_is_listed_in_the_text_report() {
     let folded = format!(
-        "Never taken in any schedule: code on {} lines (--verbose shows where).\n",
+        "Never taken in any execution: code on {} lines (--verbose shows where).\n",
         expected().len()
     );
     assert!(check(SHUT, &[]).contains(&folded));
     let text = check(SHUT, &["--verbose"]);
     let (_, list) = text
-        .split_once("Never taken in any schedule:\n")
+        .split_once("Never taken in any execution:\n")
         .unwrap_or_else(|| panic!("no list in: {text}"));
     let list: Vec<_> = list.lines().take_while(|line| !line.is_empty()).collect();
     let expected: Vec<_> = expected().iter().map(|line| format!("  {line}")).collect();
@@ -188,7 +188,7 @@ fn uncovered_code_is_listed_in_the_html_report() {
         .output()
         .unwrap();
     let page = fs::read_to_string(model_directory.path().join("report/index.html")).unwrap();
-    assert!(page.contains("Never taken in any schedule:"), "{page}");
+    assert!(page.contains("Never taken in any execution:"), "{page}");
     for line in expected() {
         assert!(page.contains(&format!("<li>{line}</li>")), "no {line}");
     }

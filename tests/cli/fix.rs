@@ -12,7 +12,7 @@ use fencepost_test_support::manual;
 use crate::process::{check_text, field, run, run_in, shows, stdout, with_file, words};
 
 const FENCED: &str = "Turn on fenced: `--set fenced=true` (checked). With it, no write is stale and no update is lost. \
-                      Nothing gets worse. `fenced`: whether the store rejects stale tokens.";
+                      It breaks no other property. `fenced`: whether the store rejects stale tokens.";
 
 /// A job of 100 s. Its only variant has a lease that is long enough for a shorter job.
 const LONG_JOB: &str = r#"

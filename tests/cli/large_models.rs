@@ -57,7 +57,7 @@ fn a_full_link_grows_until_the_retry_pays_twice() {
 #[ignore = "slow"]
 fn a_link_that_has_grown_enough_gives_a_proof_without_bounds() {
     let text = instead_of_retries("pay: send bank.charge\nwait 9\nask: send bank.begin\n");
-    assert_at_any_size(&text, 0, "Every schedule was explored");
+    assert_at_any_size(&text, 0, "Every possible execution was explored");
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn an_error_that_needs_a_larger_link_has_its_path() {
         2,
         &[
             "3 is outside the bounds",
-            "the cheapest path that leads there",
+            "the shortest path that leads there",
         ],
     );
 }

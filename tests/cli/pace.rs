@@ -145,7 +145,7 @@ fn an_endless_burst_of_messages_needs_a_stated_bound() {
         "a: send s.add\nb: send s.add\nc: send s.add\nd: send s.add",
         tables,
     );
-    assert_check(&burst, 0, &["Every schedule was explored"]);
+    assert_check(&burst, 0, &["Every possible execution was explored"]);
     let endless = with_code("loop\n  a: send s.add", tables);
     assert_check(&endless, 3, &["messages pile up"]);
     let bounded = endless.replace("delay = 1", "delay = 1\nunder-way = 3");

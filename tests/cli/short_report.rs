@@ -112,7 +112,7 @@ fn a_pass_hides_no_defect_that_it_tolerates() {
     shows(
         &output,
         0,
-        &["work-done tolerated", "the work can stop for ever"],
+        &["work-done tolerated", "the work can stop forever"],
     );
 }
 

@@ -72,7 +72,7 @@ fn bounds_and_assumptions_stay_with_their_variants() {
 fn the_first_command_fits_sixty_lines() {
     let printed = stdout(&fencepost(&["check", "--fencing", "off"]));
     assert!(printed.lines().count() <= 60, "{printed}");
-    assert_eq!(printed.matches("── the cheapest").count(), 1);
+    assert_eq!(printed.matches("── the shortest").count(), 1);
     for part in [
         "\nScope   2 clients",
         "counterexample to stale-overwrite",
@@ -94,7 +94,7 @@ fn verbose_and_named_properties_show_every_counterexample() {
     let verbose = check(&["--verbose"]);
     let named = check(&["--property", "lost-update", "--property", "stale-overwrite"]);
     for printed in [&verbose, &named] {
-        assert_eq!(printed.matches("── the cheapest").count(), 2, "{printed}");
+        assert_eq!(printed.matches("── the shortest").count(), 2, "{printed}");
     }
     for part in [
         "\nModel: 5 lock servers",

@@ -33,7 +33,7 @@ const LOST: [&str; 4] = ["--fencing", "on", "--property", "lost-update"];
 fn without_a_file_the_trace_replaces_the_report() {
     let here = empty();
     for (format_name, begins) in [
-        ("timeline", "the cheapest counterexample to lost-update"),
+        ("timeline", "the shortest counterexample to lost-update"),
         ("svg", "<svg "),
         ("html", "<!doctype html>"),
         ("mermaid", "sequenceDiagram\n"),

@@ -27,7 +27,7 @@ fn a_loop_of_a_sequence_diagram_is_closed() {
         TraceFormat::Mermaid,
         checked("no-expiry", &["lock.servers=3"]),
     );
-    assert!(text.contains("loop for ever"), "{text}");
+    assert!(text.contains("loop forever"), "{text}");
     let opened = text.matches("  loop ").count() + text.matches("  rect ").count();
     assert_eq!(
         text.lines().filter(|line| line.trim() == "end").count(),

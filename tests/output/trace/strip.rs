@@ -117,7 +117,7 @@ fn a_lock_without_grants_has_holders_and_no_leases() {
 fn a_loop_and_what_holds_in_it_have_no_end() {
     let strip = strip(&without_expiry(), Property::StuckLock);
     let (cycle, pause) = (
-        place(&strip, "", "repeats for ever"),
+        place(&strip, "", "repeats forever"),
         place(&strip, "A", "paused"),
     );
     assert!(pause.0 <= cycle.0);

@@ -81,7 +81,7 @@ fn a_loop_is_marked() {
         &without_expiry(),
         Property::StuckLock,
     )));
-    assert!(texts.iter().any(|text| text.ends_with("repeats for ever")));
+    assert!(texts.iter().any(|text| text.ends_with("repeats forever")));
 }
 
 #[test]

@@ -36,7 +36,7 @@ pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
             Line::Remark(_) if in_loop => diagram.end(),
             Line::Remark(_) => {
                 in_loop = true;
-                diagram.begin("loop for ever");
+                diagram.begin("loop forever");
             }
         }
     }

@@ -266,7 +266,7 @@ fn thread_status(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
             );
         }
         Some(None) => text += "; paused",
-        None if variables::has_acted(now, thread) => text += "; has taken its step",
+        None if variables::has_acted(now, thread) => text += "; has acted in this tick",
         None => {}
     }
     text

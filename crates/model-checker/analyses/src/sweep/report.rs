@@ -75,7 +75,7 @@ fn search_summary(grid: &Grid) -> String {
         None => String::new(),
     };
     let what = if grid.is_complete() {
-        format!("Every schedule of every cell was explored: {cells}")
+        format!("Every execution of every cell was explored: {cells}")
     } else if missing > 0 {
         format!(
             "STOPPED{by} before {} of {cells}: their verdicts are unknown",

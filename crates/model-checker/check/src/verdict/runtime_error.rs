@@ -87,7 +87,7 @@ impl RuntimeError {
         }
         let path = self.path.iter().map(|event| format!("\n    {event}"));
         format!(
-            "{}\n  the cheapest path that leads there:{}",
+            "{}\n  the shortest path that leads there:{}",
             self.error.render(color),
             path.collect::<String>()
         )

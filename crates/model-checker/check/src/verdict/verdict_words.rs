@@ -11,9 +11,9 @@ use fencepost_semantics::property::{Property, PropertyId};
 /// Explains [`label`] below a table.
 pub fn legend(has_bounds: bool) -> &'static str {
     if has_bounds {
-        "\"never\" and \"always\" are proved for every schedule within the bounds"
+        "\"never\" and \"always\" are proved for every execution within the bounds"
     } else {
-        "\"never\" and \"always\" are proved for every schedule of this model"
+        "\"never\" and \"always\" are proved for every execution of this model"
     }
 }
 

@@ -45,7 +45,7 @@ pub(crate) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
     let proved = rows(check).filter(|(row, _)| row.is_evidence());
     let claim = |(row, words): (&PropertyResult, _)| match row.id.built_in() {
         Some(Property::StaleOverwrite) if has_blind_write(&check.plan.model.program) => {
-            "stale writes under an older grant"
+            "stale writes under an older lease"
         }
         _ => words,
     };

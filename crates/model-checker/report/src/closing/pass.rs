@@ -13,7 +13,7 @@ use crate::hints::fix;
 use crate::invocation::Invocation;
 use crate::tables::property_table::needs_no_accept;
 
-/// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
+/// "The lock works, and stale writes cannot happen. Updates can still be lost. The check passes because …".
 pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
     let mut sentences = vec![match (untried(check), check.advice.fault_table.as_ref()) {
         (Some(faults), Some(_)) => format!("Without {faults}, {}.", proved(check)),
@@ -69,7 +69,7 @@ pub(crate) fn untried_in_all<'a>(
 pub(crate) fn conditions(check: &CheckResult) -> Option<String> {
     let described = check.plan.described();
     let all = Vec::from_iter(described.iter().filter_map(Described::instruction));
-    (!all.is_empty()).then(|| format!("The proof needs this of your system: {}", all.join(" ")))
+    (!all.is_empty()).then(|| format!("The proof assumes that you do this: {}", all.join(" ")))
 }
 
 /// With `--storage`, the durations that the user has perhaps never seen.
@@ -140,7 +140,7 @@ fn in_words(row: &PropertyResult) -> String {
         Some(Property::DuplicateEffect) => "effects can still happen twice".to_owned(),
         Some(Property::StaleDecision) => "a holder can still act on a stale read".to_owned(),
         Some(Property::FalseRejection) => "a valid holder's write can be refused".to_owned(),
-        Some(Property::WorkDone) => "the work can stop for ever".to_owned(),
+        Some(Property::WorkDone) => "the work can stop forever".to_owned(),
         _ => format!("`{}` is tolerated", row.id),
     }
 }
@@ -149,12 +149,12 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     let id = row.id;
     if row.plan.accepted.contains(&id) {
         let names = Vec::from_iter(row.plan.accepted.iter().map(|it| it.name())).join(",");
-        return Some(format!("This passes because of `--accept {names}`."));
+        return Some(format!("The check passes because of `--accept {names}`."));
     }
     let reason = match row.status {
         Status::Good => return None,
         _ if row.is_harmless && is_harm(id) => "no update is lost".to_owned(),
-        _ if row.is_harmless => format!("{id} harms no data here"),
+        _ if row.is_harmless => format!("{id} does not damage the data here"),
         _ if row.plan.accepts(id) => {
             let accepted = tolerated(check)
                 .into_iter()
@@ -165,7 +165,7 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
         _ => format!("the model does not require {id}"),
     };
     Some(format!(
-        "This passes because {reason}; `--property {id}` requires more."
+        "The check passes because {reason}; `--property {id}` makes it fail."
     ))
 }
 

@@ -206,7 +206,7 @@ fn counterexample(
     format!("\n{heading}\n{narrative}{}", advice_on(row))
 }
 
-/// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
+/// "the shortest counterexample to lost-update: 1 pause, 20 steps".
 pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
     let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
@@ -222,8 +222,8 @@ pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
         _ if is_cheapest && trace.loop_from.is_some() => {
             format!("the counterexample to {name} that reaches its loop soonest")
         }
-        _ if is_cheapest => format!("the cheapest counterexample to {name}"),
-        _ => format!("a counterexample, perhaps not the cheapest, to {name}"),
+        _ if is_cheapest => format!("the shortest counterexample to {name}"),
+        _ => format!("a counterexample, perhaps not the shortest, to {name}"),
     };
     format!("{what}: {}", cost(trace))
 }

@@ -221,7 +221,7 @@ fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<Strin
     let places: Vec<String> = places.collect();
     (!places.is_empty()).then(|| {
         format!(
-            "{}. If a holder may do that for ever, mark the statement where it stays, or the `loop` that it repeats, with `indefinitely`",
+            "{}. If a holder may do that forever, mark the statement where it stays, or the `loop` that it repeats, with `indefinitely`",
             places.join(", and ")
         )
     })

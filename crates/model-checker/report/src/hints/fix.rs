@@ -227,7 +227,7 @@ fn rule_in_words(rule: Fencing) -> &'static str {
     }
 }
 
-/// "`--fencing reads` (checked). With it, no update is lost. Nothing gets worse." With `explained`, the check that it fixes,
+/// "`--fencing reads` (checked). With it, no update is lost. It breaks no other property." With `explained`, the check that it fixes,
 /// it also explains violations and bounds.
 ///
 /// The price comes first, because a long field is cut at its end.
@@ -246,7 +246,7 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
         None => text += ", within bounds",
     }
     text += if effect.worse.is_empty() {
-        ". Nothing gets worse."
+        ". It breaks no other property."
     } else {
         "."
     };
@@ -254,8 +254,8 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
         Some(Assessment::Holds) if effect.proved.contains(&Property::LostUpdate.into()) => {
             " One pause loses no update either."
         }
-        Some(Assessment::Holds) => " One pause causes no harm either.",
-        Some(_) => " But one pause still causes harm.",
+        Some(Assessment::Holds) => " One pause causes no violation either.",
+        Some(_) => " But one pause still causes a violation.",
         None if candidate.plan.lacks_pauses() => " Not checked with pauses.",
         None => "",
     };

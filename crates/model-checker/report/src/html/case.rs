@@ -136,7 +136,7 @@ fn steps(case: &Replayed<'_>) -> String {
         let marks = marks(case, step.violated);
         let begins = case.trace.loop_from == Some(episode.start);
         let begins = if begins {
-            "<em class=\"mark\">repeats for ever from here</em>"
+            "<em class=\"mark\">repeats forever from here</em>"
         } else {
             ""
         };

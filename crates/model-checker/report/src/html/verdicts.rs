@@ -89,7 +89,7 @@ fn never_taken(check: &CheckResult) -> String {
         .map(|line| format!("<li>{}</li>", markup(line)))
         .collect();
     format!(
-        "\n<p class=\"hint\">Never taken in any schedule:</p>\n<ul class=\"hint\">{entries}</ul>"
+        "\n<p class=\"hint\">Never taken in any execution:</p>\n<ul class=\"hint\">{entries}</ul>"
     )
 }
 

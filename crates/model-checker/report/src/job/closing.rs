@@ -278,7 +278,7 @@ fn gap(check: &JobCheck, all: &[JobVerdict<'_>]) -> Option<String> {
         count => format!("It has covered up to {}.", counted(count, "worker")),
     };
     Some(match check.assessment.cut_off {
-        None if !check.failures().is_empty() => format!("--property also decides {open}."),
+        None if !check.failures().is_empty() => format!("Use --property to check {open} too."),
         None => format!(
             "The search for {open} was CUT OFF, because the workers have too many serial orders. {covered} Check fewer jobs or workers."
         ),

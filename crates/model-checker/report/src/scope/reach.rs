@@ -72,10 +72,11 @@ pub(crate) fn covered(check: &CheckResult) -> String {
         }
         Reach::Answered => format!("The search stopped when every property had its answer{within}"),
         Reach::EverySchedule if bounds.is_empty() => {
-            "Every schedule was explored; the verdicts hold for executions of any length".to_owned()
+            "Every possible execution was explored; the verdicts hold for executions of any length"
+                .to_owned()
         }
         Reach::EverySchedule => format!(
-            "Every schedule within the bounds was explored: {}; the verdicts hold within them",
+            "Every execution within the bounds was explored: {}; the verdicts hold within them",
             bounds.join("; ")
         ),
     }

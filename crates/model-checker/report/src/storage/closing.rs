@@ -142,10 +142,10 @@ fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
             "Even without a fault, the lock does not protect the work."
         }
         Cell::Violates(_) if stalls => {
-            "The lock lets two clients in without any fault, and the work can stop for ever."
+            "The lock lets two clients in without any fault, and the work can stop forever."
         }
         Cell::Violates(_) => "The lock lets two clients in without any fault.",
-        _ if stalls => "The work can stop for ever.",
+        _ if stalls => "The work can stop forever.",
         Cell::Holds(_) => "The lock works while there is no fault.",
         Cell::Undecided | Cell::ForgetsNothing | Cell::Error => {
             "Whether the lock works is not decided."

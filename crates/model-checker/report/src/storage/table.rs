@@ -156,7 +156,7 @@ fn counterexamples(rows: &[StorageRow]) -> Option<String> {
     let (first, others) = words.split_first()?;
     let first = format!("--set {}={first}", SingleFault::KEY);
     let all = listed([&*first].into_iter().chain(others.iter().copied()), "or");
-    Some(format!("To see a harm, add {all}."))
+    Some(format!("To see how a row fails, add {all}."))
 }
 
 pub(crate) fn json(storage: StorageCheck<'_>, invocation: &Invocation) -> Value {

@@ -322,17 +322,17 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "a stale write replaces a newer one",
         ),
         Property::LostUpdate => (
-            "no write builds on a replaced value",
-            "a write builds on a replaced value",
+            "no write is based on a stale value",
+            "a write is based on a stale value",
         ),
-        Property::StaleRead => ("no replaced value is served", "a replaced value is served"),
+        Property::StaleRead => ("no stale value is served", "a stale value is served"),
         Property::DuplicateEffect => (
             "no effect happens twice for a job",
             "an effect happens twice for a job",
         ),
         Property::StaleDecision => (
-            "no holder acts on a replaced value",
-            "a holder acts on a replaced value",
+            "no holder acts on a stale value",
+            "a holder acts on a stale value",
         ),
         Property::FalseRejection => (
             "no valid holder's write is refused",
@@ -351,7 +351,7 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "clients ask, but the lock is stuck",
         ),
         Property::WorkDone => (
-            "work in demand never stalls for ever",
+            "work in demand never stalls forever",
             "clients ask, but no write passes",
         ),
     }

@@ -85,7 +85,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             format!("{call} has ended {lease}, which was still valid.")
         }
         Witness::StaleOverwrite(data, [newer, stale]) => format!(
-            "{}, under an older grant, overwrites {}'s write{}.",
+            "{}, under an older lease, overwrites {}'s write{}.",
             context.action(stale, "write"),
             context.author(newer),
             prefixed(" of ", &context.value_name(*data).unwrap_or_default())
@@ -132,7 +132,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
         Witness::BeliefWithoutEnd(it) => {
             let (name, lock) = (context.name(it.client), phrase::lock(program, it.lock));
             format!(
-                "{}{} {name} acts as holder of {lock} for ever, without a quorum of valid leases.",
+                "{}{} {name} acts as holder of {lock} forever, without a quorum of valid leases.",
                 work::sentences(context, witness),
                 context.loop_start()
             )
@@ -156,7 +156,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.action(second, "write")
         ),
         Witness::FailingLeader(it) => format!(
-            "{} {} stays holder of {}, but its calls to the data fail or hang for ever.",
+            "{} {} stays holder of {}, but its calls to the data fail or hang forever.",
             context.loop_start(),
             context.name(it.client),
             phrase::lock(program, it.lock)

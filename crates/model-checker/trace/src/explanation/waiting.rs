@@ -80,7 +80,7 @@ fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
         let holders = trace.before(position).holders.get(usize::from(lock));
         holders.is_some_and(|holders| holders.contains(&Some(client)))
     };
-    // A client that keeps its servers for ever makes no further attempt on them.
+    // A client that keeps its servers forever makes no further attempt on them.
     let mut rivals = stuck.waiters.clone();
     rivals.retain(|client| !repeated.clone().all(|at| is_recorded(at, *client)));
     let count = |position: &usize| {
@@ -229,7 +229,7 @@ fn blocked(
     Some(format!(
         "{} waits{} {}{}",
         phrase::thread(program, thread),
-        context.trace.loop_from.map_or("", |_| " for ever"),
+        context.trace.loop_from.map_or("", |_| " forever"),
         context.quote(place).map_or(what, |it| format!("at {it}")),
         prefixed(", with ", &values.join(", "))
     ))

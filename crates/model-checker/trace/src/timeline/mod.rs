@@ -219,5 +219,5 @@ fn loop_end(trace: &Trace) -> Option<Line> {
         0 => String::new(),
         period => format!(" {}", time::every(trace.program(), period)),
     };
-    Some(Line::Remark(format!("and so on{every}, for ever")))
+    Some(Line::Remark(format!("and so on{every}, forever")))
 }

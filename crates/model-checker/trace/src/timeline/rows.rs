@@ -17,7 +17,7 @@ pub(crate) enum Line {
     Remark(String),
 }
 
-pub(super) const LOOP_START: &str = "what follows repeats for ever";
+pub(super) const LOOP_START: &str = "what follows repeats forever";
 
 pub(super) fn tick_rows(selection: &Selection<'_>) -> Vec<Line> {
     let trace = selection.trace;

@@ -218,7 +218,7 @@ fn a_user_property_is_named_in_the_drawing() {
 fn a_lasso_opens_on_its_violation() {
     let model = "no-expiry --variant unfenced";
     in_each_page(model, "stuck-lock", |chrome, page| {
-        assert_contains(&texts(chrome, ".diagram text"), "repeats for ever");
+        assert_contains(&texts(chrome, ".diagram text"), "repeats forever");
         if page != "stateright" {
             let title = texts(chrome, "#judgement, .now");
             assert_contains(&title, "for ever violates stuck-lock");

@@ -47,7 +47,7 @@ fn the_page_explains_the_violation_and_lists_the_writes() {
     let page = chrome.text("document.body.innerText");
     for wanted in [
         "stale-overwrite",
-        "A's write at tick 12, under an older grant, overwrites B's write",
+        "A's write at tick 12, under an older lease, overwrites B's write",
         "fencepost check --fencing off --property stale-overwrite",
         "No two leases of one server overlap.",
     ] {

@@ -53,6 +53,7 @@ fn verdicts(check: &CheckResult, options: &ReportOptions, detail: Detail, verbos
     );
     if !verbose {
         text += &(wrapped(&rest_in_brief(check), "  ", "  ") + "\n");
+        text += &meaning_of_tolerated(check);
         text += &never_taken(check, false);
     }
     text += &warning::about_code(&[check], options);
@@ -82,11 +83,11 @@ fn verdicts(check: &CheckResult, options: &ReportOptions, detail: Detail, verbos
     text
 }
 
-/// "3,179 states, every schedule. --verbose shows 8 more properties."
+/// "3,179 states, covering every execution. --verbose shows 8 more properties."
 fn rest_in_brief(check: &CheckResult) -> String {
     let mut text = capital(&stored(check));
     if reach::is_exhaustive(check) {
-        text += ", every schedule";
+        text += ", covering every execution";
     }
     let rest = check
         .properties()
@@ -98,6 +99,18 @@ fn rest_in_brief(check: &CheckResult) -> String {
     }
 }
 
+/// A line that defines the verdict "tolerated", if the short table of properties shows that verdict.
+fn meaning_of_tolerated(check: &CheckResult) -> String {
+    let is_shown = check
+        .properties()
+        .any(|row| row.is_tolerated() && property_table::is_listed(check, row));
+    if !is_shown {
+        return String::new();
+    }
+    let meaning = "\"tolerated\" means that the violation can happen, but does not fail the check.";
+    wrapped(meaning, "  ", "  ") + "\n"
+}
+
 fn never_taken(check: &CheckResult, verbose: bool) -> String {
     let lines = coverage::lines(check);
     if lines.is_empty() {
@@ -106,7 +119,7 @@ fn never_taken(check: &CheckResult, verbose: bool) -> String {
     let clients = counted(check.plan.model.program.clients.len(), "client");
     let heading = match check.any_clients.as_ref() {
         Some(_) => format!("Never taken with {clients}"),
-        None => "Never taken in any schedule".to_owned(),
+        None => "Never taken in any execution".to_owned(),
     };
     if !verbose {
         return format!(

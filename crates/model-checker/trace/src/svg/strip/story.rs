@@ -416,7 +416,7 @@ impl<'a> Story<'a> {
                     );
                     self.mark(client(thread), position, MarkKind::Effect, &name);
                 }
-                // A client that waits for ever may have nothing else to show.
+                // A client that waits forever may have nothing else to show.
                 Observation::Wanted(client, lock) if trace.loop_from.is_some() => {
                     let name = format!("asks for {}", phrase::lock(program, lock));
                     self.mark([Actor::Client(client)], position, MarkKind::Attempt, &name);
@@ -474,7 +474,7 @@ impl<'a> Story<'a> {
             add(
                 Track::Loop,
                 self.rows.loop_style(),
-                "repeats for ever",
+                "repeats forever",
                 from,
                 None,
             );
