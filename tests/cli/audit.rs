@@ -344,7 +344,7 @@ fn an_unknown_election_names_the_options_that_decide_it() {
         (
             "--time-zone=UTC --time-zone=b.log=Africa/Lagos",
             3,
-            "may both act as holder",
+            "may both believe",
         ),
         (&format!("{zones} {restart}"), 0, "loading.the.config"),
         ("--time-zone=c.log=UTC", 2, "c.log, which is not audited"),

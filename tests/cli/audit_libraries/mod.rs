@@ -37,7 +37,7 @@ mod with_servers {
             assert!(stdout(&audit).contains("1 lock, 2 clients"), "{both}");
             for output in [&test, &audit] {
                 assert_eq!(
-                    stdout(output).contains("A and B both act as holder"),
+                    stdout(output).contains("A and B both believe"),
                     code == 1,
                     "{both}"
                 );

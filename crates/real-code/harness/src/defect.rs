@@ -69,11 +69,11 @@ impl Defect {
                  can be the same in two workers.",
             ),
             Defect::AssumedGrant => (
-                "acts as holder without a grant from the server",
+                "assumes that it holds the lock without a grant",
                 "Acquire with one atomic request, and hold only if its answer is a grant.",
             ),
             Defect::ErrorAsGrant => (
-                "acts as holder after its acquisition has failed",
+                "assumes that it holds the lock after a failed acquisition",
                 "Treat an error as a refusal: try again, or pass the error to the caller.",
             ),
             Defect::EarlyTakeover => (
@@ -125,8 +125,8 @@ impl Defect {
                 "Measure leases with a monotonic clock, and never compare the times of two machines.",
             ),
             Defect::UncheckedRelease => (
-                "releases a grant without checking that it is its own",
-                "Compare the owner and release in one atomic request, with a new owner value for each acquisition.",
+                "releases the lock without checking that it still owns it",
+                "Check the owner and release the lock in one atomic request. Use a new owner value for each acquisition.",
             ),
             Defect::EarlyRelease => (
                 "releases the lock before its work has ended",

@@ -144,7 +144,7 @@ pub(super) fn check(
             let property = Property::HoldAfterExpiry;
             found.ask(property);
             if let Some((cover, is_certain)) = ended(hold, timeline.end(hold)) {
-                let evidence = || evidence(hold, "begins to act as holder", cover);
+                let evidence = || evidence(hold, "begins to use the lock", cover);
                 found.add(property, verdict(is_certain), hold, evidence);
             }
         }

@@ -191,7 +191,7 @@ fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
         property,
         Verdict::Violated,
         found,
-        |old, new| evidence(timeline, old, new, "act as holder"),
+        |old, new| evidence(timeline, old, new, "believe that they hold the lock"),
     );
     if !timeline.history.extents.is_empty() {
         spans.extend(doubtful);
@@ -239,9 +239,12 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
     if timeline.record(new.first).begins == Begins::EarlierHold && !old.has_end(timeline) {
         let message = match missing_role(timeline, new).or_else(|| missing_role(timeline, old)) {
-            Some(reason) => format!("{first} and {second} may both act as holder. {reason}"),
+            Some(reason) => {
+                format!("{first} and {second} may both believe that they hold the lock. {reason}")
+            }
             None => format!(
-                "{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"
+                "{second} still believes that it holds the lock after {first} has taken it. \
+                 The log does not show the start of {second}'s hold; add its earlier lines"
             ),
         };
         return Some(Evidence {
@@ -355,7 +358,7 @@ fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evid
         until if until.time > new.from.time && !timeline.history.is_untimed => {
             format!(" for at least {}", show(until.since(new.from)))
         }
-        _ => " at once".to_owned(),
+        _ => " at the same time".to_owned(),
     };
     let lead = |a: &Span, b: &Span| (a.until != Point::MAX).then(|| a.until.since(b.from));
     let lead = [lead(old, new), lead(new, old)].into_iter().flatten().min();
@@ -380,7 +383,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
     let history = timeline.history;
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
     let (from, until) = (old.from.max(new.from), old.until.min(new.until));
-    let mut message = format!("{first} and {second} may both act as holder");
+    let mut message = format!("{first} and {second} may both believe that they hold the lock");
     let unplaced = unplaced_release(timeline, old);
     if from.time < until.time && unplaced.is_none() {
         message += &format!(" for {}", show(until.since(from)));

@@ -223,7 +223,7 @@ fn evidence(timeline: &Timeline<'_>, early: &Ranked<'_>, late: &Ranked<'_>) -> E
     let skews = [of_writes, of_grants].into_iter().flatten();
     Evidence {
         message: format!(
-            "{}'s write {} {}'s, which is under a later grant",
+            "{}'s write {} {}'s, which was made under a later acquisition of the lock",
             timeline.client(second),
             if is_ordered {
                 "replaces"

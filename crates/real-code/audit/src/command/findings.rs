@@ -79,7 +79,7 @@ pub(super) fn all(audit: &Audit, result: &PropertyResult, cause: Option<&Finding
 pub fn summary(finding: &Finding) -> String {
     let mut summary = format!("{}.", with_spaced_units(&printable(&finding.message)));
     if let Some(skew) = finding.skew {
-        summary += &format!(" A skew of {} would explain it.", duration(skew));
+        summary += &format!(" A clock skew of {} would explain it.", duration(skew));
     }
     summary
 }

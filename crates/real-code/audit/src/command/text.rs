@@ -61,7 +61,10 @@ fn heading(audit: &Audit, paint: Paint) -> String {
 fn row(audit: &Audit, result: &PropertyResult, paint: Paint) -> String {
     let word = format!("{:9}", result.verdict.name());
     let (word, remark) = match result.verdict {
-        Verdict::NotAsked => (word, format!("needs {}", result.property.needs())),
+        Verdict::NotAsked => (
+            word,
+            format!("to check this, log {}", result.property.needs()),
+        ),
         Verdict::NotSeen => (paint.good(&word), legal_order(audit, result).to_owned()),
         _ if result.is_note || audit.accepted.contains(&result.property) => {
             (paint.note(&word), counts(result) + " (tolerated)")
@@ -77,16 +80,20 @@ fn row(audit: &Audit, result: &PropertyResult, paint: Paint) -> String {
 
 fn legal_order(audit: &Audit, result: &PropertyResult) -> &'static str {
     match (result.property, audit.report.has_legal_order) {
-        (Property::GrantOverlap, true) => "a legal order of the leases exists",
-        (Property::GrantOverlap, false) => "in any pair, but no legal order was found",
+        (Property::GrantOverlap, true) => {
+            "the logged times allow an order in which no leases overlap"
+        }
+        (Property::GrantOverlap, false) => {
+            "in any pair of leases, but no overlap-free order was found"
+        }
         _ => "",
     }
 }
 
 fn near_miss(audit: &Audit, miss: &NearMiss) -> String {
     let what = match miss.kind {
-        NearMissKind::LeaseLeftAtWrite => "least lease left after a write",
-        NearMissKind::RenewalSlack => "least lease left after a renewal",
+        NearMissKind::LeaseLeftAtWrite => "shortest remaining lease after a write",
+        NearMissKind::RenewalSlack => "shortest remaining lease after a renewal",
         NearMissKind::LongestGap => "longest gap between a holder's calls",
     };
     let (value, place) = (duration(miss.value), place(audit, miss.event));
@@ -103,7 +110,7 @@ fn remarks(audit: &Audit) -> String {
         .collect();
     if report.refused_writes > 0 {
         text += &format!(
-            "  writes that the store refused: {}\n",
+            "  writes that the store rejected: {}\n",
             report.refused_writes
         );
     }

@@ -44,7 +44,7 @@ fn a_leader_in_mid_term_may_overlap_a_leader_without_an_end() {
     // The second may have resigned in the 1.3 s after its last line.
     let history = samples("midterm", None);
     assert_eq!(verdict(&history), Possible);
-    assert!(finding(&history).starts_with("midterm-a still acts as holder after midterm-b"));
+    assert!(finding(&history).starts_with("midterm-a still believes that it holds the lock"));
 }
 
 #[test]

@@ -174,7 +174,7 @@ fn every_layout_gives_the_time_of_the_overlap() {
         );
         assert_eq!(
             finding(&history),
-            format!("a and b both act as holder for at least 10s, from {time}")
+            format!("a and b both believe that they hold the lock for at least 10s, from {time}")
         );
     }
     for (prefix, message) in [("", "has no time"), ("03/04/2026 10:00:00", "is ambiguous")] {
@@ -197,7 +197,8 @@ fn a_log_without_years_can_span_new_year_and_rotated_files() {
             ("b.log", &(line(second, ACQUIRED) + &line(third, FAILED))),
         ]);
         assert!(
-            finding(&history).starts_with("a and b both act as holder for at least 86400s"),
+            finding(&history)
+                .starts_with("a and b both believe that they hold the lock for at least 86400s"),
             "{first}"
         );
         assert!(report(&history).assumptions.concat().contains("no year"));
@@ -317,7 +318,7 @@ fn patroni_leads_until_its_demotion() {
             let mut log = [&[(0, leads), (29, owner)], rest].concat();
             log.sort_unstable();
             let expected = if overlaps {
-                "pg1 and pg2 both act as holder at once, from 2026-03-04 10:00:20"
+                "pg1 and pg2 both believe that they hold the lock at the same time, from 2026-03-04 10:00:20"
             } else {
                 ""
             };

@@ -66,9 +66,9 @@ impl Report {
         let caveat = match (self.status(), self.options.application) {
             (Status::Passed, Some(_)) => {
                 &(self.time_bounds()
-                    + " The copies shared this machine's files and processes. A test is no proof.")
+                    + " The copies shared this machine's files and processes. A passing test is not a proof.")
             }
-            (Status::Passed, None) => " A test is no proof.",
+            (Status::Passed, None) => " A passing test is not a proof.",
             _ => "",
         };
         match (self.schedules(), &self.options.schedule) {

@@ -93,15 +93,15 @@ impl Report {
                 format!("Passed: every check held in {schedules}.")
             }
             (Status::Passed, None) if findings.examples.is_empty() => {
-                "Passed: nothing was found.".to_owned()
+                "Passed: no violation was found.".to_owned()
             }
             (Status::Passed, None) if needs_acceptance => {
                 let data = if !findings.traits.judges_data() {
-                    "No data was judged"
+                    "The safety of the data was not checked"
                 } else if findings.traits.has_tokens {
-                    "The data is not safe despite the tokens; test a fence without that option"
+                    "The data is not safe despite the fencing tokens; to test the fencing, leave out that option"
                 } else {
-                    "The data is not safe without a fence"
+                    "The data is not safe unless the store rejects late writes"
                 };
                 format!("Passed, with --accept lease. {data}.")
             }
@@ -110,7 +110,7 @@ impl Report {
                     .to_owned()
             }
             (Status::Passed, None) if rules.defects_with(Standing::Accepted).is_empty() => {
-                "Passed: nothing was found but notes.".to_owned()
+                "Passed: all findings are minor.".to_owned()
             }
             (Status::Passed, None) => "Passed, with --accept.".to_owned(),
             (Status::Passed, Some(file)) if self.options.is_part() => {
@@ -175,7 +175,7 @@ impl Report {
             .keys()
             .filter_map(|&it| {
                 let what = match self.verdict(it) {
-                    Verdict::NotAsked(reason) => format!("is not asked, because {reason}"),
+                    Verdict::NotAsked(reason) => format!("is not applicable, because {reason}"),
                     _ => format!(
                         "with {}",
                         self.missing(it).filter(|_| self.doubt(it).is_none())?
@@ -206,12 +206,13 @@ impl Report {
     pub(super) fn lease_advice(&self) -> &'static str {
         let traits = &self.findings.traits;
         if traits.judges_data() {
-            "Any lock that expires can fail in this way. Add a fence at the data, or use --accept lease to judge only the library."
+            "Any lock that expires can fail in this way. Make the data store reject late writes, for example with fencing tokens, \
+             or use --accept lease to test only the lock library."
         } else if traits.is_semaphore {
             "Any semaphore whose permits expire can have too many holders. If that is harmless, use --accept lease."
         } else {
             "Any lock that expires can have two holders, and no worker writes `data`, so nothing shows that this is harmless. \
-             Let the work append its name to `data`, with your fence, or use --accept lease to judge only the library."
+             Let the work append its name to `data`, with your fence, or use --accept lease to test only the lock library."
         }
     }
 
@@ -230,7 +231,7 @@ impl Report {
             all if all == total && is_brief => String::new(),
             all if all == total => paragraph(self.lease_advice()),
             _ => paragraph(&format!(
-                "Any lock that expires can violate {}. Use --accept lease to judge only the library.",
+                "Any lock that expires can violate {}. Use --accept lease to test only the lock library.",
                 names.join(" and ")
             )),
         }

@@ -99,9 +99,9 @@ impl Report {
         }
         Some(
             text + if traits.lifetime == Lifetime::Unlimited {
-                ". The lock was not seen to expire, so no lease excuses a holder."
+                ". The lock was not seen to expire, so an expired lease cannot explain a violation."
             } else if traits.has_fixed_lease {
-                ". A holder never renews."
+                ". A holder never renews its lease."
             } else if traits.renews && !traits.extends_lease {
                 ". A holder's requests were not seen to extend its lease."
             } else {

@@ -84,15 +84,15 @@ impl Report {
         for (cause, heading) in [
             (
                 Cause::Library,
-                "What this library, or the worker's use of it, gets wrong, and no named defect explains:",
+                "Caused by this library or by the worker's use of it, but not by a defect that Fencepost knows:",
             ),
             (
                 Cause::Unknown,
-                "Cause unknown; the grants are not observed, and the run shows no excuse:",
+                "The cause is unknown: the test cannot see who owns the lock, and the run does not explain this:",
             ),
             (
                 Cause::Lease,
-                "Possible with any lock that expires; only a fence at the data makes it harmless:",
+                "Possible with any lock that expires, and harmless only if the data store rejects late writes:",
             ),
         ] {
             let examples = self
@@ -275,7 +275,7 @@ impl Report {
                 Verdict::NotFound => (0, format!("Not found in {}", self.contested_schedules())),
                 Verdict::Unknown(reason) => (1, format!("Unknown, because {reason}")),
                 Verdict::NotJudged(reason) => (2, format!("Not judged, because {reason}")),
-                Verdict::NotAsked(reason) => (2, format!("Not asked, because {reason}")),
+                Verdict::NotAsked(reason) => (2, format!("Not applicable, because {reason}")),
             };
             lines.entry(heading).or_default().push(name);
         }

@@ -213,9 +213,11 @@ impl Report {
         match (self.verdict(property), self.doubt(property), missing) {
             (Verdict::NotAsked(reason), ..) if expected.is_some() => (
                 Status::Failed,
-                format!("has an expectation, but is not asked: {reason}"),
+                format!("has an expectation, but is not applicable: {reason}"),
             ),
-            (Verdict::NotAsked(reason), ..) => (Status::Passed, format!("not asked: {reason}")),
+            (Verdict::NotAsked(reason), ..) => {
+                (Status::Passed, format!("not applicable: {reason}"))
+            }
             (Verdict::Unknown(reason), ..) | (_, Some(reason), _) => {
                 (Status::Unknown, format!("unknown: {reason}"))
             }

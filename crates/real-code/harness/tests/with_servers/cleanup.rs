@@ -19,8 +19,8 @@ pub(super) fn assert_first_line(report: &Report, expected: &str) {
 }
 
 const LEAK: &str = "Failed: skipped-cleanup.";
-const NOTE: &str = "Passed: nothing was found but notes. Notes: skipped-release.";
-const PASS: &str = "Passed: nothing was found.";
+const NOTE: &str = "Passed: all findings are minor. Notes: skipped-release.";
+const PASS: &str = "Passed: no violation was found.";
 
 #[test]
 #[ignore = "needs Redis and Python"]
@@ -34,7 +34,7 @@ fn a_cleanup_that_an_error_skips_fails_unless_the_lock_expires() {
         (
             "",
             "never-releases",
-            "Passed: nothing was found but notes. Notes: no-release.",
+            "Passed: all findings are minor. Notes: no-release.",
         ),
         ("", "renews never-releases", "Failed: leaked-grant."),
         ("--permits 2", "semaphore renews skips-release", LEAK),
@@ -136,7 +136,7 @@ fn two_holders_are_tolerated_only_if_the_data_is_judged_or_they_are_accepted() {
     let accepted = test(&format!("{schedule} --accept lease"), "cleanup own-key");
     assert_first_line(
         &accepted,
-        "Passed, with --accept lease. No data was judged.",
+        "Passed, with --accept lease. The safety of the data was not checked.",
     );
     let judged = test("--schedule short,short/A:2:pause", "cleanup expires");
     assert_eq!(json(&judged)["exit_code"], 0, "{}", judged.text());

@@ -9,12 +9,9 @@ fn a_release_must_work_but_may_keep_a_minimum_holding_time() {
     for (release, line) in [
         ("wrong-owner", "Failed: failed-release."),
         ("last-one-leaks", "Failed: leaked-grant."),
-        (
-            "none",
-            "Passed: nothing was found but notes. Notes: no-release.",
-        ),
-        ("keeps-half-a-lease", "Passed: nothing was found."),
-        ("keeps-a-lease", "Passed: nothing was found."),
+        ("none", "Passed: all findings are minor. Notes: no-release."),
+        ("keeps-half-a-lease", "Passed: no violation was found."),
+        ("keeps-a-lease", "Passed: no violation was found."),
     ] {
         let text = test("releases", release, "--schedule short,short").text();
         assert_eq!(text.lines().next(), Some(line), "{text}");

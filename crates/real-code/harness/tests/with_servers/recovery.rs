@@ -101,7 +101,7 @@ fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
     let scope = bounds(&test(WITHOUT_FAULTS, ""));
     assert!(scope.contains("1 round, and 2 in 1 schedule"), "{scope}");
     let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
-    assert_verdict(&ignoring, Status::Passed, "Passed: nothing was found.");
+    assert_verdict(&ignoring, Status::Passed, "Passed: no violation was found.");
     assert!(
         bounds(&ignoring).contains("; 1 round;"),
         "{}",

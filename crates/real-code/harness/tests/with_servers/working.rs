@@ -6,7 +6,7 @@ use serde_json::json;
 use super::recovery::test_script;
 use crate::common::{json, library_directory, python, run, supported};
 
-const PASSED: &str = "Passed: nothing was found.";
+const PASSED: &str = "Passed: no violation was found.";
 
 #[track_caller]
 fn assert_starts(report: &Report, start: &str) {
@@ -176,7 +176,7 @@ fn portalocker_has_no_renewal_and_no_lease() {
         let options = format!("--accept lease,fatal-exit --schedule long,short/{fault}");
         let report = python(&options, &[release], "reported/portalocker_wait.py", &[]);
         assert_starts(&report, line);
-        assert!(report.text().contains("both act as holder"));
+        assert!(report.text().contains("both believe"));
     }
 }
 

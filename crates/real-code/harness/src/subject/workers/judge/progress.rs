@@ -57,7 +57,8 @@ impl Judge<'_> {
             (self.replacement(hold)?, "a rival began to hold")
         };
         let (name, leases) = (worker_name(hold.worker), self.long_since(lost)?);
-        let message = format!("{name} still acts as holder {leases} leases after {event}");
+        let message =
+            format!("{name} still believes that it holds the lock {leases} leases after {event}");
         let blame = if self.outlasts_fixed_lease(hold, lost) {
             (Cause::Lease, vec![excused(Excuse::FixedLease, hold, lost)])
         } else {

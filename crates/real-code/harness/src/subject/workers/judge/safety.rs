@@ -148,7 +148,10 @@ impl Judge<'_> {
             None if self.has_asked(hold) => "it was not granted the lock".to_owned(),
             None => "no request of it has reached a lock server".to_owned(),
         };
-        let message = format!("{} acts as holder, but {reason}", worker_name(hold.worker));
+        let message = format!(
+            "{} believes that it holds the lock, but {reason}",
+            worker_name(hold.worker)
+        );
         Some(Violation::new(
             Property::HoldWithoutGrant,
             self.blame(vec![self.missing_grant(hold)], &[], hold.from),
@@ -172,7 +175,7 @@ impl Judge<'_> {
             self.blame(self.defects_of([(hold, at)]), &[hold], at)
         };
         let message = format!(
-            "{} begins to act as holder {}",
+            "{} begins to use the lock {}",
             worker_name(hold.worker),
             lateness(at, end)
         );
@@ -210,12 +213,12 @@ impl Judge<'_> {
             .collect();
         let (last, others) = names.split_last()?;
         let length = match holds.iter().map(|it| self.end(it).time).min()? - at.time {
-            0 => "at once".to_owned(),
+            0 => "at the same time".to_owned(),
             time => format!("for at least {}", show_duration(nanos(time))),
         };
         let all = if others.len() == 1 { "both" } else { "all" };
         let message = format!(
-            "{} and {last} {all} act as holder {length}",
+            "{} and {last} {all} believe that they hold the lock {length}",
             others.join(", ")
         );
         let excuses = holds.iter().filter_map(|it| self.excuse(it, at)).collect();

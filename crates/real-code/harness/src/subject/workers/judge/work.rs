@@ -118,7 +118,7 @@ impl Judge<'_> {
         let leases = (hold.until.is_none() && due < now.time && !self.traits.ignores_work)
             .then(|| self.long_since(Moment { time: due, ..now }))??;
         let message = format!(
-            "{} still acts as holder {leases} leases after its work should have ended",
+            "{} still believes that it holds the lock {leases} leases after its work should have ended",
             thread_name(worker, hold.is_second)
         );
         Some(Violation::of_library(
