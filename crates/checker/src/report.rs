@@ -19,7 +19,7 @@ use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 #[must_use = "a violation is not an error; assert on the report"]
 #[non_exhaustive]
 pub struct Report {
-    /// Of one check.
+    /// The reports of the single check that this value describes.
     reports: Reports,
     invocation: Invocation,
 }

@@ -16,7 +16,7 @@ use crate::menu::Selection;
 use crate::mount::Mount;
 use crate::stateright::Stateright;
 
-/// That of the main thread, which has run the first check.
+/// The stack size of a thread that runs a check. It equals the stack size of the main thread, which has run the first check.
 const STACK_SIZE: usize = 8 << 20;
 const PANICKED: &str = "The check has ended with an internal error. `fencepost check` prints its details; please report them.";
 

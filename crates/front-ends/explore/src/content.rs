@@ -81,7 +81,7 @@ pub(super) struct Entry {
     /// The property under which that search marks the violation.
     #[serde(skip)]
     pub check: CheckId,
-    /// Its place among the findings by weight.
+    /// The position of this property when the check's properties are sorted by weight. The most important property has rank 0.
     #[serde(skip)]
     pub rank: usize,
     #[serde(skip)]

@@ -37,7 +37,7 @@ impl Mount {
         }
     }
 
-    /// Also returns the route below it.
+    /// Splits the path of a URL into its mount and the route that follows the mount.
     pub(super) fn split(mut path: &str) -> (Mount, &str) {
         if let Some(rest) = below(PREVIEW, path) {
             return (Mount::preview(), rest);

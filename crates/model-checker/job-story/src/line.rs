@@ -1,4 +1,4 @@
-//! [`Line`]: one row of a timeline.
+//! [`Line`]: one row in the timeline of an execution of jobs. A row has a worker's step and what that step does to each thing it touches.
 
 use std::fmt;
 
@@ -15,14 +15,14 @@ pub enum Thing {
     Lock(String),
     /// The deduplication record. It has the name of a worker if there are several units of work.
     Record(Option<String>),
-    /// Its name, and for a row per message the name of the first worker with that message.
+    /// A row of data. The fields are its name and, if each message has its own row, the name of the first worker with that message.
     Row(String, Option<String>),
     Receiver(String),
     Cache,
 }
 
 impl Thing {
-    /// Its name in the user's line, in backquotes.
+    /// Returns the name that the user's job has for this thing, in backquotes.
     pub(crate) fn quoted(&self) -> String {
         match self {
             Thing::Row(name, _) => format!("`{name}`"),
@@ -69,13 +69,13 @@ pub struct Line {
     pub ends_attempt: bool,
     /// Whether the step has been executed, but its response never reaches the worker.
     pub is_response_lost: bool,
-    /// What the state after it violates.
+    /// The properties that the state after this line violates.
     pub violated: Harms,
-    /// The subject of a sentence about it: "A", "A's retry" or "A's late request".
+    /// The subject of a sentence about this line: "A", "A's retry" or "A's late request".
     pub(crate) subject: String,
     /// The rest of that sentence. It is empty if a cause never mentions the line.
     pub(crate) phrase: String,
-    /// Its step, if the job takes that step without any key.
+    /// The text of this line's step, if the job takes that step without holding any lock.
     pub(crate) outside_lock: Option<String>,
 }
 

@@ -42,7 +42,7 @@ pub enum Stage {
     BeforeJobFix,
     /// The verdicts, the counterexamples, and whether each check passes.
     Verdicts,
-    /// Also the whole table of a storage or a named lock, the fix, the comparison and the faults that were tried.
+    /// Everything in `Verdicts`, plus the whole table of a storage or a named lock, the fix, the comparison and the tried faults.
     Advice,
 }
 

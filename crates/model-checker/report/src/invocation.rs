@@ -23,7 +23,7 @@ impl Invocation {
         self.with_accepted("check", plan, plan.named_properties()) + " --try-faults"
     }
 
-    /// The same check, which decides every property.
+    /// The command that repeats the plan's check with `--verbose`, which decides every property.
     pub(crate) fn verbose(&self, plan: &CheckPlan) -> String {
         self.with_accepted("check", plan, &[]) + " --verbose"
     }
@@ -157,7 +157,7 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
     }
 }
 
-/// Likewise, without the model.
+/// Returns the arguments that select the variant and the overrides, without the model. Each argument is followed by a space.
 fn options(variant: Option<&str>, overrides: &[Override]) -> String {
     let variant = variant
         .into_iter()

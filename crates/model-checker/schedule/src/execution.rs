@@ -13,13 +13,13 @@ use crate::{Obstacle, Plan, execute};
 /// One monitored execution of a model.
 #[derive(Clone, Debug)]
 pub struct Execution {
-    /// The model it ran in.
+    /// The model in which the schedule ran.
     pub model: Model,
     /// The monitored properties.
     pub asked: CheckSet,
     /// The executed path, in which long waits are [folded](Trace::folded).
     pub trace: Trace,
-    /// The same path once for each user property, `leaked-lock` and `starvation`.
+    /// Further executions of the same path: one for each user property, for `leaked-lock` and for `starvation`.
     pub others: Vec<Execution>,
 }
 

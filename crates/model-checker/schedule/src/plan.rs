@@ -60,11 +60,11 @@ pub enum ClientSchedule {
 /// A client that acts whenever it is not paused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FreeRunning {
-    /// The tick of its first attempt to acquire.
+    /// The tick of the client's first attempt to acquire the lock.
     pub arrives: u64,
-    /// How many rounds of its program it runs, at least one.
+    /// How many rounds of its program the client runs, at least one.
     pub rounds: u16,
-    /// Its pauses, which do not overlap, the earliest first.
+    /// The client's pauses, the earliest first. They do not overlap.
     pub pauses: Vec<Pause>,
 }
 
@@ -94,9 +94,9 @@ pub(super) enum Intent {
     Paused(usize),
     /// No step is scheduled, so a client in mid-program is paused.
     Gap,
-    /// Its next step, whichever that is.
+    /// The client takes its next step, whichever that is.
     Act,
-    /// The scheduled step at this index.
+    /// The client takes the scheduled step at this index.
     Take(usize),
 }
 

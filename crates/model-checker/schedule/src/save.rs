@@ -1,4 +1,4 @@
-//! Writes a counterexample as a schedule file with a `path`.
+//! Writes a counterexample as a schedule file, which `run` can replay. The file lists the counterexample's steps under the key `path`.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -57,7 +57,7 @@ pub(super) fn heading(
     text
 }
 
-/// Of several overrides of one key, the last counts.
+/// Formats the overrides as the entries of the file's `set` table. If a key has several overrides, only the last is written.
 fn settings(overrides: &[Override]) -> Vec<String> {
     let is_last = |(at, it): &(usize, &Override)| {
         overrides[at + 1..]

@@ -18,9 +18,9 @@ use crate::{Frame, Trace, variables};
 pub enum Stage {
     /// The request leaves its sender.
     Sent,
-    /// It does not arrive.
+    /// The request does not arrive.
     RequestLost,
-    /// The server executes it, with this answer.
+    /// The server executes the request, and gives this response.
     Executed(Response),
     /// The answer does not arrive.
     ReplyLost,

@@ -23,11 +23,11 @@ use crate::{Trace, changes, variables};
 pub struct StepDetails {
     /// The line that stands for the step: its call, or else its first effect. `None` if it executes no code.
     pub line: Option<SourceLine>,
-    /// The lines that it executes, each once, in order.
+    /// The lines that the step executes, each once, in order.
     pub lines: Vec<SourceLine>,
-    /// Its requests and answers, in order.
+    /// The step's requests and responses, in order.
     pub calls: Vec<CallDetails>,
-    /// The variables that it changes, by full name: `lock[2].owner`, `A.token`.
+    /// The variables that the step changes, by full name: `lock[2].owner`, `A.token`.
     pub changes: Vec<Binding>,
 }
 
@@ -51,7 +51,7 @@ pub struct SourceLine {
 pub struct CallDetails {
     /// `lock.acquire`.
     pub operation: String,
-    /// Its arguments. Empty once the request has been executed in an earlier step.
+    /// The arguments of the request. The list is empty if the request has been executed in an earlier step.
     pub arguments: Vec<Binding>,
     /// The servers, as in `1-3, 5`; empty if the service has only one.
     pub servers: String,

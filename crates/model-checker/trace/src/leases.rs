@@ -39,11 +39,11 @@ pub struct LeaseInterval {
 /// How a server ended a lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeaseEnd {
-    /// It expired.
+    /// The lease expired.
     Expired,
     /// The server's clock expired it early, at this tick. The promise remains in force.
     TooEarly(u64),
-    /// Its client released it.
+    /// The lease's own client released it.
     Released,
     /// The service revoked it within its contract, as on session expiry.
     Revoked,

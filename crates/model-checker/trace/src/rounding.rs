@@ -23,7 +23,7 @@ pub fn precision_for<'a>(traces: impl IntoIterator<Item = &'a Trace>) -> Precisi
     Precision::of(instants)
 }
 
-/// The same trace, whose texts have times of this precision. Ticks are never rounded.
+/// Returns the trace with its texts showing times at this precision. Ticks are never rounded.
 #[must_use]
 pub fn with_precision<'a>(trace: &'a Trace, precision: &Precision) -> Cow<'a, Trace> {
     let mut trace = Cow::Borrowed(trace);

@@ -28,13 +28,13 @@ pub struct Snapshot {
 /// The state of a lock server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ServerState {
-    /// Its number, from 1.
+    /// The number of the server, from 1.
     pub server: u16,
-    /// The holder of its lease.
+    /// The holder of the server's lease.
     pub holder: Option<String>,
     /// Ticks until expiry; `None` if there is no lease, it never expires, or the program is timed.
     pub remaining: Option<Ticks>,
-    /// The token of its latest grant, or 0.
+    /// The token of the server's latest grant, or 0.
     pub token: u16,
 }
 
@@ -50,15 +50,15 @@ pub(crate) struct ServerView {
 /// The state of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientState {
-    /// Its name.
+    /// The name of the client.
     pub client: String,
     /// `away` (idle), `running`, `paused`, `down` or `done`.
     pub status: &'static str,
     /// The label of its next step, unless it is idle or done.
     pub next: Option<String>,
-    /// Its current token.
+    /// The client's current token.
     pub token: Option<u16>,
-    /// The value it last read or wrote.
+    /// The value that the client last read or wrote.
     pub memory: Option<Vec<String>>,
 }
 

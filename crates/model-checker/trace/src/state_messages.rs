@@ -1,4 +1,4 @@
-//! The messages that are in flight in a state.
+//! Describes the messages that are in flight in a state, which means that they have been sent but have not yet arrived.
 
 use fencepost_language::program::{Link, Program, ServerId};
 use fencepost_semantics::interpreter::{DeliveryStage, Message, Value};
@@ -76,11 +76,11 @@ pub(crate) fn in_flight<'a>(program: &Program, now: &'a Frame) -> Vec<InFlight<'
         .collect()
 }
 
-/// The same message to or from some servers of a service.
+/// The description of a message in flight. Equal messages to or from several servers of a service share one description.
 pub(crate) struct Described {
     pub route: String,
     pub contents: String,
-    /// Whether it was not in flight `before`.
+    /// Whether the message was not yet in flight in the state `before`.
     pub is_new: bool,
 }
 

@@ -10,13 +10,13 @@ use fencepost_semantics::interpreter::{Event, Observation, Value};
 
 use crate::{Frame, Trace, changes, time, variables};
 
-/// Of a timer that ends again and again, only this many last periods are kept.
+/// How many periods are kept for a timer that ends again and again. The last periods are kept.
 const MAX_PERIODS: usize = 2;
 
 /// The time from the start of a timer to its end. To restart a running timer continues its period.
 pub(crate) struct Period {
     pub timer: Location,
-    /// The steps after which it runs.
+    /// The steps after which the timer is running.
     pub steps: Range<usize>,
     /// The step that last starts it.
     pub started: usize,

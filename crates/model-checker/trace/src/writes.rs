@@ -9,13 +9,13 @@ use super::{Grant, Trace, phrase, time};
 /// A write that reached a protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Write {
-    /// The tick of its arrival.
+    /// The tick at which the write arrives.
     pub tick: u64,
     /// The writer.
     pub client: String,
     /// The token of the writer's grant, if any.
     pub token: Option<u16>,
-    /// That grant's lease, and whether it had ended.
+    /// The lease of the writer's grant, and whether that lease had ended.
     pub lease: String,
     /// The value the writer had read.
     pub read: String,

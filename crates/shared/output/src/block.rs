@@ -166,7 +166,7 @@ impl Block {
         self.text_within(color, (!verbose).then_some(MAX_ROWS))
     }
 
-    /// Likewise, for another number of rows.
+    /// Renders the block like `text`, but cuts it to `max_rows` rows. With `None`, nothing is cut.
     pub fn text_within(&self, color: bool, max_rows: Option<usize>) -> String {
         let paint = Paint { color };
         let result = (None, vec![Item::Prose(self.result.clone())]);

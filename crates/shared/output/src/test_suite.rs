@@ -9,11 +9,11 @@ use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStat
 /// The test cases of one input, such as a model file.
 #[derive(Clone, Debug)]
 pub struct Suite {
-    /// Its name.
+    /// The name of the suite.
     pub name: String,
-    /// How long it ran.
+    /// How long the suite ran.
     pub time: Duration,
-    /// Its cases, in order.
+    /// The cases of the suite, in order.
     pub cases: Vec<Case>,
     /// What belongs to no single case, such as a table of faults.
     pub output: Option<String>,
@@ -22,24 +22,24 @@ pub struct Suite {
 /// One test case. CI systems identify it by its class and name.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// The group that it belongs to. Dots separate levels.
+    /// The group that the case belongs to. Dots separate levels.
     pub class: String,
-    /// Its name within the class.
+    /// The name of the case within its class.
     pub name: String,
-    /// How long it ran, if it did.
+    /// How long the case ran, if it ran.
     pub time: Option<Duration>,
-    /// Its result.
+    /// The result of the case.
     pub outcome: Outcome,
 }
 
 /// The result of a test case.
 #[derive(Clone, Debug)]
 pub enum Outcome {
-    /// It passed, with this output.
+    /// The case passed, with this output.
     Passed(String),
-    /// It found a defect.
+    /// The case found a defect.
     Failure(Problem),
-    /// It could not decide.
+    /// The case could not reach a verdict.
     Error(Problem),
 }
 

@@ -1,4 +1,5 @@
-//! Checks the values that a bisection asks for, and passes what each check learns on to the next.
+//! Runs the checks of `margin`, which bisects the values of one key to find where the verdict changes.
+//! Each check passes what it has learned on to the next check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,7 +21,7 @@ pub(super) struct Checks<'a, E> {
     range: Range,
     searcher: &'a mut Searcher<'a, E>,
     extends_proofs: bool,
-    /// That of the latest timed counterexample.
+    /// The events of the latest timed counterexample, without their times.
     sketch: Option<Arc<Sketch>>,
     extension: Option<Extension>,
     /// The automata so far, if the key is the length of a pause.

@@ -1,13 +1,16 @@
 //! Finds the cycle of difference constraints that first becomes contradictory when one duration changes.
+//!
+//! A difference constraint limits the time between two events. A set of these constraints has no solution exactly if some of them
+//! form a cycle whose limits contradict each other.
 
 use fencepost_document::fraction::Fraction;
 use fencepost_search::Constraint;
 
 /// The constraints that set a limit to a change.
 pub(super) struct Cycle {
-    /// Their positions, in order.
+    /// The positions of the cycle's constraints in the list of all constraints, in order.
     pub(super) members: Vec<usize>,
-    /// The largest change that they allow, with its sign.
+    /// The largest change of the duration that these constraints allow, with its sign.
     pub(super) room: i64,
 }
 

@@ -1,5 +1,5 @@
-//! The budgets of the searches that follow a bisection. A smaller one can lose a remedy or an explanation, but changes no
-//! verdict.
+//! The budgets of the searches that `margin` runs after its bisection. With a smaller budget, the report may miss a remedy or an
+//! explanation, but no verdict changes.
 
 use super::trials::Effort;
 
@@ -24,7 +24,7 @@ pub(super) const FAULT: Effort = Effort {
 /// The margin of the data may take this many zones. It is a bisection like the first, and needs proofs.
 pub(super) const DATA_ZONES: usize = 300_000;
 
-/// The same if a value is already proved safe for all properties, so that the answer adds less.
+/// The limit that replaces `DATA_ZONES` if a value is already proved safe for all properties, because the answer then adds less.
 pub(super) const FURTHER_DATA_ZONES: usize = 30_000;
 
 /// For the inequality of a remedy. Each further counterexample may add only one step to it.

@@ -17,12 +17,12 @@ use super::{Margin, Plan, effort, first_failure};
 /// Why no checked value of the key is safe.
 #[derive(Debug)]
 pub(super) struct Cause {
-    /// The value at which the rest holds.
+    /// The value of the key to which the other fields apply.
     pub(super) value: i64,
     pub(super) property: PropertyId,
-    /// They are enough for the violation.
+    /// The faults that are enough to cause the violation.
     pub(super) faults: Vec<Fault>,
-    /// `None` if they were not looked for, because `--tolerate` or the margin of the data has its own.
+    /// The remedies, or `None` if they were not looked for, because `--tolerate` or the margin of the data has its own remedies.
     pub(super) remedies: Option<Remedies>,
 }
 

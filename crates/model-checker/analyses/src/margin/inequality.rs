@@ -1,4 +1,6 @@
-//! The condition on durations under which a counterexample is possible.
+//! The condition on durations under which a counterexample is possible, such as "the pause is longer than the lease".
+//!
+//! The condition is a linear inequality over the model's durations. `margin` prints it to explain why a value is unsafe.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_document::fraction::Fraction;
@@ -44,7 +46,7 @@ pub(super) struct Term {
 #[derive(Clone, Debug)]
 pub(super) struct Threshold {
     pub(super) key: String,
-    /// Its value in the schedule.
+    /// The value of the key in the counterexample's schedule.
     pub(super) value: i64,
     /// The model rounds the key down to a multiple of this.
     pub(super) unit: i64,
@@ -83,7 +85,7 @@ impl Term {
         total(&self.by_rate).expect("`Inequality::new` rejects an overflow")
     }
 
-    /// Its share of the sum.
+    /// The term's contribution to the sum of the inequality: its duration times its coefficient.
     pub(super) fn amount(&self) -> i128 {
         scaled(self.value, self.coefficient())
     }

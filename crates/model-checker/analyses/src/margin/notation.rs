@@ -1,4 +1,13 @@
-//! Writes an inequality: exactly, or with its drift and small terms gathered into one allowance.
+//! Formats the inequality with which `margin` explains a counterexample, such as `pause + allowance > ttl`.
+//!
+//! An `Inequality` says that a sum of terms is at least 0, or above 0. Each `Term` is a duration of the model times a coefficient.
+//! Terms with a positive coefficient are written on the left side, and terms with a negative coefficient on the right side.
+//!
+//! If clocks drift, the coefficient of a term has one part for each clock rate that measures the duration (`Term::by_rate`).
+//! The *nominal* coefficient is the coefficient that the term would have if no clock drifted (`Term::nominal`).
+//!
+//! The *exact* form writes every part. The *simplified* form writes the nominal coefficients, and gathers the drift and the small
+//! terms into one duration, the *allowance*. All durations are in nanoseconds.
 
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
@@ -9,29 +18,31 @@ use indexmap::IndexSet;
 use super::Plan;
 use super::inequality::{Inequality, MILLISECOND, PAUSE_KEY, Term, scaled};
 
-/// A term is small if the largest one is this many times as long.
+/// A term is small if the largest term is at least this many times as long.
 const SMALL: i128 = 20;
 
 /// An inequality as a person would write it.
 pub(super) struct Simplified {
+    /// The inequality with the names of the durations.
     pub(super) in_names: String,
+    /// The inequality with the values that the durations have in the counterexample.
     pub(super) in_values: String,
-    /// The name of the allowance and what it stands for, if there is one.
+    /// The name of the allowance and the things that it stands for, or `None` if the allowance is 0.
     pub(super) allowance: Option<(&'static str, Vec<String>)>,
 }
 
 impl Inequality {
-    /// With a summand for each duration and each clock that measures it.
+    /// Writes the exact form, which has a summand for each duration and each clock rate that measures the duration.
     pub(super) fn exact(&self) -> String {
         let parts = self.terms.iter().flat_map(|term| {
             term.by_rate
                 .iter()
-                .map(|it| (it.terms().0, in_names(term, *it)))
+                .map(|it| (numerator(*it), in_names(term, *it)))
         });
         self.written(&Vec::from_iter(parts))
     }
 
-    /// The settings and the margin's key always keep their own terms.
+    /// Writes the simplified form. The settings and the key that `margin` varies keep their own terms, even if they are small.
     pub(super) fn simplified(&self, plan: &Plan) -> Simplified {
         let largest = self
             .terms
@@ -46,16 +57,18 @@ impl Inequality {
         };
         let (mut small, mut kept): (Vec<_>, Vec<_>) = self.terms.iter().partition(is_small);
         let has_drift = self.terms.iter().any(|it| it.coefficient() != it.nominal);
+        // An allowance that stands for a single term would only hide that term's name.
         if !has_drift && small.len() == 1 {
             kept.append(&mut small);
         }
         let summands = |write: fn(&Term, Fraction) -> String| {
             Vec::from_iter(
                 kept.iter()
-                    .map(|it| (it.nominal.terms().0, write(it, it.nominal))),
+                    .map(|it| (numerator(it.nominal), write(it, it.nominal))),
             )
         };
         let (mut names, mut values) = (summands(in_names), summands(in_values));
+        // The allowance is whatever the written terms leave out of the exact sum.
         let rest = self.sum()
             - kept
                 .iter()
@@ -82,7 +95,8 @@ impl Inequality {
         }
     }
 
-    /// A summand with a positive number goes left, and one with a negative number right.
+    /// Joins the summands into an inequality. Each summand is a number and a text, and only the sign of the number matters:
+    /// a positive summand goes on the left side, a negative summand on the right side, and a summand of 0 is left out.
     fn written(&self, summands: &[(i64, String)]) -> String {
         let [left, right] = [1, -1].map(|sign| {
             let side = summands.iter().filter(|it| it.0.signum() == sign);
@@ -95,7 +109,13 @@ impl Inequality {
     }
 }
 
-/// To milliseconds, unless it is shorter. Rounding up keeps the inequality true.
+/// Returns the numerator of a coefficient, which has the coefficient's sign.
+fn numerator(coefficient: Fraction) -> i64 {
+    let (numerator, _denominator) = coefficient.terms();
+    numerator
+}
+
+/// Rounds a duration up to whole milliseconds, unless it is shorter than a millisecond. Rounding up keeps the inequality true.
 fn rounded_up(nanos: i64) -> i64 {
     if nanos.abs() < MILLISECOND {
         nanos
@@ -104,6 +124,7 @@ fn rounded_up(nanos: i64) -> i64 {
     }
 }
 
+/// Writes `factor` times the term's duration with the duration's name, such as `2 * ttl`. A constant has only its value.
 fn in_names(term: &Term, factor: Fraction) -> String {
     match (term.key.as_deref(), factor.whole()) {
         (Some(STEP_KEY), Some(count)) => counted(count.abs(), "step"),
@@ -113,11 +134,13 @@ fn in_names(term: &Term, factor: Fraction) -> String {
     }
 }
 
+/// Writes `factor` times the term's duration with the duration's value.
 fn in_values(term: &Term, factor: Fraction) -> String {
     multiple(&duration::format(term.value), factor)
 }
 
-/// Without the factor's sign.
+/// Writes `factor` times `operand`, without the factor's sign. If the factor's inverse has a short decimal form, the result may be
+/// a division by that inverse, such as `ttl / 1.01`.
 fn multiple(operand: &str, factor: Fraction) -> String {
     let (numerator, denominator) = factor.terms();
     let inverse = Fraction::from(numerator.signum()).over(factor);

@@ -27,7 +27,7 @@ pub struct Plan<'a> {
     /// Whether a violation persists at all larger values, by construction.
     pub(super) is_monotone: bool,
     pub(super) by_name: Vec<PropertyId>,
-    /// Those of the model as it is configured.
+    /// What the model, as it is configured, must still state before it can pass.
     pub omissions: Vec<SpecError>,
 }
 
@@ -252,7 +252,7 @@ impl<'a> Plan<'a> {
         self.check_with(&self.tunable.overrides(value))
     }
 
-    /// The same, with the key left as it is.
+    /// Plans the same check as `check_at`, but leaves the key at its configured value.
     pub(super) fn check_as_configured(&self) -> Result<Option<CheckPlan>, RequestError> {
         self.check_with(self.overrides)
     }

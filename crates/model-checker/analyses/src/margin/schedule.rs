@@ -29,8 +29,8 @@ const UNITS: [i64; 5] = [1, 10, 100, 1_000, 60_000];
 /// A threshold that needs a duration this many times shorter comes from the order of unrelated events.
 const IMPLAUSIBLE_REDUCTION: i64 = 20;
 
-/// That of the first counterexample in the check's report; `None` unless that is timed, and violates a built-in
-/// safety property.
+/// Returns the sketch (the events without their times) of the first counterexample in the check's report.
+/// Returns `None` unless that counterexample is timed and violates a built-in safety property.
 pub(super) fn sketch_of(check: &CheckResult) -> Option<&Arc<Sketch>> {
     let row = first_failure(check)?;
     let mut sketches = row.search.found.sketches.iter();
@@ -52,7 +52,7 @@ struct Duration {
     value: i64,
     /// The model rounds the key down to a multiple of this.
     unit: i64,
-    /// Its coefficient in each constraint.
+    /// The coefficient of this duration in each constraint.
     slopes: Vec<Fraction>,
 }
 
@@ -187,7 +187,7 @@ impl<'a> Schedule<'a> {
         self.threshold_of(duration, direction, &self.limit(duration, direction)?)
     }
 
-    /// Those of all keys. The cycles that come closest to the violation are first.
+    /// Returns the thresholds of all keys. The thresholds whose cycles come closest to the violation are first.
     pub(super) fn thresholds(&self) -> Vec<Threshold> {
         let mut all = Vec::from_iter(self.limits());
         all.order_by(|(_, direction, cycle)| {

@@ -5,7 +5,7 @@ use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 /// Whether a check finds a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Probe {
-    /// It finds none, which need not be a proof.
+    /// The check finds no violation, which need not be a proof.
     Passed,
     Violated,
     Unknown,

@@ -2,7 +2,7 @@
 
 /// A computed section.
 pub struct Body {
-    /// Its text, without the heading.
+    /// The text of the section, without its heading.
     pub text: String,
     pub(super) claims: Vec<Claim>,
 }

@@ -149,7 +149,7 @@ fn labels(search: &Search, asked: &[Property]) -> Vec<String> {
         .collect()
 }
 
-/// Otherwise a property that was asked is proved.
+/// Whether the search has a counterexample to the property. If not, and the search was asked about the property, it is proved.
 pub(super) fn violates(search: &Search, property: Property) -> bool {
     search.verdict(property.into()).counterexample().is_some()
 }

@@ -14,15 +14,15 @@ use super::{
 /// A section of the study guide in which there is something to compute.
 #[derive(Clone, Copy)]
 pub struct GuideSection {
-    /// Its number in the guide.
+    /// The number of the section in the guide.
     pub number: &'static str,
-    /// Its heading, without the number.
+    /// The heading of the section, without the number.
     pub title: &'static str,
     render: fn(&ReportOptions, &SearchOptions<'_>) -> Result<Body, StudyError>,
 }
 
 impl GuideSection {
-    /// In the order of the guide.
+    /// All sections, in the order of the guide.
     pub const ALL: &[GuideSection] = &[
         GuideSection {
             number: "5.1",
@@ -108,13 +108,13 @@ impl GuideSection {
         })
     }
 
-    /// Its heading, with an empty line below it.
+    /// Returns the section's heading, with an empty line below it.
     #[must_use]
     pub fn heading(&self, options: &ReportOptions) -> String {
         heading(&format!("{}  {}", self.number, self.title), options)
     }
 
-    /// Runs its schedules and searches.
+    /// Runs the section's schedules and searches.
     ///
     /// # Errors
     /// If a built-in schedule or model fails, or a search is cut off.

@@ -19,7 +19,7 @@ pub struct Prediction {
 pub struct Comparison {
     /// The formula as it was written.
     pub formula: String,
-    /// It predicts that one of these properties, or a named user property, is violated.
+    /// The formula predicts that one of these properties, or a named user property, is violated.
     pub properties: CheckSet,
     /// The cells that were compared and differ, in the order of cells.
     pub differences: Vec<Difference>,

@@ -135,11 +135,11 @@ pub struct Grid {
     asked: CheckSet,
     asked_by_name: bool,
     cells: Vec<Cell>,
-    /// One for each checked property.
+    /// One series for each checked property.
     pub(super) series: Vec<Series>,
     /// The reasons for vacuous proofs, each with its number of cells.
     pub(super) vacuous: IndexMap<String, usize>,
-    /// Likewise, the warnings about broken limits.
+    /// The warnings about broken limits, each with its number of cells.
     pub(super) warnings: IndexMap<String, usize>,
     /// The number of cells in which a value is rounded.
     pub(super) rounded: usize,

@@ -1,4 +1,6 @@
 //! Plans a sweep: validates the axes and every cell's model before any search starts.
+//!
+//! An *axis* is a key with the values to try. A *cell* is one combination of the values of all axes.
 
 use std::time::Instant;
 
@@ -27,7 +29,7 @@ pub struct Plan {
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
     pub(super) first: Model,
-    /// Those of all cells.
+    /// What the models of all cells must still state before they can pass.
     pub omissions: Vec<SpecError>,
     recipe: Recipe,
 }

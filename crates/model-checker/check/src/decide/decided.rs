@@ -66,7 +66,7 @@ impl Decided {
             .then(|| Decided::new(verdicts, None, Acceptance::default(), Table::None))
     }
 
-    /// The same check, which shows these failing verdicts in place of its own verdicts and its table.
+    /// Returns this result with the failing verdicts of `failure` shown in place of its own verdicts and its table.
     pub(super) fn showing(self, failure: Searched) -> Decided {
         Decided::new(
             self.asked,
@@ -76,7 +76,7 @@ impl Decided {
         )
     }
 
-    /// The same check without its table, unless the table is the only reason for its exit code.
+    /// Removes the table of single faults from this result, unless the table is the only reason for the exit code.
     pub(super) fn without_needless_table(mut self) -> Decided {
         if self.conclusion_of_table() <= self.with_warnings(self.worst_status()) {
             (self.table, self.of_evidence) = (Table::None, self.worst_status());

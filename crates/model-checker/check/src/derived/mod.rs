@@ -51,7 +51,7 @@ impl CheckPlan {
         omission.map_or(Ok(plan), Err)
     }
 
-    /// Likewise, even if the settings leave something in the model without effect.
+    /// Plans this check with further settings, even if the settings leave something in the model without effect.
     pub(crate) fn with_settings_despite_omissions(
         &self,
         file: &ModelFile,

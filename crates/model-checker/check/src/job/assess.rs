@@ -32,7 +32,7 @@ pub struct Assessment {
 #[derive(Clone, Debug)]
 pub struct Violation {
     pub harm: Harm,
-    /// It runs until all workers have ended.
+    /// The counterexample, which continues until all workers have ended.
     pub execution: Arc<Execution>,
 }
 

@@ -28,7 +28,7 @@ pub struct JobCheck {
 #[derive(Clone, Copy, Debug)]
 pub struct JobVerdict<'a> {
     pub harm: Harm,
-    /// It is never `Reached`.
+    /// The verdict on the property. A check of jobs never gives the verdict `Reached`.
     pub verdict: ExpectedVerdict,
     pub status: Status,
     pub violation: Option<&'a Violation>,

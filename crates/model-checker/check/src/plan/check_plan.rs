@@ -53,7 +53,7 @@ pub struct CheckPlan {
     pub(crate) deciding: BTreeSet<PropertyId>,
     /// The properties for which the variant expects a verdict other than *unknown*; empty if anything is overridden.
     pub expected: BTreeSet<PropertyId>,
-    /// Those whose proof the variant expects to be vacuous, whatever is overridden.
+    /// The properties whose proof the variant expects to be vacuous, whatever is overridden.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
     pub accepted: Vec<PropertyId>,
@@ -194,7 +194,7 @@ impl CheckPlan {
             && self.model.forbids_writes_without_grant()
     }
 
-    /// The same check with this many clients.
+    /// Returns a copy of this plan with `count` clients.
     pub(crate) fn with_clients(
         &self,
         family: &ClientFamily,
@@ -216,7 +216,7 @@ impl CheckPlan {
         member.map_or_else(|| self.model.clone(), |it| it.0)
     }
 
-    /// The same check, whose searches this meter lists too.
+    /// Returns this plan with `meter` as the meter that also lists its searches.
     pub fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> CheckPlan {
         CheckPlan {
             meter: meter.part(purpose),
@@ -288,7 +288,7 @@ impl CheckPlan {
             || id == Property::UnlockedWrite.into() && self.forbids_writes_without_grant()
     }
 
-    /// The same check, which also fails on these properties.
+    /// Returns this plan, extended so that a violation of any of `ids` also fails the check.
     pub fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
         self.properties.retain(|id| !ids.contains(id));
         self.properties.extend(ids);
@@ -297,7 +297,7 @@ impl CheckPlan {
         self
     }
 
-    /// The same check, with only the properties that can fail it.
+    /// Returns this plan with only the properties that can fail the check.
     #[must_use]
     pub fn narrowed(mut self) -> CheckPlan {
         let all = self.properties.iter().copied();
@@ -305,8 +305,8 @@ impl CheckPlan {
         self
     }
 
-    /// The same check, for a caller that varies the faults itself. The rows of a storage's table then count only if
-    /// `only-fault` names them. They are loaded from `file`.
+    /// Adapts this plan for a caller that varies the faults itself. The rows of a storage's table then count only if
+    /// `only-fault` names them. Those rows are loaded from `file`.
     #[must_use]
     pub fn for_chosen_faults(self, file: &ModelFile) -> CheckPlan {
         CheckPlan {
@@ -316,7 +316,7 @@ impl CheckPlan {
         }
     }
 
-    /// The same check, for a caller that explains a violation in this one model.
+    /// Adapts this plan for a caller that explains a violation in this one model, and so needs only the verdicts.
     #[must_use]
     pub fn for_verdicts(self) -> CheckPlan {
         CheckPlan {
@@ -332,7 +332,7 @@ impl CheckPlan {
         self.model.storage.is_some() && !self.checks_expectations() && self.extent >= needed
     }
 
-    /// The same check, for a caller to whom one violation is answer enough.
+    /// Adapts this plan for a caller that needs only one violation, so that a large search may stop at the first.
     pub fn refuting(self, hints: Hints) -> CheckPlan {
         CheckPlan {
             method: Method::Refuting(hints),

@@ -23,13 +23,13 @@ pub(crate) struct ClientFamily {
 /// The numbers of clients that a verdict is about, in a check that asks for any number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientScope {
-    /// It is proved for all of them.
+    /// The property is proved for every number of clients.
     Any,
     /// The verdict is for this number alone.
     Exactly(usize),
-    /// It is neither proved for all of them nor violated.
+    /// The property is not proved for every number of clients, and no violation was found.
     Undecided {
-        /// The numbers for which it is proved, in order.
+        /// The numbers of clients for which the property is proved, in order.
         proved: Vec<usize>,
         abstraction: AbstractionFailure,
         /// A number whose search gave no verdict, and the reason.
@@ -37,15 +37,15 @@ pub enum ClientScope {
     },
 }
 
-/// Why the view abstraction gave no proof.
+/// Why the view abstraction, which is the method of proof for any number of clients, gave no proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AbstractionFailure {
-    /// It does not cover a construct: a noun phrase, and its place as "file:line".
+    /// The abstraction does not support a construct of the model. The fields are a noun phrase for it, and its place as "file:line".
     Unsupported(String, Option<String>),
-    /// It contains a violation or a cutoff, which may be spurious.
+    /// The abstraction contains a violation or a cutoff, which may be spurious.
     Imprecise,
     Limit(Limit),
-    /// It gave a proof, but not for the smallest numbers of clients.
+    /// The abstraction gave a proof, but the proof does not cover the smallest numbers of clients.
     Partial(usize),
 }
 

@@ -1,4 +1,4 @@
-//! Why a check cannot be planned.
+//! The errors that keep a check from being planned, such as an input that does not load.
 
 use std::fmt;
 
@@ -117,8 +117,8 @@ impl From<RequestError> for PlanError {
 /// An input that could not be loaded.
 #[derive(Debug)]
 pub struct LoadError {
-    /// Its path, or the argument that names nothing.
+    /// The path of the input, or the argument if it does not name any input.
     pub origin: String,
-    /// Its errors, in source order.
+    /// The errors in the input, in source order.
     pub errors: Vec<SpecError>,
 }

@@ -1,6 +1,6 @@
 //! A lock that is named beside jobs, as in `check LOCK --job …` or by the key `lock` of their file.
 //!
-//! The jobs are searched under the ideal lock, and the named one says which faults lose it.
+//! The jobs are searched under an ideal lock. The named lock is checked separately, to learn which faults make a worker lose it.
 
 use std::path::Path;
 
@@ -20,7 +20,7 @@ pub(super) struct Part {
 
 pub(super) struct Split {
     pub jobs: Part,
-    /// Its options begin with the storage whose table is used.
+    /// The configuration of the named lock. Its options begin with the storage whose table is used.
     pub lock: Part,
 }
 

@@ -32,14 +32,14 @@ pub struct Options {
 /// Which configurations of a model are checked.
 #[derive(Clone, Copy, Debug, Default)]
 pub enum Mode {
-    /// One if there is a variant or an override, and otherwise every variant against its expectations.
+    /// Checks one configuration if there is a variant or an override, and otherwise every variant against its expectations.
     #[default]
     Automatic,
-    /// Likewise, but a named variant is checked against its expectations too.
+    /// Works like `Automatic`, but also checks a named variant against its expectations.
     Expectations,
-    /// Always one.
+    /// Always checks one configuration.
     Configuration,
-    /// Always one, with the configured number of clients even if its variant asks for any number.
+    /// Always checks one configuration, with the configured number of clients even if its variant asks for any number.
     FixedClients,
 }
 
@@ -48,18 +48,18 @@ pub enum Mode {
 pub enum WantedFixes {
     /// No report has a fix.
     None,
-    /// Only in a check of one configuration.
+    /// A fix is printed only in a check of one configuration.
     #[default]
     OfConfiguration,
-    /// Also for variants that are all as expected, unless several models are checked.
+    /// A fix is also printed for variants that are all as expected, unless several models are checked.
     OfOneModel,
-    /// Likewise, for any number of models.
+    /// Fixes are printed as for `OfOneModel`, but for any number of models.
     All,
 }
 
 /// The result of [`Options::plan`].
 pub struct Plans {
-    /// One for each configuration, model by model.
+    /// One plan for each configuration, model by model.
     pub all: Vec<Arc<CheckPlan>>,
     /// One for each configuration of jobs, file by file.
     pub jobs: Vec<JobPlan>,

@@ -13,7 +13,7 @@ use crate::run::search::Query;
 use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::Status;
 
-/// It influences no verdict.
+/// An event that is reported while a check is running. A notice does not influence any verdict.
 #[derive(Clone, Copy)]
 pub enum Notice<'a> {
     /// A required property has a confirmed counterexample.

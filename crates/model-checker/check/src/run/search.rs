@@ -35,11 +35,11 @@ pub struct Query {
 /// How a [`Query`] is answered.
 #[derive(Clone, Debug)]
 pub(crate) enum Method {
-    /// By the driver, with the engine that was asked for.
+    /// The driver searches the model with the engine that was asked for.
     Ordinary,
-    /// Likewise, but a large search may end at its first violation, and leave out the other properties.
+    /// The driver searches as for `Ordinary`, but a large search may end at its first violation and leave out the other properties.
     Refuting(Hints),
-    /// By view abstraction, for any number of clients.
+    /// View abstraction searches for a proof for any number of clients.
     Views(Arc<ClientFamily>),
 }
 
@@ -179,7 +179,7 @@ impl Query {
         }
     }
 
-    /// The same query, whose searches this meter lists.
+    /// Returns this query with `meter` as the meter that lists its searches.
     pub fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> Query {
         let mut query = self;
         query.hints.meter = meter.part(purpose);

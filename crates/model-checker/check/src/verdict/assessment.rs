@@ -9,12 +9,12 @@ use crate::verdict::property_result::PropertyResult;
 pub enum Assessment {
     /// A proof that is not vacuous, or a goal that is reached.
     Holds,
-    /// Also a note that is reached, and a goal that is not.
+    /// The property is violated. A note that is reached and a goal that is not reached count as violated too.
     Violated,
     Vacuous,
-    /// Unknown although the search has finished.
+    /// The verdict is unknown although the search has finished.
     Undecided,
-    /// Unknown because of a limit.
+    /// The verdict is unknown because the search has reached a limit.
     Unfinished,
     Inapplicable,
 }

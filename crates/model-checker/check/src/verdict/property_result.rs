@@ -142,12 +142,12 @@ impl PropertyResult {
         self.verdict == Verdict::Violated(None)
     }
 
-    /// Whether it is unknown only because the check had failed already.
+    /// Whether the verdict is unknown only because the check had failed already.
     pub fn is_skipped(&self) -> bool {
         self.verdict == Verdict::Unknown(Undecided::Skipped)
     }
 
-    /// Its key in searches and traces.
+    /// Returns the id under which searches and traces know this property.
     pub fn check(&self) -> CheckId {
         self.search.query.check(self.id)
     }

@@ -109,7 +109,7 @@ impl Searched {
         check
     }
 
-    /// The same verdicts, with the result of [`table_before_verdicts`](crate::table_before_verdicts).
+    /// Attaches the result of [`table_before_verdicts`](crate::table_before_verdicts) to these verdicts.
     #[must_use]
     pub fn following(self, early_table: Option<Arc<EarlyTable>>) -> Searched {
         Searched {

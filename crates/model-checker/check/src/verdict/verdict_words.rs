@@ -44,7 +44,7 @@ pub fn label(id: PropertyId, program: &Program, word: &'static str) -> &'static 
     }
 }
 
-/// Likewise, after "is" in a sentence: "lost-update is proved impossible", "work-done is proved".
+/// Returns the wording of a verdict after "is" in a sentence: "lost-update is proved impossible", "work-done is proved".
 pub fn predicate(id: PropertyId, program: &Program, word: &'static str) -> &'static str {
     match (word, names_failure(id, program)) {
         ("proved", true) => "proved impossible",

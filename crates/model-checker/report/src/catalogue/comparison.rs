@@ -99,7 +99,7 @@ impl Row {
         Vec::from_iter(claims.map(|claim| entry(model, claim).0)).join(". ")
     }
 
-    /// Its lists of claims, each with a heading and the sentence that introduces it.
+    /// Returns this system's lists of claims, each with a heading and the sentence that introduces the list.
     fn lists(&self) -> [(&str, &str, &[Claim]); 3] {
         [
             (

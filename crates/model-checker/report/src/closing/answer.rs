@@ -12,7 +12,7 @@ use crate::closing::outcome::{Severity, VariantOutcome, trigger, worst_row};
 use crate::hints::fix;
 use crate::tables::variant_table::name;
 
-/// Its texts are not escaped.
+/// The opening of the report on a model's variants. Its texts are not escaped.
 pub struct Answer {
     pub tone: Tone,
     /// "LOST UPDATES with 1 pause (variant as-documented)".

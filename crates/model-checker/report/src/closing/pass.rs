@@ -1,4 +1,4 @@
-//! What a passing configuration shows: what cannot happen, what still can, and why that passes.
+//! Words the result of a passing configuration: what cannot happen, what still can happen, and why the check passes anyway.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harm};
 use fencepost_document::duration;
@@ -56,7 +56,7 @@ pub(crate) fn untried(check: &CheckResult) -> Option<&'static str> {
     (check.conclusion() == Conclusion::Holds && check.plan.lacks_pauses()).then_some("pauses")
 }
 
-/// The same, if it is true of every check.
+/// Returns "faults" or "pauses" if every one of the checks passes without any.
 pub(crate) fn untried_in_all<'a>(
     checks: impl Iterator<Item = &'a CheckResult>,
 ) -> Option<&'static str> {

@@ -33,7 +33,7 @@ pub fn resolved(path: &Path) -> PathBuf {
 /// A file to be written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct File {
-    /// Its name, without directories.
+    /// The name of the file, without directories.
     pub name: String,
     /// The file's text.
     pub content: String,

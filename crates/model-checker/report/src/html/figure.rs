@@ -47,11 +47,11 @@ pub(super) struct Frames {
 pub struct Figure<'a> {
     layouts: [Layout; 2],
     name: &'a str,
-    /// What a screen reader calls it.
+    /// The name that a screen reader announces for the figure.
     label: &'static str,
     steps: Option<&'a Steps<'a>>,
     frames: Frames,
-    /// It explains the texts in the drawing.
+    /// A text that explains the notation in the drawing.
     notation: Option<&'static str>,
 }
 

@@ -1,4 +1,4 @@
-//! Draws the table of faults of a storage or of jobs.
+//! Renders the table that shows what each fault does to a storage or to jobs as HTML.
 
 use fencepost_trace::escape::markup;
 
@@ -6,7 +6,7 @@ use super::parts::{cell, prose};
 use super::severity::class_of_tone;
 use crate::tables::harm_table::{HarmRow, HarmTable};
 
-/// Its short cells fit a narrow page, so its rows never become lists.
+/// Renders the table. Its cells are short enough for a narrow page, so its rows never become lists.
 pub(super) fn html(table: &HarmTable) -> String {
     let heading = |text: &String| format!("<th scope=\"col\">{}</th>", markup(text));
     let row = |row: &HarmRow| {

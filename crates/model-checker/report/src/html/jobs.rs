@@ -133,7 +133,7 @@ impl<'a> JobPanels<'a> {
 
 const VERSIONS: &str = "`v0` is the first value of a row. `v2 from v0` is its second change, which was computed from `v0`.";
 
-/// It follows the sentence of a [`Rerun`], which is only one execution.
+/// The sentence that follows the description of a [`Rerun`], because a rerun alone is only one execution and proves nothing.
 pub const PROVED_WITH_FIX: &str =
     "A search proves that the fix prevents this violation in every execution.";
 

@@ -27,7 +27,7 @@ pub(super) struct Moves<'a> {
 struct Move {
     /// "Step 3 of 20, tick 1: A reads", and what it violates.
     title: String,
-    /// Its source line, calls and changes, each with a label.
+    /// The step's source line, calls and changes, each with a label.
     details: Vec<(String, String)>,
 }
 

@@ -43,7 +43,7 @@ pub struct Panels<'a> {
 
 /// A panel that can be chosen to stand beside the drawing.
 pub(super) struct Tab {
-    /// Its class, and the end of its id.
+    /// The CSS class of the panel, which is also the end of its id.
     pub name: &'static str,
     pub title: String,
     pub html: String,
@@ -122,7 +122,8 @@ impl Tab {
         }
     }
 
-    /// The same schedule with other options. `sentence` says where it differs, and `verdict` what a search proves.
+    /// Builds the tab that replays the schedule with other options. `sentence` says where the replay differs, and `verdict` says
+    /// what a search proves.
     pub(super) fn of_replay(
         figure: Figure<'_>,
         is_fix: bool,

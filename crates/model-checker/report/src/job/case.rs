@@ -1,4 +1,4 @@
-//! [`JobCase`]: one counterexample of jobs, with its story.
+//! [`JobCase`]: one counterexample of jobs, with its story, which is its timeline and the sentences about its cause.
 
 use fencepost_check::job::JobCheck;
 use fencepost_job::Execution;
@@ -44,7 +44,7 @@ impl<'a> JobCase<'a> {
         JobCase::of(check, check.failures().first()?.harm)
     }
 
-    /// Its path in [`JobCheck::model`].
+    /// Returns the counterexample as a path in [`JobCheck::model`].
     pub fn path(&self) -> Counterexample {
         let indexes = self
             .check
@@ -57,7 +57,7 @@ impl<'a> JobCase<'a> {
         }
     }
 
-    /// The same schedule with the fix. `None` unless a search has proved that the fix prevents this violation.
+    /// Replays the counterexample's schedule with the fix. Returns `None` unless a search has proved that the fix prevents this violation.
     pub fn rerun(&self) -> Option<Rerun> {
         let advice = &self.check.advice;
         let is_prevented = advice.with_fix.proved.contains(self.story.harm);

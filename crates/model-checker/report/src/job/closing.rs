@@ -1,4 +1,4 @@
-//! The closing block of a check of jobs.
+//! Builds the closing block of a check of jobs: the result at the end of the report, with fields such as `Cause`, `Fix` and `Scope`.
 
 use std::slice;
 
@@ -155,7 +155,7 @@ pub(crate) fn block(check: &JobCheck) -> Block {
     block
 }
 
-/// The same block with the lines of the jobs, for a report in CI.
+/// Returns the closing block with the lines of the jobs added, for a report in CI.
 pub(crate) fn with_lines(check: &JobCheck) -> Block {
     let mut block = block(check);
     lines::add_own(check, &mut block);

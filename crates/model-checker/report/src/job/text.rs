@@ -25,9 +25,9 @@ const LOCK_LINES: usize = 3;
 
 /// A report in the two parts in which it is printed.
 pub(crate) struct Parts {
-    /// It does not depend on the rows of a named lock.
+    /// The first part, which does not depend on the rows of a named lock.
     pub answer: String,
-    /// From the field `Lock` on, or with `--verbose`, the work and the whole closing block.
+    /// The second part. It begins at the field `Lock`, or with `--verbose` it has the work and the whole closing block.
     pub rest: String,
 }
 

@@ -7,7 +7,7 @@ use fencepost_output::annotation::Place;
 #[derive(PartialEq)]
 pub(crate) struct Warning<'a> {
     pub place: Place<'a>,
-    /// It has no full stop.
+    /// The text of the warning, without a full stop.
     pub message: String,
     pub harm: Option<Harm>,
 }

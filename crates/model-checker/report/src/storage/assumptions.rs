@@ -86,7 +86,7 @@ fn bounds(plan: &CheckPlan, rows: &[StorageRow], has_rule: bool) -> impl Iterato
     rows.iter().filter_map(of_row).chain(clients)
 }
 
-/// That of the lock's messages, if it is bounded.
+/// Returns the longest delay of the lock's messages, if that delay is bounded.
 fn longest_delay(program: &Program) -> Option<String> {
     let services = program.services.keys();
     let of_lock = services.filter(|id| Some(*id) != program.storage);

@@ -7,11 +7,11 @@ use fencepost_trace::escape::printable;
 /// The heading of the column for a design without a rule or an edit.
 pub(crate) const AS_IT_IS: &str = "As it is";
 
-/// Its texts are not escaped.
+/// A table with a row for each fault, and a column for the checked design and for its fix. Its texts are not escaped.
 pub(crate) struct HarmTable {
     /// The sentences above the table.
     pub assumptions: Option<String>,
-    /// Of the checked design, and of the fix if there is one.
+    /// The headings of the columns: one for the checked design, and one for the fix if there is a fix.
     pub headings: Vec<String>,
     pub rows: Vec<HarmRow>,
     /// The sentence below the table.

@@ -52,7 +52,7 @@ impl<'a> Event<'a> {
 
 /// A worker of the saved schedule.
 struct Worker {
-    /// Its indexes in the team. It gets a further index whenever it repeats a scheduled run.
+    /// The worker's indexes in the team. The worker gets a further index whenever it repeats a scheduled run.
     indexes: Vec<usize>,
     has_started: bool,
     /// Whether its attempt has failed, and it has not started again.

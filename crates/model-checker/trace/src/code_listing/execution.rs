@@ -12,7 +12,7 @@ use crate::Trace;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct LineId {
     pub source: u16,
-    /// Its position in the source, from 0.
+    /// The position of the line in its source, counted from 0.
     pub index: usize,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct Execution<'a> {
     pub position: usize,
     /// The first line of the rule or declared fault that the step runs.
     pub header: Option<LineId>,
-    /// Those that stand in the source, in order.
+    /// The executed instructions that have a line in the source, in order.
     pub instructions: Vec<Executed>,
     pub journal: Vec<Entry>,
 }

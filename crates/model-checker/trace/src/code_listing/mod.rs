@@ -45,11 +45,11 @@ pub struct CodeBlock {
 /// A line of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodeLine {
-    /// Its number in [`CodeBlock::file`], from 1. The procedures of a storage are in no file, and count from their start.
+    /// The line's number in [`CodeBlock::file`], from 1. The procedures of a storage are in no file, and count from their start.
     pub number: usize,
-    /// Its text, with its indentation.
+    /// The text of the line, with its indentation.
     pub text: String,
-    /// The marked steps that executed it, in order.
+    /// The marked steps that executed the line, in order.
     pub marks: Vec<Mark>,
 }
 
@@ -136,8 +136,8 @@ fn with_timers(trace: &Trace, mut slice: Slice) -> Slice {
     slice
 }
 
-/// Of the steps in which someone takes the same way through the code, such as heartbeats, keeps the first, the last,
-/// and those that violate, fail or gain a lock.
+/// Shortens a series of steps in which someone takes the same way through the code, such as heartbeats. It keeps the first step,
+/// the last step, and the steps that are part of the violation, have a fault or gain a lock.
 fn fold<'a>(
     trace: &Trace,
     slice: &Slice,

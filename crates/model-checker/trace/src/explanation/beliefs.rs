@@ -236,7 +236,7 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
     )
 }
 
-/// That the code which ends a party's lease notifies it too late, or could notify it but does not.
+/// States that the code which ends a party's lease notifies the party too late, or could notify it but does not.
 pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
     let (program, step) = (context.program, &context.trace.steps[lost]);
     let sent = step.seen.iter().find_map(|seen| match *seen {
@@ -280,7 +280,7 @@ fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
     format!("the notice `{name}`{}", context.cite(line))
 }
 
-/// That a party's thread acts without asking for the lock, or shares that of another thread.
+/// States that a party's thread acts without asking for the lock, or shares the lock of another thread.
 pub(super) fn has_not_asked(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
     let (program, lock, thread) = (context.program, party.lock?, party.thread?);
     let service = program.locks[lock].service;

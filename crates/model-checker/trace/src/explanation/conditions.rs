@@ -1,4 +1,5 @@
-//! The tests that a step makes, the values that they read, and who wrote those.
+//! Finds the tests (the conditions in the model's code) that a step evaluates, the values that they read, and who wrote those values.
+//! An explanation quotes them to say why a request was accepted or rejected.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, CodeId, Expr, Instruction, Pc, Place, Type};
@@ -19,12 +20,12 @@ pub(super) struct Test<'a> {
     pub position: usize,
     pub at: (CodeId, Pc),
     pub condition: &'a Expr,
-    /// Its index among the instructions that the step runs.
+    /// The index of the test among the instructions that the step runs.
     index: usize,
 }
 
 impl<'a> Test<'a> {
-    /// Those that a step makes in a routine, in order.
+    /// Returns the tests that a step makes in a routine, in order.
     fn all(
         context: &'a Context<'a>,
         position: usize,
@@ -56,7 +57,7 @@ impl<'a> Test<'a> {
         })
     }
 
-    /// The last one in a routine that can refuse, or else the last of all.
+    /// Returns the last test in a routine that can reject a request, or else the routine's last test.
     pub(super) fn last_in(
         context: &'a Context<'a>,
         position: usize,
@@ -65,12 +66,12 @@ impl<'a> Test<'a> {
         Test::all(context, position, code).max_by_key(Test::can_refuse)
     }
 
-    /// The same in the operation that a step executes.
+    /// Applies `last_in` to the operation that a step executes.
     pub(super) fn of_request(context: &'a Context<'a>, position: usize) -> Option<Test<'a>> {
         Test::last_in(context, position, context.operation(position)?.code)
     }
 
-    /// The last one in a routine that reads a time stamp, or a timer that has been set.
+    /// Returns the last test in a routine that reads a time stamp, or a timer that has been set.
     pub(super) fn of_time(
         context: &'a Context<'a>,
         position: usize,
@@ -83,7 +84,7 @@ impl<'a> Test<'a> {
         Test::all(context, position, code).rfind(|it| it.inputs().iter().any(is_time))
     }
 
-    /// The last one that a thread makes before the `hold` in this step.
+    /// Returns the last test that a thread makes before the `hold` in this step.
     pub(super) fn before_hold(context: &'a Context<'a>, held: usize) -> Option<Test<'a>> {
         let step = &context.trace.steps[held];
         let hold = context.last_run(held, |it| matches!(it, Instruction::Hold { .. }))?;

@@ -1,4 +1,6 @@
 //! Chooses the facts that fit into an explanation, and puts them in order.
+//!
+//! An explanation is the paragraph that states the cause of a counterexample. A *fact* is a candidate sentence for it, with a rank.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +24,7 @@ pub(super) enum Rank {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Subject {
     Pause,
-    /// Of a server of this service, or else of a client.
+    /// A crash of a server of this service, or of a client if there is no service.
     Crash(Option<ServiceId>),
     Restart(Option<ServiceId>),
     Partition,
@@ -104,7 +106,7 @@ impl Fact {
 
 pub(super) struct Paragraph {
     pub whole: String,
-    /// Its sentences up to the first about a read or write.
+    /// The sentences of the paragraph up to the first sentence about a read or write.
     pub before_access: String,
 }
 

@@ -66,7 +66,7 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    /// One that has only a cause.
+    /// Creates an explanation that has only a cause.
     #[must_use]
     pub fn new(cause: String) -> Explanation {
         Explanation {

@@ -1,4 +1,5 @@
-//! The clients of a witness, each with the steps in which it got and lost the lock.
+//! Finds the *parties* of a violation: the clients that it involves, each with the steps in which it got and lost the lock.
+//! They are taken from the *witness*, which is the oracle's evidence for the violation.
 
 use fencepost_language::program::{ClientId, DataId, LockId, ServerId, ThreadId};
 use fencepost_oracle::{Action, Claim, Witness};
@@ -16,13 +17,13 @@ pub(super) struct Party {
     pub action: Option<Action>,
     /// The step up to which it relies on the lock.
     pub until: usize,
-    /// The step in which it got the lock.
+    /// The step in which the client got the lock.
     pub acquired: Option<usize>,
-    /// The step in which it lost that grant, if that is before `until`.
+    /// The step in which the client lost that grant, if that is before `until`.
     pub lost: Option<usize>,
-    /// Whether the violation is about what the servers have promised it, and not about what it does.
+    /// Whether the violation is about the leases that the servers have given the client, and not about what the client does.
     pub is_promised: bool,
-    /// Its thread or handler that is still at work, which the conclusion describes.
+    /// The client's thread or handler that is still working, which the conclusion describes.
     pub at_work: Option<Agent>,
 }
 

@@ -36,7 +36,7 @@ pub enum Symptom {
     ReplacedLease,
     /// A restart makes a server forget a grant.
     ForgottenGrant,
-    /// That grant would have expired.
+    /// A restart makes a server forget a grant that would have expired.
     ForgottenLease,
     /// A lease expires early on a wrong clock.
     EarlyExpiry,

@@ -1,4 +1,4 @@
-//! The fencing tokens under which the reads and writes of a witness are made.
+//! Finds the fencing tokens of the reads and writes in a witness, which is the oracle's evidence for a violation.
 
 use fencepost_language::program::LockId;
 use fencepost_oracle::{Action, OutdatedUse, Witness};
@@ -34,7 +34,7 @@ fn of(context: &Context<'_>, action: &Action) -> Option<Hold> {
     })?
 }
 
-/// That two clients make the conflicting writes of a witness with the same token.
+/// States that two clients make the conflicting writes of a witness with the same token.
 pub(super) fn shared(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     let [one, other] = match witness {
         Witness::StaleOverwrite(_, both) => *both,

@@ -1,4 +1,4 @@
-//! For a violation of progress: who waits, at which statement, and for what.
+//! The sentences that explain a violation of progress, such as a stuck lock: who waits, at which statement, and for what.
 
 use std::collections::BTreeSet;
 
@@ -69,7 +69,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
     facts
 }
 
-/// That waiters keep sharing the servers among them, so that none gets a quorum.
+/// States that the waiting clients keep dividing the servers among them, so that no client gets a quorum.
 fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     let (Witness::StuckLock(stuck) | Witness::NoWorkDone(stuck)) = witness else {
         return None;
@@ -235,7 +235,8 @@ fn blocked(
     ))
 }
 
-/// Of the refusals in a polling loop, the one that keeps its client from the lock. The others answer tests, as for a shutdown.
+/// Chooses, among the rejected calls of a polling loop, the call that keeps its client from the lock.
+/// The other calls only test something, such as whether to shut down.
 ///
 /// A `hold` can follow that call without another refused one in between. If that leaves a choice, the call that would change
 /// the service is preferred, and then the last.

@@ -37,7 +37,7 @@ pub(super) struct Action {
     pub kind: ActionKind,
     /// The end of `lane` that says how a request has failed, such as ", denied".
     pub outcome: &'static str,
-    /// Its wording, by which schedules select it.
+    /// The wording of the action. Stored schedules select the action by this text.
     pub lane: String,
     /// The text in the client's lane, if it says more.
     pub shown: Option<String>,

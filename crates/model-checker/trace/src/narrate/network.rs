@@ -13,10 +13,10 @@ use crate::timeline::cell::TextStyle;
 /// What becomes of a message.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Outcome {
-    /// The receiver executes it, with these effects.
+    /// The receiver executes the message, with these effects.
     Arrives(Vec<String>),
     Lost,
-    /// It is a reply, and its call has ended.
+    /// The message is a reply that arrives after its call has ended.
     TooLate,
 }
 

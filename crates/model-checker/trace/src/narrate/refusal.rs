@@ -25,7 +25,7 @@ pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> Opti
     described(trace, position, service, false)
 }
 
-/// Likewise, for a sentence about the request: "its token is 1, and the store has seen 2".
+/// Words the same reason as `reason` for a sentence about the request: "its token is 1, and the store has seen 2".
 pub(crate) fn clause(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
     described(trace, position, service, true)
 }

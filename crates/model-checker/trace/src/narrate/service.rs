@@ -17,9 +17,9 @@ use crate::{Grant, changes, time, variables};
 /// What happens to a client's lease at one server.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum LeaseChange {
-    /// It is granted or renewed until this instant.
+    /// The lease is granted or renewed until this instant.
     Until(Option<u64>),
-    /// It is copied or ends, as this verb phrase says.
+    /// The lease is copied or ends, as this verb phrase says.
     Other(&'static str),
 }
 

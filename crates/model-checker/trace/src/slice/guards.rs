@@ -1,4 +1,5 @@
-//! The assignments that can keep something from happening. No step depends on them, since the step is missing.
+//! Finds the assignments that can keep a step from happening, such as a write to a variable that a `wait until` tests.
+//! The slice would otherwise miss them: the step that depends on them never happens, so it is not in the trace.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ pub(super) struct Guards {
 }
 
 impl Guards {
-    /// Those of the first `length` steps.
+    /// Finds these assignments in the first `length` steps of the trace.
     pub(super) fn of(trace: &Trace, length: usize) -> Guards {
         let (program, mut guards) = (trace.program(), Guards::default());
         let of_rules = read_by_rules(program);

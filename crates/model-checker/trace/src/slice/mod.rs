@@ -27,15 +27,15 @@ pub(crate) use guards::{awaited, is_plain};
 pub(crate) use races::Race;
 
 pub(crate) struct Slice {
-    /// All its steps.
+    /// All steps of the slice.
     pub steps: BTreeSet<usize>,
-    /// Those that the witness names.
+    /// The steps that the witness, which is the oracle's evidence for the violation, names.
     pub witness: BTreeSet<usize>,
-    /// The stores whose value another of its steps reads.
+    /// The stores whose value another step of the slice reads.
     stores: Vec<(usize, Location)>,
     /// The stores that are read, starting with those nearest to the witness.
     pub origins: Vec<(usize, Location)>,
-    /// The races that its steps lose, in the order of the writes.
+    /// The races that the steps of the slice lose, in the order of the writes.
     pub races: Vec<Race>,
     /// The number of steps up to the violation.
     pub length: usize,

@@ -100,7 +100,7 @@ impl<'a> Drawing<'a> {
 pub struct Diagram {
     /// The whole diagram as SVG.
     pub svg: String,
-    /// Its top with the lane names, as an SVG of the same width.
+    /// The top of the diagram with the lane names, as an SVG of the same width.
     pub header: String,
     /// Width in pixels.
     pub width: f64,

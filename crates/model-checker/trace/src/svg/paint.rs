@@ -30,11 +30,11 @@ impl Colour {
     pub(super) const SERVER: Colour = Colour("#444444");
     pub(super) const SHADE: Colour = Colour("#eceef1");
     pub(super) const BACKGROUND: Colour = Colour("#ffffff");
-    /// Distinct from every client colour, and always paired with a label.
+    /// The colour of a violation. It is distinct from every client colour, and always paired with a label.
     pub(super) const VIOLATION: Colour = Colour("#c2001d");
-    /// Of what is reported, but is no failure.
+    /// The colour of something that is reported, but does not fail the check.
     const NOTE: Colour = Colour("#8a6100");
-    /// Of step numbers, as on the pages.
+    /// The colour of step numbers, which is the same as on the pages.
     const NUMBER: Colour = Colour("#0a58ca");
     const CLIENTS: [Colour; 8] = [
         Colour("#0072b2"),

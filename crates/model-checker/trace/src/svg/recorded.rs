@@ -55,11 +55,11 @@ pub enum Kind {
     Fault,
     /// The client begins to act as holder.
     Hold,
-    /// It stops.
+    /// The client stops acting as holder.
     Drop,
     /// The steps before violate a property.
     Violation,
-    /// Likewise, but that is no failure.
+    /// The steps before violate a property, but the violation is not a failure.
     Tolerated,
 }
 
@@ -114,7 +114,7 @@ struct Scene<'a> {
     steps: &'a [Step],
     clients: Vec<&'a String>,
     servers: Vec<&'a String>,
-    /// Those of the clients, then those of the servers.
+    /// The lanes of the clients, followed by the lanes of the servers.
     lanes: Lanes,
     bands: Vec<Band>,
     legend: Legend,
@@ -133,7 +133,7 @@ pub fn diagram(steps: &[Step]) -> Diagram {
     draw(&Scene::new(steps, servers, f64::INFINITY))
 }
 
-/// Likewise, with these servers in this order, and this many pixels wide if the lanes allow.
+/// Draws the steps with these servers in this order. The diagram is `width` pixels wide if its lanes allow that.
 #[must_use]
 pub fn diagram_within(steps: &[Step], servers: &[String], width: f64) -> Diagram {
     draw(&Scene::new(steps, Vec::from_iter(servers), width))

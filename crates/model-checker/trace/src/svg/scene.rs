@@ -40,7 +40,7 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    /// It is wider than `width` if its lanes leave less than [`MIN_COLUMNS`] for the text.
+    /// Lays out a diagram. The diagram is wider than `width` if its lanes leave less than [`MIN_COLUMNS`] for the text.
     pub(super) fn new(
         rows: &'a Rows<'a>,
         figures: &'a Figures,

@@ -10,15 +10,15 @@ use crate::{Frame, Trace};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Row {
-    /// The position of its (first) step.
+    /// The position of the row's first step.
     pub position: usize,
-    /// Its (first) tick.
+    /// The first tick of the row.
     pub tick: u64,
-    /// The length of the idle time folded into it.
+    /// The length of the idle time that is folded into the row.
     pub folded: Option<u64>,
-    /// Whether it stands for repeated steps, which take the time `folded`.
+    /// Whether the row stands for repeated steps, which take the time `folded`.
     pub is_repetition: bool,
-    /// Whether it stands for the step at `position`, and not for a span of time.
+    /// Whether the row stands for the step at `position`, and not for a span of time.
     pub is_step: bool,
     /// Whether a client sends a message that arrives later.
     pub is_send: bool,

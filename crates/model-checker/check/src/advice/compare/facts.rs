@@ -38,7 +38,7 @@ pub(super) enum Topic {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum FactOutcome {
     Done,
-    /// Also a timer that has expired.
+    /// The request is rejected, or a tested timer has expired.
     Refused,
     Unanswered,
     Blocked,

@@ -41,7 +41,7 @@ pub struct Comparison {
     pub origins: Vec<Option<usize>>,
     /// The position of the first differing or impossible step in the original trace.
     pub original_step: Option<usize>,
-    /// Its position in `trace`, unless it cannot happen.
+    /// The position of that differing step in `trace`, or `None` if the step cannot happen there.
     pub step: Option<usize>,
     /// What the replay shows.
     pub sentence: String,
@@ -55,7 +55,7 @@ impl Comparison {
         Some(Comparison::with(Other::of(check, row)?, row.id, trace))
     }
 
-    /// Likewise, for a caller that does not have the trace of the row's counterexample.
+    /// Does the same as `of`, for a caller that does not have the trace of the property's counterexample.
     pub fn of_row(check: &CheckResult, row: &PropertyResult) -> Option<Comparison> {
         let other = Other::of(check, row)?;
         Some(Comparison::with(other, row.id, &row.trace()?))

@@ -9,7 +9,7 @@ use crate::advice::fix::DESCRIPTIONS;
 use crate::{CheckPlan, Request, RequestError, SearchError, Searched, Session};
 
 impl CheckPlan {
-    /// The same options with another variant. Fails if no schedule of this plan could be replayed there.
+    /// Plans a check of another variant with this plan's options. Fails if no schedule of this plan could be replayed in that variant.
     pub(crate) fn compared(
         &self,
         file: &ModelFile,

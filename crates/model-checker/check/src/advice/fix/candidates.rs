@@ -1,4 +1,14 @@
 //! Takes candidates for a fix from the variants of a model, and applies them to the user's configuration.
+//!
+//! A model file lists *variants*: named sets of settings, each with the verdicts that it expects. If the user's check finds a
+//! violation that some variant does not expect, the settings in which that variant differs may be a fix. This file only
+//! proposes such settings. Each proposal is checked by a search before a report suggests it.
+//!
+//! - A *source* is a variant that does not expect the violation.
+//! - A *change* is one setting in which a variant differs from the user's configuration.
+//! - A *candidate* is the user's configuration with some of a source's changes.
+//! - The *price* of a fix is the set of properties that are violated with the fix, but not without it.
+//! - A *hypothetical* variant describes a repair or a defect that no release of the real system has.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -19,10 +29,10 @@ use crate::plan::faults;
 use crate::verdict::assessment::Assessment;
 use crate::{CheckPlan, Decided, Request};
 
-/// A variant that differs in more is another scenario.
+/// The most changes that a candidate may have. A variant that differs in more settings describes another scenario, and not a fix.
 const MAX_CHANGES: usize = 3;
 
-/// Even a small search has to build its model, so only the nearest variants are tried.
+/// The most sources that are tried. Even a small search has to build its model, so only the nearest variants are tried.
 const MAX_SOURCES: usize = 6;
 
 /// The keys that only describe a model.
@@ -31,16 +41,36 @@ pub(crate) const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds
 /// A variant that does not expect the violation.
 pub(super) struct Source<'a> {
     variant: &'a Variant,
-    /// Its differences in the system, without those in faults and workload.
+    /// The settings of the system in which the variant differs from the user's configuration. Faults and workload are left out.
     changes: Vec<Change>,
-    /// Its differences from the file without a variant.
+    /// The settings that the variant itself states, which are its differences from the file without a variant.
     stated: Vec<Change>,
-    /// Whether `check` may suggest it: it changes a real setting, and expects no new violation that rules out a fix. In a check
-    /// of all variants, it also has the same faults.
+    /// Whether `check` may suggest the variant's changes. The variant must change a real setting, and must not expect a new
+    /// violation that rules out a fix. In a check of all variants, it must also have the same faults.
     is_eligible: bool,
 }
 
-/// A configuration with a violation.
+/// How far a source is from the user's configuration. The source with the lowest rank is tried first.
+///
+/// The derived order compares the fields from top to bottom, so the order of the fields is their priority.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    /// The number of settings of faults in which the variant differs.
+    fault_changes: usize,
+    /// The number of differences that cannot be part of a fix, such as differences in faults and workload.
+    scenario_changes: usize,
+    /// Whether the variant's changes to the system only undo the user's own options.
+    only_undoes_options: bool,
+    /// The number of violations that the variant expects, and that the user's check has not found.
+    new_violations: usize,
+    is_hypothetical: bool,
+    /// The number of all violations that the variant expects.
+    expected_violations: usize,
+    /// The number of changes to the system, which make up the fix.
+    system_changes: usize,
+}
+
+/// The user's configuration, whose check has found a violation, and its differences from each variant of the model.
 pub(super) struct Configuration<'a> {
     pub check: &'a Decided,
     pub goal: Goal<'a>,
@@ -86,8 +116,8 @@ impl<'a> Configuration<'a> {
         })
     }
 
-    /// The nearest first, and among these the ones that do more than undo the user's options. Expectations only choose and
-    /// order them.
+    /// Returns the variants that do not expect the violation, in the order of their `Rank`. The expectations of the variants only
+    /// select and order the sources, and prove nothing about the user's configuration.
     fn sources(&self) -> Vec<Source<'a>> {
         let without_options = |variant| self.file.settings(variant, &[]).unwrap_or_default();
         let base = without_options(None);
@@ -95,7 +125,7 @@ impl<'a> Configuration<'a> {
             .settings
             .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
-        // The variants are about the model's own store.
+        // The variants describe the model's own store, so they say nothing about a check with `--storage`.
         if self.check.plan.model.storage.is_some() {
             return Vec::new();
         }
@@ -109,23 +139,23 @@ impl<'a> Configuration<'a> {
                 is_of_system(&it.key, &self.settings) && !is_used_by_faults(&it.key, settings)
             };
             let changes = Vec::from_iter(all.iter().filter(is_repair).cloned());
-            let distance = all.len() - changes.len();
+            let scenario_changes = all.len() - changes.len();
             let expected = Verdicts::expected(variant, settings);
             let is_new = |id: &PropertyId| self.assessments.get(*id) != Assessment::Violated;
             let is_ruled_out =
                 |id| self.goal.forbids(id) && self.assessments.get(id) == Assessment::Holds;
             let is_eligible = !changes.is_empty()
                 && !expected.violated().any(is_ruled_out)
-                && (distance == 0 || !self.check.plan.checks_expectations());
-            let rank = (
-                all.iter().filter(|it| it.is_of_faults()).count(),
-                distance,
-                changes.iter().all(|it| undoing.contains(it)),
-                expected.violated().filter(is_new).count(),
-                is_hypothetical(variant),
-                expected.violated().count(),
-                changes.len(),
-            );
+                && (scenario_changes == 0 || !self.check.plan.checks_expectations());
+            let rank = Rank {
+                fault_changes: all.iter().filter(|it| it.is_of_faults()).count(),
+                scenario_changes,
+                only_undoes_options: changes.iter().all(|it| undoing.contains(it)),
+                new_violations: expected.violated().filter(is_new).count(),
+                is_hypothetical: is_hypothetical(variant),
+                expected_violations: expected.violated().count(),
+                system_changes: changes.len(),
+            };
             let stated = base.changes_to(settings);
             sources.push((
                 rank,
@@ -141,6 +171,7 @@ impl<'a> Configuration<'a> {
         sources.into_iter().map(|(_, it)| it).collect()
     }
 
+    /// Returns the best sources that `check` may suggest. Of several sources with the same changes, only the first is kept.
     pub(super) fn nearest_sources(&self) -> Vec<Source<'a>> {
         let (sources, mut seen) = (self.sources().into_iter(), BTreeSet::new());
         let distinct = sources.filter(|it| it.is_eligible && seen.insert(it.changes.clone()));
@@ -168,7 +199,7 @@ impl<'a> Configuration<'a> {
                 changes.extend(stated.filter(|change| is_switch(&change.key)));
             }
         }
-        changes.order_by(|change| self.doubts(std::slice::from_ref(change)));
+        changes.order_by(|change| self.variants_failing_with(std::slice::from_ref(change)));
         changes
     }
 
@@ -178,32 +209,34 @@ impl<'a> Configuration<'a> {
         needed.any(|id| expected.holds(id) == Some(false))
     }
 
-    /// The number of variants that have all these changes, and still expect the violation.
-    fn doubts(&self, changes: &[Change]) -> usize {
-        let doubting = self.variants.iter().filter(|(variant, settings, all)| {
+    /// Counts the variants that have all these changes, and still expect the violation. The more there are, the less likely it is
+    /// that the changes are a fix.
+    fn variants_failing_with(&self, changes: &[Change]) -> usize {
+        let failing = self.variants.iter().filter(|(variant, settings, all)| {
             changes.iter().all(|it| all.contains(it)) && self.expects_violation(variant, settings)
         });
-        doubting.count()
+        failing.count()
     }
 
-    /// The fewest stated changes that set the source apart from the variants with the violation, then all its changes.
+    /// Returns up to two candidates from a source. The first has only as many of the source's stated changes as are needed to
+    /// distinguish the source from the variants that expect the violation. The second has all of the source's changes.
     pub(super) fn candidates(&self, source: &Source) -> Vec<Candidate> {
         let mut changes = source.changes.clone();
-        changes.order_by(|it| self.doubts(std::slice::from_ref(it)));
+        changes.order_by(|it| self.variants_failing_with(std::slice::from_ref(it)));
         let whole = self
             .changed(&changes)
             .or_else(|| self.with_variant(source.variant, &changes))
             .or_else(|| {
-                // Some do not fit this configuration, such as ticks among durations. The rest of the file's values
-                // belong with those.
+                // Some changes do not fit this configuration, such as a number of ticks among real durations. The changes that
+                // only restore a value of the file belong with them, so they are dropped too.
                 let fits = |it: &Change| self.changed(std::slice::from_ref(it)).is_some();
                 changes.retain(|it| source.stated.contains(it) && fits(it));
                 self.changed(&changes)
             });
         let all = changes.len();
-        // The others only restore a value of the file.
+        // A change that the variant does not state only restores a value of the file.
         changes.retain(|it| source.stated.contains(it));
-        let count = (1..changes.len()).find(|it| self.doubts(&changes[..*it]) == 0);
+        let count = (1..changes.len()).find(|it| self.variants_failing_with(&changes[..*it]) == 0);
         changes.truncate(count.unwrap_or(all));
         let part = (changes.len() < all)
             .then(|| self.changed(&changes))
@@ -211,7 +244,7 @@ impl<'a> Configuration<'a> {
         part.into_iter().chain(whole).collect()
     }
 
-    /// The configuration with further options, in the order in which the command line applies them.
+    /// Returns the user's configuration with these changes as further options, in the order in which the command line applies them.
     pub(super) fn changed(&self, changes: &[Change]) -> Option<Candidate> {
         let plan = &self.check.plan;
         let options = changes.iter().map(|it| self.option(it));
@@ -235,14 +268,15 @@ impl<'a> Configuration<'a> {
         Some(plan.narrowed())
     }
 
-    /// The violations that the source expects, and that the check has not found.
+    /// Returns the likely price of a source's fix: the violations that the source expects, and that the check has not found.
     pub(super) fn expected_price(&self, source: &Source) -> Vec<PropertyId> {
         let expected = Verdicts::expected(source.variant, &self.settings);
         let is_new = |id: &PropertyId| self.assessments.get(*id) != Assessment::Violated;
         expected.violated().filter(is_new).collect()
     }
 
-    /// Accepts the new violations that the source does not require. They would fail the fixed check.
+    /// Makes the candidate accept each violation in `price` whose property the source does not require. Otherwise these violations
+    /// would fail the check of the fix.
     pub(super) fn accept_price(
         &self,
         source: &Source,
@@ -264,7 +298,7 @@ impl<'a> Configuration<'a> {
         }
     }
 
-    /// The user's options with another variant, if that makes just these changes.
+    /// Returns the candidate that combines the user's options with another variant, if that makes exactly these changes.
     fn with_variant(&self, variant: &Variant, changes: &[Change]) -> Option<Candidate> {
         let overrides = &self.check.plan.overrides;
         let candidate = self.candidate(Some(&variant.name), overrides, Vec::new(), changes)?;
@@ -273,7 +307,8 @@ impl<'a> Configuration<'a> {
         is_exact.then_some(candidate)
     }
 
-    /// `None` unless the model is valid, has the user's clients and faults, and has no further bound or warning.
+    /// Plans the check of a candidate. Returns `None` unless the candidate's model is valid, has the user's clients and faults,
+    /// and has no further bound or warning.
     fn candidate(
         &self,
         variant: Option<&str>,
@@ -320,7 +355,8 @@ impl<'a> Configuration<'a> {
         })
     }
 
-    /// The change as a user would type it. No option removes a key, and code is too long for one.
+    /// Returns the option that a user would type for the change. Returns `None` if the change removes a key, which no option can
+    /// do, or if its value has several lines of code.
     fn option(&self, change: &Change) -> Option<Override> {
         let (key, value) = (&change.key, change.value.as_ref()?);
         let option = Override::parse(&format!("{key}={value}")).ok()?;
@@ -348,7 +384,7 @@ impl<'a> Configuration<'a> {
     }
 }
 
-/// The overrides with further options, in the order in which the command line applies them.
+/// Adds further options to the overrides, and sorts all of them in the order in which the command line applies them.
 fn with_options(overrides: &[Override], options: &[Override]) -> Vec<Override> {
     let mut all = overrides.to_vec();
     all.retain(|own| options.iter().all(|option| option.key() != own.key()));

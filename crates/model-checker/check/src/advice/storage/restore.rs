@@ -14,12 +14,12 @@ use crate::verdict::searched::Searched;
 
 /// A parameter as it would be without the user's option.
 pub(super) struct Original {
-    /// As `--set` takes it.
+    /// The parameter and its original value, in the form that `--set` takes.
     pub setting: String,
     is_number: bool,
 }
 
-/// Those that the user has changed, and can change back in the real system.
+/// Returns the original values of the parameters that the user has changed, and can change back in the real system.
 pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
     let original = |own: Described| {
         let (file, variant) = (plan.file.as_deref()?, plan.variant.as_deref());

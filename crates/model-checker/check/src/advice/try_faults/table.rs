@@ -1,4 +1,4 @@
-//! [`FaultTable`]: what one more fault does to a passing configuration.
+//! [`FaultTable`]: the result of `--try-faults`, which adds one more fault at a time to a passing configuration.
 
 use std::sync::Arc;
 
@@ -35,7 +35,7 @@ pub enum FaultOutcome {
 #[derive(Debug)]
 pub struct FaultTrial {
     pub plan: Arc<CheckPlan>,
-    /// Those that survive, break or are undecided, as the outcome says.
+    /// The properties that hold, are violated or are undecided under the fault, depending on the row's outcome.
     pub properties: Vec<PropertyId>,
     pub states: usize,
 }

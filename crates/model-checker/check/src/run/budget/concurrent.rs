@@ -41,12 +41,12 @@ pub(crate) fn on_threads(threads: usize, work: &(dyn Fn() + Sync)) {
 }
 
 impl Budget {
-    /// What each search gets of a limit on states or memory would depend on timing.
+    /// Whether searches may run at the same time. With a limit on states or memory, each search's share would depend on timing.
     pub(crate) fn allows_concurrency(&self) -> bool {
         self.limits.states.is_none() && self.limits.memory.is_none()
     }
 
-    /// The same limits for one of several threads, with its own counters of progress.
+    /// Returns a budget for one of several threads. It has the same limits, but its own counters of progress.
     pub(crate) fn for_thread(&self) -> Budget {
         let watch = self.limits.watch.as_ref().map(|_| Arc::default());
         let limits = Limits {

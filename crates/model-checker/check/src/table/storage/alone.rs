@@ -1,4 +1,6 @@
-//! Proves a rule of a storage on [the work alone](Model::work_alone), whatever the lock does.
+//! Proves that a storage's rule, such as a version column, protects the data whatever the lock does.
+//!
+//! The proof searches [the work alone](Model::work_alone), which is a model of the clients and the storage without the lock.
 
 use std::sync::Arc;
 
@@ -14,7 +16,7 @@ use crate::plan::error::PlanError;
 use crate::plan::request::Request;
 use crate::verdict::searched::{PropertyResult, Searched};
 
-/// Those that a storage must prevent, as far as they apply.
+/// Returns the properties about the data that a storage must protect, as far as they apply to the model.
 pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
     let all = HARMS.map(PropertyId::from);
     all.into_iter()
@@ -29,13 +31,14 @@ pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
     Some(with_clients(&file, has_views.then_some("any")))
 }
 
-/// The same with late messages and two clients, for the table. With three, the search needs millions of states.
+/// Plans the check of the work alone with late messages and two clients, for the table.
+/// With three clients, the search needs millions of states.
 pub(crate) fn plan_for_table(own: &CheckPlan) -> Option<CheckPlan> {
     let file = parse(&own.model.work_alone(true)?);
     Some(without_probe(with_clients(&file, Some("2"))))
 }
 
-/// Likewise for a rule that needs the lock's tokens to be unique.
+/// Plans the table's check with two clients for a rule that needs the lock's tokens to be unique.
 pub(crate) fn plan_with_tokens(own: &CheckPlan) -> Option<CheckPlan> {
     let file = parse(&own.model.work_with_unique_tokens()?);
     let plan = with_clients(&file, Some("2"));
@@ -74,7 +77,7 @@ fn loaded<T>(result: Result<T, impl Into<PlanError>>) -> T {
     })
 }
 
-/// That check, and the plan for all other properties. Its search shows whether the work ever runs.
+/// Splits a plan into the check of the work alone and a plan for all other properties, whose search shows whether the work ever runs.
 /// Without reductions, a property that is selected by name gets the full search.
 pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckPlan>; 2]> {
     let program = &own.model.program;

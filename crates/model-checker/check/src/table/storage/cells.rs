@@ -101,7 +101,7 @@ impl<'a> Cells<'a> {
         self.is_safe_alone(settings, alone::plan_for_table)
     }
 
-    /// Likewise, if the lock's tokens are unique.
+    /// Whether the work alone is safe, provided that the lock's tokens are unique.
     pub(crate) fn needs_only_tokens(&mut self) -> bool {
         self.is_safe_alone(&[], alone::plan_with_tokens)
     }
