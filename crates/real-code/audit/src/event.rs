@@ -55,7 +55,7 @@ impl Op {
         }
     }
 
-    /// Whether it is a call to a server, which has an interval and a result.
+    /// Whether the operation is a call to a server, which has an interval and a result.
     pub fn is_call(self) -> bool {
         !matches!(self, Op::Hold | Op::Drop | Op::Lost)
     }

@@ -45,7 +45,7 @@ pub(crate) enum Begins {
 /// A client's time as a candidate before a hold.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Wait {
-    /// When it last logged an error about the lock.
+    /// When the client last logged an error about the lock.
     pub(crate) last_error: Option<Nanos>,
 }
 
@@ -61,17 +61,17 @@ impl Wait {
 pub(crate) struct Extent {
     pub(crate) from: Option<Bound>,
     pub(crate) until: Option<Bound>,
-    /// When its lease expires, if its first line states that with a zone.
+    /// When the lease of the hold expires, if the hold's first line states that with a zone.
     pub(crate) expiry: Option<Nanos>,
-    /// Only if it is long.
+    /// The wait before the hold, if that wait is long.
     pub(crate) wait: Option<Wait>,
-    /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
+    /// Whether the hold's file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
-    /// Whether its client logs both its start and its end twice, as two holders with one name would.
+    /// Whether the client logs both the start and the end of the hold twice, as two holders with one name would.
     pub(crate) is_doubled: bool,
     /// Whether no line shows the hold at a certain time.
     pub(crate) is_only_possible: bool,
-    /// Whether that is because the log does not show the role of its process.
+    /// Whether the hold is only possible because the log does not show the role of its process.
     pub(crate) has_unknown_role: bool,
     /// Whether `until` is a line that was written after the end.
     pub(crate) has_late_end: bool,
@@ -121,7 +121,7 @@ pub(crate) struct Record {
     has_end: bool,
     /// Zero if absent.
     ttl: Nanos,
-    /// Whether its line is known to give the lease with a unit.
+    /// Whether the event's line is known to give the lease with a unit.
     pub(crate) has_ttl_unit: bool,
     token: u64,
     has_token: bool,
@@ -226,9 +226,9 @@ pub struct History {
     pub(crate) ttl_unit: Option<Unit>,
     /// Whether a lease in its files is a plain number.
     pub(crate) has_plain_ttl: bool,
-    /// Whether its times only count events.
+    /// Whether the history's times only count events.
     pub(crate) is_untimed: bool,
-    /// Whether its times are plain numbers whose unit the user has not given.
+    /// Whether the history's times are plain numbers whose unit the user has not given.
     pub(crate) has_assumed_unit: bool,
     /// Whether a profile has read it from logs of holds, which leave out the calls.
     pub(crate) logs_only_holds: bool,
@@ -238,9 +238,9 @@ pub struct History {
     pub(crate) servers: BTreeMap<Name, Name>,
     /// Whether the other lines of its logs have been searched for `extents`.
     pub(crate) has_possible_extents: bool,
-    /// Whether its locks should always have a holder, which alone logs an end.
+    /// Whether the history's locks should always have a holder, which alone logs an end.
     pub(crate) is_election: bool,
-    /// Whether its profile has a `kind`, but does not say which lines begin a hold.
+    /// Whether the history's profile has a `kind`, but does not say which lines begin a hold.
     pub(crate) lacks_start_rule: bool,
     /// Whether [`Record::begins`] marks each `hold` that may start a hold. Otherwise any `hold` may.
     pub(crate) marks_starts: bool,

@@ -93,9 +93,9 @@ pub struct Term {
     pub possibly_from: Nanos,
     /// The end of its possible extent.
     pub possibly_until: Nanos,
-    /// Whether its end is logged.
+    /// Whether the term's end is logged.
     pub has_end: bool,
-    /// Whether it has no certain extent. `from` and `until` are then the time of the line that hints at it.
+    /// Whether the term has no certain extent. `from` and `until` are then the time of the line that hints at it.
     pub is_only_possible: bool,
 }
 

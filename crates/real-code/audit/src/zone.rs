@@ -130,7 +130,7 @@ impl Zone {
         })
     }
 
-    /// For a local time. They differ if a change of the clocks repeats or skips it, and the earlier one comes first.
+    /// The two offsets for a local time. They differ if a change of the clocks repeats or skips that time, and the earlier comes first.
     pub(crate) fn offsets_of(self, local: Nanos) -> [Offset; 2] {
         let zone = match self.0 {
             Rules::Fixed(offset) => return [offset; 2],

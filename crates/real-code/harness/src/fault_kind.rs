@@ -98,7 +98,7 @@ impl Kind {
             .filter(|it| !it.is_order())
     }
 
-    /// Whether it is no fault, but only another order of the requests.
+    /// Whether this kind is not a fault, but only another order of the requests.
     pub(crate) fn is_order(self) -> bool {
         matches!(self, Kind::Yield | Kind::Overlap)
     }
@@ -120,7 +120,7 @@ impl Kind {
         self.is_lag() || matches!(self, Kind::Failover | Kind::Demote)
     }
 
-    /// Whether it holds replication back before the promotion.
+    /// Whether this kind of fault holds replication back before the promotion.
     pub(crate) fn is_lag(self) -> bool {
         matches!(self, Kind::LagFailover | Kind::LagDemote)
     }
@@ -130,7 +130,7 @@ impl Kind {
         matches!(self, Kind::Demote | Kind::LagDemote)
     }
 
-    /// Whether it is a command to the worker.
+    /// Whether this kind of fault is a command to the worker.
     pub(crate) fn is_command(self) -> bool {
         matches!(self, Kind::Cancel | Kind::Shutdown)
     }
@@ -140,7 +140,7 @@ impl Kind {
         self.is_command() || self == Kind::WorkError
     }
 
-    /// What it needs, if it cannot happen at every request.
+    /// What this kind of fault needs, if it cannot happen at every request.
     pub(crate) fn requirement(self) -> Option<&'static str> {
         match self {
             Kind::ErrorReply => Some("a request for which the lock server has a transient error"),
@@ -155,7 +155,7 @@ impl Kind {
         }
     }
 
-    /// Whether it makes a server break its promises. These are tried only on request.
+    /// Whether this kind of fault makes a server break its promises. These are tried only on request.
     pub(crate) fn breaks_server(self) -> bool {
         matches!(
             self,
@@ -174,7 +174,7 @@ impl Kind {
             || self.is_lag()
     }
 
-    /// Whether it affects all workers, and not only the one whose request it happens at.
+    /// Whether this kind of fault affects all workers, and not only the one whose request it happens at.
     pub(crate) fn strikes_server(self) -> bool {
         self.breaks_server()
             || self.promotes_replica()
@@ -193,7 +193,7 @@ impl Kind {
         ) || self.promotes_replica()
     }
 
-    /// Whether it holds from the start of the run, which is request 0.
+    /// Whether this kind of fault holds from the start of the run, which is request 0.
     pub(crate) fn is_from_start(self) -> bool {
         use Kind::{ClockAhead, ClockBehind, ServerClockAhead, ServerClockBehind};
         matches!(
@@ -222,12 +222,12 @@ impl Kind {
         !self.is_command() && !matches!(self, Kind::Isolate | Kind::DeleteKey)
     }
 
-    /// Whether it can free a lock at once, and without its holder's knowledge.
+    /// Whether this kind of fault can free a lock at once, and without its holder's knowledge.
     pub(crate) fn can_free_lock(self) -> bool {
         self == Kind::Reset || self.strikes_server() && !self.is_from_start()
     }
 
-    /// Whether it is tried on a worker with two threads: it strikes one request, and so one thread.
+    /// Whether this kind of fault is tried on a worker with two threads: it strikes one request, and so one thread.
     pub(crate) fn applies_to_threads(self) -> bool {
         use Kind::{Delay, DelayReply, ErrorReply, LoseReply, LoseRequest, Slow, Yield};
         matches!(
@@ -253,7 +253,7 @@ impl Kind {
         matches!(self, Kind::Partition | Kind::Isolate)
     }
 
-    /// Whether it is tried at a request to the data store too. The store and its connections do not fail.
+    /// Whether this kind of fault is tried at a request to the data store too. The store and its connections do not fail.
     pub(crate) fn applies_to_data(self) -> bool {
         use Kind::{DelayReply, LoseReply, LoseRequest, PauseReply, Slow};
         !matches!(

@@ -162,7 +162,7 @@ pub(crate) struct Failure {
     pub(crate) seen: String,
     /// The faults of the failing run, in a sentence or two.
     pub(crate) cause: String,
-    /// Only an example that a report shows is sure to have it.
+    /// What the check sees if the run goes on. Only an example that a report shows is sure to have a sequel.
     pub(crate) sequel: Option<Sequel>,
 }
 
@@ -179,7 +179,7 @@ pub(crate) struct Comparison {
     /// The differences. Each sentence starts with a space.
     pub(crate) sentences: String,
     pub(crate) premise: Option<Premise>,
-    /// For the whole timeline.
+    /// The remarks for the whole timeline.
     pub(crate) remarks: Vec<(usize, String)>,
     /// The steps that have led to it.
     pub(crate) excerpt: Excerpt,
@@ -206,9 +206,9 @@ pub(crate) struct Example {
     pub(crate) violation: Violation,
     /// Up to the violation and all of its evidence.
     pub(crate) steps: Vec<Step>,
-    /// Only for the check of an application.
+    /// The details of the failure, if the violation is a failed check of an application.
     pub(crate) failure: Option<Failure>,
-    /// Only for an application.
+    /// The comparison with a passing run. Only an application has it.
     pub(crate) comparison: Option<Comparison>,
 }
 
@@ -228,7 +228,7 @@ pub(crate) struct Renewal {
     pub(crate) request: String,
     /// The whole pattern, if the request got a reply within the first lease.
     pub(crate) success: Option<Pattern>,
-    /// Whether it is sent during endless work, and not only before the write.
+    /// Whether the request is sent during endless work, and not only before the write.
     pub(crate) is_periodic: bool,
 }
 
@@ -258,13 +258,13 @@ pub(crate) struct Traits {
     pub(crate) has_fixed_lease: bool,
     /// Whether a holder sends requests to the lock servers during its work.
     pub(crate) renews: bool,
-    /// Whether those requests were seen to keep the lock for longer.
+    /// Whether a holder's requests during its work were seen to keep the lock for longer.
     pub(crate) extends_lease: bool,
     /// Whether a lone holder sends a request to a lock server after its `drop`.
     pub(crate) releases: bool,
     /// Whether a lone holder ends endless work by itself.
     pub(crate) stops_alone: bool,
-    /// Whether it holds equally long whatever its work, which a worker without a support file may.
+    /// Whether a worker holds equally long whatever its work, which a worker without a support file may.
     pub(crate) ignores_work: bool,
     /// Whether every worker has a support file that reports errors.
     pub(crate) reports_errors: bool,
@@ -368,7 +368,7 @@ pub(crate) enum UndelayedCommit {
 /// The requests of a waiter while a rival holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Wait {
-    /// Whether it spins. The proxy then holds its requests back, so their number means nothing.
+    /// Whether the waiter spins. The proxy then holds its requests back, so their number means nothing.
     pub(crate) spins: bool,
     /// Never zero.
     pub(crate) length: Millis,
@@ -388,9 +388,9 @@ pub(crate) enum Ambiguity {
 /// What runs show besides violations. Each measurement is the longest.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Observations {
-    /// From a `drop` to a waiter's `hold`, without a fault.
+    /// The time from a `drop` to a waiter's `hold`, without a fault.
     pub(crate) handover: Option<Millis>,
-    /// From a holder's crash to a waiter's `hold`.
+    /// The time from a holder's crash to a waiter's `hold`.
     pub(crate) takeover: Option<Millis>,
     pub(crate) wait: Option<Wait>,
     /// The first of each kind, with its schedule and what happened.

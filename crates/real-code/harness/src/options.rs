@@ -242,7 +242,7 @@ pub struct Options {
     pub command: Vec<String>,
 }
 
-/// `None` unless it is a whole number of milliseconds within the range.
+/// Parses a duration. Returns `None` unless the duration is a whole number of milliseconds within `range`.
 fn millis(text: &str, range: RangeInclusive<Millis>) -> Result<Option<Millis>, String> {
     let duration = fencepost_document::duration::parse_lenient(text)?;
     let whole = Millis::try_from(duration.as_millis()).ok();
@@ -471,7 +471,7 @@ impl Options {
         ForkedCommand::of(&Vec::from_iter(run.split(' ')), &application.directory)
     }
 
-    /// Only with `--fork`.
+    /// The command to fork, or `None` without `--fork`.
     pub(crate) fn forked_command(&self) -> Option<ForkedCommand<'_>> {
         self.fork.then(|| self.python_command())?
     }

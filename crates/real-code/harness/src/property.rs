@@ -92,7 +92,7 @@ impl Property {
         }
     }
 
-    /// Whether its violation damages the data.
+    /// Whether the property's violation damages the data.
     pub(crate) fn is_effect(self) -> bool {
         matches!(
             self,

@@ -49,7 +49,7 @@ pub(super) struct Span {
 }
 
 impl Span {
-    /// Whether its client has logged its end.
+    /// Whether the client has logged the end of this period.
     pub(super) fn has_end(&self, timeline: &Timeline<'_>) -> bool {
         self.last.is_some_and(|it| match timeline.record(it).op {
             Op::Drop | Op::Lost => true,

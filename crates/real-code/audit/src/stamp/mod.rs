@@ -49,7 +49,7 @@ pub(crate) struct Refusal {
 pub(crate) struct Unclear {
     /// Times with the same name have the same offset.
     pub(crate) name: String,
-    /// Whether it is surely a zone, and not the one that the user has given.
+    /// Whether the name is surely a zone, and not the one that the user has given.
     pub(crate) is_certain: bool,
     /// The timestamp without it.
     pub(crate) rest: Stamp,
@@ -223,7 +223,7 @@ struct Parts<'a> {
     day: Option<Day>,
     /// The second may be empty.
     clock: [&'a str; 3],
-    /// With its separator.
+    /// The fraction of a second, with its separator.
     fraction: &'a str,
     later_number: Option<u16>,
     suffix: Suffix<'a>,

@@ -43,11 +43,11 @@ pub(super) struct Suffix<'a> {
     zone: String,
     offsets: Vec<Offset>,
     names: Vec<Name>,
-    /// Whether it has `UTC` or `GMT`, and no offset from that.
+    /// Whether the suffix has `UTC` or `GMT`, and no offset from that.
     is_utc: bool,
-    /// Whether it has `Z`, which by RFC 9557 may be followed by any region.
+    /// Whether the suffix has `Z`, which by RFC 9557 may be followed by any region.
     is_zulu: bool,
-    /// Whether it has a part without a meaning.
+    /// Whether the suffix has a part without a meaning.
     pub(super) is_malformed: bool,
 }
 

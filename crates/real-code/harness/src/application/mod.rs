@@ -22,7 +22,7 @@ pub(crate) const DURATIONS: RangeInclusive<Millis> = 100..=86_400_000;
 pub(crate) struct Application {
     /// As given on the command line.
     pub(crate) path: String,
-    /// Where its commands run.
+    /// Where the application's commands run.
     pub(crate) directory: PathBuf,
     pub(crate) run: String,
     pub(crate) setup: Option<String>,
@@ -135,6 +135,6 @@ pub(crate) struct ExpectedRequest {
     pub(crate) words: BTreeSet<String>,
     /// Only if its pattern differs between lone runs.
     pub(crate) variation: Option<Variation>,
-    /// When it should long have been sent.
+    /// When the request should long have been sent.
     pub(crate) due: Millis,
 }

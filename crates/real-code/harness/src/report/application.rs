@@ -54,7 +54,7 @@ impl Premise {
 }
 
 impl Example {
-    /// How it differs from a passing run, in further sentences.
+    /// How the example differs from a passing run, in further sentences.
     pub(super) fn differences(&self) -> &str {
         self.comparison.as_ref().map_or("", |it| &it.sentences)
     }
@@ -111,7 +111,7 @@ impl Failure {
             }
     }
 
-    /// Empty if its example supports none.
+    /// The repair for the failure. The text is empty if the example does not support any repair.
     pub(super) fn repair(&self, example: &Example) -> String {
         match self.sequel {
             Some(Sequel::Heals { recovery, .. }) => format!(

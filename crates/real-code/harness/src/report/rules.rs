@@ -63,7 +63,7 @@ impl<'a> Rules<'a> {
         examples.min_by_key(|it| (!self.fails(it), !self.decides(&it.violation.class())))
     }
 
-    /// Whether it fails a test that does not expect it.
+    /// Whether a finding of this class fails a test that does not expect it.
     pub(super) fn decides(self, class: &Class) -> bool {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);
         match (property, class.cause) {

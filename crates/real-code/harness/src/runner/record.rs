@@ -60,7 +60,7 @@ pub(crate) struct FaultPoint {
     /// The digest of the steps before it.
     pub(crate) prefix: u64,
     pub(crate) at: Moment,
-    /// Whether its worker acts as holder.
+    /// Whether the request's worker believes that it holds the lock.
     pub(crate) is_of_holder: bool,
     pub(crate) conditions: Conditions,
 }
@@ -99,9 +99,9 @@ impl FaultPoint {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Conditions {
     pub(crate) can_be_rejected: bool,
-    /// Whether it can be rejected, and may belong to the work that the lock guards.
+    /// Whether the request can be rejected, and may belong to the work that the lock guards.
     pub(crate) can_fail_work: bool,
-    /// Whether it may write and commit, on a server that can delay the commit.
+    /// Whether the request may write and commit, on a server that can delay the commit.
     pub(crate) can_delay_commit: bool,
     /// The command that its worker would obey.
     pub(crate) command: Option<Kind>,
@@ -124,23 +124,23 @@ impl Conditions {
 #[derive(Clone, Debug)]
 pub(crate) struct Exchange {
     pub(crate) point: FaultPoint,
-    /// What it shares with its repetitions.
+    /// What the request shares with its repetitions.
     pub(crate) pattern: String,
     pub(crate) request: String,
-    /// Empty if it comes later.
+    /// The text of the reply. It is empty if the reply comes later.
     pub(crate) reply: String,
     /// The words of the request, without any words that may be there by chance. Most runs never read them.
     pub(crate) words: Arc<LazyWords>,
     /// False only if the request is known to have changed no data.
     pub(crate) is_write: bool,
     pub(crate) has_other_connection: bool,
-    /// Empty if the reply is an error.
+    /// The operations of the request. The list is empty if the reply is an error.
     pub(crate) operations: Vec<Operation>,
     pub(crate) accesses: Vec<Access>,
     pub(crate) connection: usize,
     /// Whether a transaction is open after it. `None` if its reply comes later.
     pub(crate) is_in_transaction: Option<bool>,
-    /// What its reply says, even if that comes later. `None` if none comes.
+    /// What the reply says, even if it comes later. `None` if no reply comes.
     pub(crate) completion: Option<Completion>,
 }
 
@@ -162,7 +162,7 @@ pub(crate) type Operation = (usize, String);
 pub(crate) struct Deviation {
     /// The usual requests that are overdue.
     pub(crate) missing: BTreeSet<Operation>,
-    /// Whether it has lately exited with an unusual error.
+    /// Whether the copy has lately exited with an unusual error.
     pub(crate) has_failed: bool,
 }
 
@@ -252,7 +252,7 @@ pub(crate) struct SeenError {
     /// After the step that shows it.
     pub(crate) at: Moment,
     pub(crate) source: ErrorSource,
-    /// Empty for an exit without any output.
+    /// The text of the error. It is empty for an exit without any output.
     pub(crate) text: String,
 }
 
@@ -269,7 +269,7 @@ pub(crate) struct Expiry {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Applied {
     pub(crate) fault: Fault,
-    /// Where its request was going.
+    /// Where the fault's request was going.
     pub(crate) node: usize,
     /// The digest of the steps before it.
     pub(crate) prefix: u64,
@@ -352,7 +352,7 @@ pub(crate) struct Hold {
     pub(crate) from: Moment,
     pub(crate) until: Option<Moment>,
     pub(crate) is_shared: bool,
-    /// Whether it is that of the worker's second thread.
+    /// Whether the hold belongs to the worker's second thread.
     pub(crate) is_second: bool,
     pub(crate) token: Option<u64>,
     /// The grant that it relies on, which may have ended.
@@ -391,7 +391,7 @@ pub(crate) struct Change {
     pub(crate) worker: usize,
     pub(crate) sent: Millis,
     pub(crate) at: Moment,
-    /// Whether it has written the lock's key.
+    /// Whether the request has written the lock's key.
     pub(crate) is_of_lock: bool,
 }
 
@@ -417,18 +417,18 @@ pub(crate) struct ReportedError {
 /// What else is known of a worker.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conduct {
-    /// Whether it has stopped asking for the lock before its last round.
+    /// Whether the worker has stopped asking for the lock before its last round.
     pub(crate) has_given_up: bool,
-    /// When it began to linger, if its timers show that.
+    /// When the worker began to linger, if its timers show that.
     pub(crate) lingers_since: Option<Moment>,
     pub(crate) has_dropped: bool,
     pub(crate) accepts_threads: bool,
-    /// When it has printed `accept cancel`, as a support file does at the start of each round.
+    /// When the worker has printed `accept cancel`, as a support file does at the start of each round.
     pub(crate) announcements: Vec<Millis>,
     pub(crate) has_second_thread: bool,
     /// How long it was told to sleep between its rounds.
     pub(crate) rest: Millis,
-    /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
+    /// Whether the worker has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,
     pub(crate) errors: Vec<ReportedError>,
     /// A line that it has printed on standard error.
@@ -439,9 +439,9 @@ pub(crate) struct Conduct {
     pub(crate) is_on_old_primary: bool,
     /// The faults that it has opted in to.
     pub(crate) consents: BTreeSet<Kind>,
-    /// Whether it is in an acquisition that can be cancelled.
+    /// Whether the worker is in an acquisition that can be cancelled.
     pub(crate) is_cancellable: bool,
-    /// Whether it has sent its name to the data, even if the store refused that.
+    /// Whether the worker has sent its name to the data, even if the store refused that.
     pub(crate) has_sent_write: bool,
     /// When a lock server executed a request of it, or sent it something.
     pub(crate) contacts: Vec<Moment>,
@@ -534,9 +534,9 @@ pub(crate) struct Record {
     pub(crate) outputs: [Vec<String>; MOST_WORKERS],
     /// The digests of the states in which an application had no process.
     pub(crate) states: Vec<(u64, Mark)>,
-    /// Whether it has a [segment](super::segment) of another run, in place of steps of its own.
+    /// Whether the run has a [segment](super::segment) of another run, in place of steps of its own.
     pub(crate) is_shortened: bool,
-    /// Whether its end is that of a run whose checks have passed.
+    /// Whether the run's end is that of a run whose checks have passed.
     pub(crate) has_known_ending: bool,
     /// The copies that deviate at the end of the run, and are known to recover if they go on alone.
     pub(crate) recovering_copies: Vec<(usize, Deviation)>,

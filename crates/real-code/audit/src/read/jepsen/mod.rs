@@ -43,7 +43,7 @@ struct Call {
     fence: Option<u64>,
     /// The value of the invocation.
     argument: Value,
-    /// Whether that is known to name the lock or the client.
+    /// Whether `argument` is known to name the lock or the client.
     is_explained: bool,
     /// The value of the completion, if that is `:ok`.
     reply: Option<Value>,

@@ -31,7 +31,7 @@ pub(super) struct Mark {
     pub(super) pid: Option<u32>,
     pub(super) shows: Shows,
     pub(super) ttl: StoredTtl,
-    /// When its lease expires, if the line states that.
+    /// When the client's lease expires, if the line states that.
     pub(super) expiry: Option<Stamp>,
 }
 

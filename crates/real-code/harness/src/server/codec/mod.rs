@@ -66,13 +66,13 @@ pub(crate) struct Message {
     pub(crate) targets: Vec<String>,
     /// The keys that it polls, if it can poll several.
     pub(crate) queues: Vec<String>,
-    /// Only for a blocking command of Redis.
+    /// The timeout, if the message is a blocking command of Redis.
     pub(crate) timeout: Option<Timeout>,
-    /// Whether it only prepares a connection, and so gets neither a number nor a fault.
+    /// Whether the message only prepares a connection, and so gets neither a number nor a fault.
     pub(crate) is_setup: bool,
-    /// Whether it inspects or affects other clients. Timelines then show it even without a number.
+    /// Whether the message inspects or affects other clients. Timelines then show it even without a number.
     pub(crate) concerns_others: bool,
-    /// Whether it looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
+    /// Whether the message looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
     pub(crate) reads_data: bool,
     /// Whether a real server may answer it with the error that [`Codec::reject`] gives.
     pub(crate) can_be_rejected: bool,
@@ -99,18 +99,18 @@ impl Message {
 /// What a server has sent on one connection in one step.
 #[derive(Debug, Default)]
 pub(crate) struct Reply {
-    /// Empty if it only maintains the connection.
+    /// The description of the reply. It is empty if the reply only maintains the connection.
     pub(crate) text: String,
-    /// What it shares with its repetitions, if that is not the text without its counters.
+    /// What the reply shares with its repetitions, if that is not the text without its counters.
     pub(crate) pattern: Option<String>,
     /// How many commands it answers. Only the codec of Redis counts them.
     pub(crate) answers: usize,
     pub(crate) is_error: bool,
     /// The first error, if the text can have other answers around it.
     pub(crate) first_error: Option<String>,
-    /// Whether it shows that the request has written nothing.
+    /// Whether the reply shows that the request has written nothing.
     pub(crate) changes_nothing: bool,
-    /// Whether its last statement has rolled a transaction back.
+    /// Whether the request's last statement has rolled a transaction back.
     pub(crate) rolls_back: bool,
     pub(crate) is_in_transaction: bool,
     /// Whether the client will send the request again in a longer form.
@@ -127,7 +127,7 @@ pub(crate) enum Completion {
 }
 
 impl Reply {
-    /// `None` if it answers nothing.
+    /// What has become of the request, or `None` if this reply does not respond to a request.
     pub(crate) fn completion(&self) -> Option<Completion> {
         let completion = if self.rolls_back {
             Completion::RolledBack
@@ -220,7 +220,7 @@ pub(crate) trait Codec {
         reply.into()
     }
 
-    /// Whether it has passed over bytes that it could not decode.
+    /// Whether the codec has passed over bytes that it could not decode.
     fn has_skipped(&self) -> bool {
         false
     }

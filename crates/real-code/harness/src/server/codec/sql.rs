@@ -229,7 +229,7 @@ impl<'a> Sql<'a> {
         statements.filter_map(|it| Some(it.words.get(1)?.replace('"', "")))
     }
 
-    /// Whether it sets an isolation level at which a write can fail to serialize.
+    /// Whether the text sets an isolation level at which a write can fail to serialize.
     pub(super) fn sets_snapshot_isolation(&self) -> bool {
         self.statements.iter().any(|it| {
             let is_setting =

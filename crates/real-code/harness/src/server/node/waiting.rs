@@ -20,7 +20,7 @@ const MOST_COMMITS: usize = 10_000;
 struct Stopped(Pid);
 
 impl Stopped {
-    /// `None` if it has ended.
+    /// `None` if the process has ended.
     fn new(process: Pid) -> Option<Stopped> {
         kill(process, Signal::SIGSTOP).ok()?;
         Some(Stopped(process))

@@ -33,11 +33,11 @@ const LOOPBACK: &str = "127.0.0.1,localhost";
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Key {
     pub(crate) is_collection: bool,
-    /// Whether its server has conditional writes. Elsewhere, a rival may overwrite it before it learns that it has lost.
+    /// Whether the key's server has conditional writes. Elsewhere, a rival may overwrite it before it learns that it has lost.
     pub(crate) is_versioned: bool,
     /// The value of the key. For a collection, the value is its joined items.
     pub(crate) value: Vec<u8>,
-    /// One for the value, or for each item of a collection. An entry that changes becomes another.
+    /// One entry for the value, or for each item of a collection. An entry that changes becomes another entry.
     pub(crate) entries: Entries,
     /// The first time at which it is gone.
     pub(crate) expires: Option<Millis>,
@@ -59,7 +59,7 @@ pub(crate) type Environment = Vec<(OsString, Option<OsString>)>;
 pub(crate) enum Commits {
     Immediate,
     NewOnesWait,
-    /// Only that of this session.
+    /// Only the commit of this session waits.
     OneWaits(Option<Session>),
 }
 
@@ -311,10 +311,10 @@ impl Start {
 pub(crate) struct Profile {
     pub(crate) name: &'static str,
     pub(crate) version: fn(&Server) -> String,
-    /// What it logs once it listens.
+    /// What the server logs once it listens.
     pub(crate) ready: &'static str,
     pub(crate) stop_signal: Signal,
-    /// Whether its timed waits must be ended. Otherwise [`Service::keys`] makes it catch up with its clock and input.
+    /// Whether the server's timed waits must be ended. Otherwise [`Service::keys`] makes it catch up with its clock and input.
     pub(crate) has_timers: bool,
     pub(crate) start: Start,
     /// Prepares its directory, for a lease of this length.

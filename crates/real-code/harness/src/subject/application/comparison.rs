@@ -24,7 +24,7 @@ pub(super) struct Harm<'a> {
     pub(super) message: &'a str,
     /// What the failing check has read.
     pub(super) seen: &'a Targets,
-    /// Whether it sees what it saw before any copy ran.
+    /// Whether the failing check sees what it saw before any copy ran.
     pub(super) is_untouched: bool,
     /// The timeline matters up to this step.
     pub(super) end: usize,

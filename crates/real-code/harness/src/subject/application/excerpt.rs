@@ -11,7 +11,7 @@ use crate::findings::{Action, Excerpt, Pattern, Step, with_answer};
 use crate::runner::record::{Exchange, Record};
 use crate::server::codec::text::shortened_request;
 
-/// With the remarks.
+/// The maximum number of rows in an excerpt, including the remarks.
 const MOST_ROWS: usize = 40;
 const LONGEST_REQUEST: usize = 130;
 const LONGEST_REPLY: usize = 60;

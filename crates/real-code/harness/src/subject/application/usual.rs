@@ -76,7 +76,7 @@ fn with_jitter(interval: Millis) -> Millis {
 }
 
 impl Usual {
-    /// From a lone run of each copy. What they do not share may hold a name or a random value.
+    /// Learns the usual behaviour from a lone run of each copy. Whatever these runs do not share may contain a name or a random value.
     pub(super) fn of(records: &[Record], work: Millis) -> Usual {
         let all = records.iter().map(|it| usual_requests(it, work));
         let shared = all.reduce(|mut shared, other| {

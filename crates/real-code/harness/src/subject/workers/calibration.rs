@@ -53,7 +53,7 @@ struct SoloRun {
 struct Fit {
     /// The holds and takeovers that do not agree with it, under contention.
     contradictions: usize,
-    /// Whether it ends under a lone holder. A lock that renews has one key that does not.
+    /// Whether the key ends under a lone holder. A lock that renews has one key that does not.
     lapses: bool,
     /// A lock is taken before the keys that it protects. All keys are compared in one run, since runs may differ.
     created: Option<Moment>,

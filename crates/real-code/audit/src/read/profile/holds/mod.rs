@@ -201,7 +201,7 @@ struct Holder<'a> {
     /// All lines of the client, sorted by time.
     activity: &'a [Logged<'a>],
     is_unnamed: bool,
-    /// Whether those lines are also from processes that run beside it.
+    /// Whether `activity` also has lines from processes that run beside this client.
     has_siblings: bool,
     contradictions: &'a mut Vec<usize>,
     /// The file and the line of each restart that has ended a hold.
@@ -216,7 +216,7 @@ struct Holder<'a> {
     has_idle_rule: bool,
     /// Whether the profile has a line for the start of a demotion. The line for its end is then written after that.
     logs_ends_late: bool,
-    /// Whether it has logged `drop` as a follower. Its `hold` is then a change of role too.
+    /// Whether the client has logged `drop` as a follower. Its `hold` is then a change of role too.
     logs_roles: bool,
 }
 

@@ -35,7 +35,7 @@ pub(super) fn resumes_session(step: &Step) -> bool {
     commands(step).any(|command| command == "reconnect")
 }
 
-/// Whether it is a request that may take, renew or release a lock.
+/// Whether the step is a request that may take, renew or release a lock.
 pub(crate) fn is_lock_request(step: &Step) -> bool {
     // Unlike the text, the pattern has no data of an unknown protocol. It also shows the statement `-- ping` as one word.
     let is_housekeeping = match Vec::from_iter(bare_request(step).split_whitespace())[..] {
