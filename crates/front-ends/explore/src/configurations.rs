@@ -27,7 +27,7 @@ pub struct CheckRequest {
     pub selection: Selection,
     /// Set once the result is no longer wanted.
     pub interrupt: Arc<AtomicBool>,
-    /// The page shows it.
+    /// The progress of the check, which the page shows.
     pub progress: Arc<ProgressHandle>,
 }
 
@@ -127,7 +127,7 @@ impl Configurations {
         Some((mount, result))
     }
 
-    /// `None` until its check has verdicts.
+    /// Returns the stateright instance of a mount, or `None` until the mount's check has verdicts.
     pub(super) fn get(&self, mount: &Mount) -> Option<Stateright> {
         if mount.is_preview {
             self.preview.get().cloned()

@@ -167,7 +167,7 @@ impl Content {
             .map(Arc::new)
     }
 
-    /// `None` if there is no search.
+    /// Collects the content of a check. Returns `None` if the check has no search.
     pub(super) fn of(check: &CheckResult) -> Option<Content> {
         let mut listed = searches(check).into_iter().map(|search| {
             let rows = check
@@ -399,7 +399,7 @@ impl Entry {
         }
     }
 
-    /// Where the loop of its counterexample starts, as a number of actions.
+    /// The number of actions before the loop of this entry's counterexample starts.
     pub(super) fn loop_from(&self) -> Option<usize> {
         self.path.as_ref()?.loop_from
     }

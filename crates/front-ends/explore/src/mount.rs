@@ -18,7 +18,7 @@ pub(super) struct Mount {
     pub variant: Option<String>,
     /// A fix can leave a violation, which has a fix of its own.
     pub fixes: usize,
-    /// Whether it names the [preview](crate::Pending::Verdicts) of the command line's configuration.
+    /// Whether the mount names the [preview](crate::Pending::Verdicts) of the command line's configuration.
     pub is_preview: bool,
 }
 

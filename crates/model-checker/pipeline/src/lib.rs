@@ -29,7 +29,7 @@ pub enum Error<E> {
     Plan((String, RequestError)),
     /// A search has failed. A model error is no such failure, but the result of its check.
     Search(SearchError),
-    /// From `start` or `show`.
+    /// An error that the caller's `start` or `show` has returned.
     Caller(E),
 }
 
@@ -157,7 +157,7 @@ pub fn check<E>(
     ))
 }
 
-/// In a cluster, process 0 checks the jobs alone.
+/// Checks all configurations of jobs. In a cluster, process 0 checks them alone.
 fn check_all_jobs<E>(
     plans: &[JobPlan],
     fixes: WantedFixes,
@@ -189,7 +189,7 @@ fn check_all_jobs<E>(
     Ok(all)
 }
 
-/// In a cluster, the options and plans of process 0. Otherwise the given ones.
+/// Returns the options and plans to use. In a cluster they are those of process 0, and otherwise the given options and plans.
 fn agree(
     files: &[&ModelFile],
     options: &Options,

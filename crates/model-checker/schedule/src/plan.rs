@@ -18,7 +18,7 @@ pub struct Plan {
 /// An event other than a client step, such as a crash, a delivery or a clock jump.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScheduledEvent {
-    /// The tick in which it happens.
+    /// The tick in which the event happens.
     pub tick: u64,
     /// The event as timelines describe it: "store crashes", "A's write arrives".
     pub what: String,
@@ -73,14 +73,14 @@ pub struct FreeRunning {
 pub struct Pause {
     /// The first paused tick.
     pub from: u64,
-    /// The tick in which it acts again; `None` if it never does.
+    /// The tick in which the client acts again, or `None` if it never does.
     pub to: Option<u64>,
 }
 
 /// One step of a client's program at its tick.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScheduledStep {
-    /// The tick in which it is taken.
+    /// The tick in which the step is taken.
     pub tick: u64,
     /// The step's label, or its timeline description, such as "sends save".
     pub step: String,

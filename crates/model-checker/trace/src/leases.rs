@@ -15,9 +15,9 @@ use crate::time;
 pub struct LeaseInterval {
     /// The lock.
     pub lock: LockId,
-    /// The server that granted it, from 0.
+    /// The server that granted the lease, counted from 0.
     pub server: ServerId,
-    /// The client it was granted to.
+    /// The client to which the lease was granted.
     pub client: ClientId,
     /// The token in the server's reply, if any.
     pub token: Option<u16>,
@@ -26,11 +26,11 @@ pub struct LeaseInterval {
     /// The exclusive end; `None` if the lease never expires. Only its own client's release or a
     /// revocation shortens it.
     pub end: Option<u64>,
-    /// The `end` that was promised when it was granted.
+    /// The `end` that was promised when the lease was granted.
     pub at_first: Option<u64>,
-    /// The `end` that was promised when it was granted, or last renewed.
+    /// The `end` that was promised when the lease was granted, or last renewed.
     pub promised: Option<u64>,
-    /// How the server ended it, if it did within the trace.
+    /// How the server ended the lease, if that happened within the trace.
     pub ended: Option<LeaseEnd>,
     /// Whether the server replicated an existing promise instead of making one.
     pub is_copy: bool,
@@ -41,11 +41,11 @@ pub struct LeaseInterval {
 pub enum LeaseEnd {
     /// The lease expired.
     Expired,
-    /// The server's clock expired it early, at this tick. The promise remains in force.
+    /// The server's clock expired the lease early, at this tick. The promise remains in force.
     TooEarly(u64),
     /// The lease's own client released it.
     Released,
-    /// The service revoked it within its contract, as on session expiry.
+    /// The service revoked the lease within its contract, as on session expiry.
     Revoked,
     /// Another client released it at this tick. The promise remains in force.
     FreedFor(ClientId, u64),
@@ -54,7 +54,7 @@ pub enum LeaseEnd {
     FreedLate(u64),
     /// The server granted the lock again at this tick. The promise remains in force.
     GrantedOver(ClientId, u64),
-    /// The server lost it at this tick. The promise remains in force.
+    /// The server lost the lease at this tick. The promise remains in force.
     Forgotten(u64),
 }
 

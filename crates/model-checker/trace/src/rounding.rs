@@ -44,7 +44,7 @@ pub fn rounded(trace: &Trace) -> Cow<'_, Trace> {
     with_precision(trace, &precision_for([trace]))
 }
 
-/// `None` if times are exact.
+/// Returns the precision of the program's times, or `None` if times are exact.
 pub(crate) fn precision(program: &Program) -> Option<&Precision> {
     program.timing.as_ref()?.precision.as_ref()
 }

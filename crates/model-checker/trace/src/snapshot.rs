@@ -54,7 +54,7 @@ pub struct ClientState {
     pub client: String,
     /// `away` (idle), `running`, `paused`, `down` or `done`.
     pub status: &'static str,
-    /// The label of its next step, unless it is idle or done.
+    /// The label of the client's next step, unless the client is idle or done.
     pub next: Option<String>,
     /// The client's current token.
     pub token: Option<u16>,

@@ -94,7 +94,7 @@ impl<'a, E> Checks<'a, E> {
 }
 
 impl<E> Checker for Checks<'_, E> {
-    /// `None` if an earlier check has stopped the search.
+    /// The error is `None` if an earlier check has stopped the search.
     type Error = Option<E>;
 
     fn check(&mut self, value: i64) -> Result<Probe, Option<E>> {

@@ -3,19 +3,19 @@
 
 use super::trials::Effort;
 
-/// For each stage of `--tolerate`, which the user has asked for.
+/// The budget for each stage of `--tolerate`, which the user has asked for.
 pub(super) const TOLERATE: Effort = Effort {
     checks: 24,
     states: usize::MAX,
 };
 
-/// For each kind of remedy.
+/// The budget for each kind of remedy.
 pub(super) const REMEDY: Effort = Effort {
     checks: 12,
     states: 10_000,
 };
 
-/// For each fault. Only a counterexample matters here, and most come early.
+/// The budget for each fault. Only a counterexample matters here, and most counterexamples are found early.
 pub(super) const FAULT: Effort = Effort {
     checks: 1,
     states: 7_000,
@@ -27,13 +27,13 @@ pub(super) const DATA_ZONES: usize = 300_000;
 /// The limit that replaces `DATA_ZONES` if a value is already proved safe for all properties, because the answer then adds less.
 pub(super) const FURTHER_DATA_ZONES: usize = 30_000;
 
-/// For the inequality of a remedy. Each further counterexample may add only one step to it.
+/// The budget for the inequality of a remedy. Each further counterexample may add only one step to the inequality.
 pub(super) const INEQUALITY: Effort = Effort {
     checks: 16,
     states: 20_000,
 };
 
-/// For the inequality of the margin's key. These checks are like those of the bisection.
+/// The budget for the inequality of the margin's key. These checks are like the checks of the bisection.
 pub(super) const EDGE: Effort = Effort {
     checks: 4,
     states: usize::MAX,

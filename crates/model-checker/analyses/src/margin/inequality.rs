@@ -15,7 +15,7 @@ pub(super) const PAUSE_KEY: &str = "adversary.pauses.length";
 #[derive(Debug)]
 pub(super) enum Reason {
     Timing(Inequality),
-    /// The order of its events alone.
+    /// The order of the counterexample's events makes it possible, whatever the durations are.
     Order(Property),
 }
 
@@ -30,7 +30,7 @@ pub(super) struct Inequality {
 /// A multiple of a duration.
 #[derive(Clone, Debug)]
 pub(super) struct Term {
-    /// `None` for a constant.
+    /// The key that sets the duration, or `None` for a constant.
     pub(super) key: Option<String>,
     /// The coefficient if no clock drifted.
     pub(super) nominal: Fraction,
@@ -74,7 +74,7 @@ pub(super) fn scaled(value: i64, factor: Fraction) -> i128 {
     i128::from(value) * i128::from(numerator) / i128::from(denominator)
 }
 
-/// `None` if it overflows.
+/// Adds up the parts. Returns `None` if the sum overflows.
 fn total(parts: &[Fraction]) -> Option<Fraction> {
     parts.iter().copied().try_fold(0.into(), Fraction::plus)
 }
@@ -132,7 +132,7 @@ impl Inequality {
         changed
     }
 
-    /// For each key, the value at which both sides are equal. Those to raise come first.
+    /// Returns, for each key, the value at which both sides are equal. The keys that must be increased come first.
     pub(super) fn thresholds(&self) -> Vec<Threshold> {
         let solve = |term: &Term| {
             let inverse = Fraction::from(1).over(term.coefficient())?;

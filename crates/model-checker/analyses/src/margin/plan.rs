@@ -32,7 +32,7 @@ pub struct Plan<'a> {
 }
 
 impl<'a> Plan<'a> {
-    /// Without `by_name`, the model's required properties are checked.
+    /// Plans a margin. If `by_name` is empty, the properties that the model requires are checked.
     ///
     /// # Errors
     /// If the configuration, the key or a property is invalid.

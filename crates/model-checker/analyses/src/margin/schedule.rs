@@ -47,7 +47,7 @@ pub(super) struct Schedule<'a> {
 
 /// A duration on which some constraints depend.
 struct Duration {
-    /// `None` for a constant.
+    /// The key that sets the duration, or `None` for a constant.
     key: Option<Tunable>,
     value: i64,
     /// The model rounds the key down to a multiple of this.
@@ -57,7 +57,7 @@ struct Duration {
 }
 
 impl<'a> Schedule<'a> {
-    /// `None` without a [sketch](sketch_of).
+    /// Collects the constraints of the check's first counterexample. Returns `None` without a [sketch](sketch_of).
     pub(super) fn of(plan: &'a Plan<'a>, check: &CheckResult) -> Option<Schedule<'a>> {
         let sketch = Arc::clone(sketch_of(check)?);
         let program = &check.plan.model.program;
@@ -97,7 +97,7 @@ impl<'a> Schedule<'a> {
         model.ok().map(|it| it.program)
     }
 
-    /// `None` if no constraint depends on the key, or the events need exactly its value.
+    /// Finds how the constraints depend on a key. Returns `None` if no constraint does, or if the events need exactly the key's value.
     fn dependence(&self, key: Tunable, program: &Program) -> Option<Duration> {
         let value = key.configured?;
         let slopes = |change| self.slopes(&self.program(&key, value + change)?, change);
@@ -126,7 +126,7 @@ impl<'a> Schedule<'a> {
         })
     }
 
-    /// `None` unless the changed program has corresponding constraints.
+    /// Returns the change of each constraint per unit of `change`, or `None` unless the changed program has corresponding constraints.
     fn slopes(&self, changed: &Arc<Program>, change: i64) -> Option<Vec<Fraction>> {
         let others = self.sketch.constraints(changed)?;
         let shape = |it: &Constraint| (it.earlier, it.later, it.is_strict, it.rate);
@@ -241,7 +241,8 @@ impl<'a> Schedule<'a> {
         durations.find(|it| it.key.as_ref().is_some_and(|it| it.key == key))
     }
 
-    /// `None` also if the limit is only that no duration is negative, and no range empty.
+    /// Finds the cycle that limits how far the duration can move in this direction. Returns `None` if there is no limit, or if the
+    /// only limit is that no duration may be negative and no range empty.
     fn limit(&self, duration: &Duration, direction: i64) -> Option<Cycle> {
         let end = if direction < 0 {
             duration.value.min(1)

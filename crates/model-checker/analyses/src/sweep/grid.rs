@@ -22,7 +22,7 @@ pub(super) struct CellRow {
     pub word: &'static str,
     /// Whether the verdict is only a note.
     pub is_excused: bool,
-    /// Whether it is a violation that the proofs of this cell make harmless.
+    /// Whether the verdict is a violation that the proofs of this cell make harmless.
     pub is_harmless: bool,
     /// Why its proof is vacuous, if that keeps the cell from passing.
     pub vacuity: Option<String>,
@@ -42,7 +42,7 @@ pub struct Cell {
     pub is_bounded: bool,
     /// How many states were explored; 0 if the sweep ended before this cell.
     pub states: usize,
-    /// The limit that stopped its search, or the sweep before it came to this cell.
+    /// The limit that stopped this cell's search, or that stopped the sweep before it came to this cell.
     pub cut_off: Option<Limit>,
     /// Whether its check is unknown, even if every property has a verdict.
     pub has_gap: bool,

@@ -164,7 +164,7 @@ impl Session {
 }
 
 impl Searched {
-    /// Whether it is a check of the plan's model, and has finished each property or has violated a decisive one.
+    /// Whether these verdicts come from a check of the plan's model that has finished each property, or has violated a decisive property.
     fn answers(&self, plan: &CheckPlan, decisive: &[PropertyId]) -> bool {
         let other = &self.plan;
         let of = |id| {

@@ -69,7 +69,8 @@ impl Assessment {
             .collect()
     }
 
-    /// For a lock that is lost although nothing fails, a lost lock is more likely than any real fault.
+    /// Orders the counterexamples without counting a lost lock as a fault. If a lock can be lost although nothing fails, that is more
+    /// likely than any real fault.
     pub(super) fn put_lost_lock_first(&mut self) {
         let of_rows = self.rows.iter().flat_map(|row| &row.violations);
         let all = self.violations.iter().chain(of_rows).cloned().collect();
@@ -82,7 +83,7 @@ impl JobRow {
         self.violations.is_empty() && !self.is_undecided
     }
 
-    /// For a message, that row has a redelivery too.
+    /// Whether this is the row for a lost lock. If the job handles messages, that row has a redelivery too.
     pub fn is_of_lost_lock(&self) -> bool {
         matches!(
             self.faults[..],

@@ -38,7 +38,7 @@ pub struct JobVerdict<'a> {
 pub struct JobAdvice {
     /// Whether there was a search for a fix.
     pub was_sought: bool,
-    /// With these lines and the same options, the check passes.
+    /// The revised jobs, with which the check passes under the same options.
     pub fix: Option<Revision>,
     /// The verdicts and the table of the fix.
     pub with_fix: Assessment,
@@ -155,7 +155,7 @@ impl JobCheck {
             .fold(best, Ord::max)
     }
 
-    /// Whether it fails, and its verdicts alone would not.
+    /// Whether the check fails only because of its warnings.
     pub fn fails_by_warnings(&self) -> bool {
         self.conclusion() != self.conclusion_without_warnings()
     }

@@ -48,8 +48,8 @@ pub struct CheckPlan {
     pub asked_by_name: bool,
     /// Present if the check compares the verdicts with those that the variant expects.
     pub(crate) expectations: Option<BTreeMap<PropertyId, Expected>>,
-    /// Without an expectation, a violation of these fails the check: the properties selected by name, otherwise those that
-    /// the model requires.
+    /// The properties whose violation fails the check if there is no expectation. They are the properties selected by name, and
+    /// otherwise the properties that the model requires.
     pub(crate) deciding: BTreeSet<PropertyId>,
     /// The properties for which the variant expects a verdict other than *unknown*; empty if anything is overridden.
     pub expected: BTreeSet<PropertyId>,
@@ -82,7 +82,7 @@ pub struct CheckPlan {
 pub(crate) enum Extent {
     /// The verdicts of this one model, which explain a violation but call nothing safe.
     Verdicts,
-    /// Whether it passes with the faults that the user has configured, or has named in `only-fault`.
+    /// The caller needs to know whether the check passes with the faults that the user has configured, or has named in `only-fault`.
     ChosenFaults,
     /// The exit code of `check`, which without `only-fault` also depends on every row of a table.
     ExitCode,
@@ -274,7 +274,7 @@ impl CheckPlan {
         self.file.as_deref().map(of_file).unwrap_or_default()
     }
 
-    /// Whether it has clients that hold a lock, are never paused, and have a bounded pace.
+    /// Whether the model has clients that hold a lock, are never paused, and have a bounded pace.
     pub fn lacks_pauses(&self) -> bool {
         let program = &self.model.program;
         !self.model.has_pauses()
@@ -349,7 +349,7 @@ impl CheckPlan {
         self.checks_expectations() && other.checks_expectations() && self.origin == other.origin
     }
 
-    /// Whether it has the file's own settings, and is checked beside the variants. No line can record its verdicts.
+    /// Whether the plan has the file's own settings, and is checked beside the variants. No line of the file can record its verdicts.
     pub fn is_beside_variants(&self) -> bool {
         self.checks_expectations() && self.variant.is_none()
     }

@@ -14,7 +14,7 @@ use fencepost_semantics::property::CheckSet;
 pub(crate) struct ClientFamily {
     file: ModelFile,
     variant: Option<String>,
-    /// Without those that set a number of clients.
+    /// The overrides of the configuration, without the overrides that set a number of clients.
     overrides: Vec<Override>,
     /// A parameter behind `copies` that changes with the number.
     parameter: Option<String>,
@@ -50,7 +50,7 @@ pub enum AbstractionFailure {
 }
 
 impl ClientFamily {
-    /// `None` unless the configuration asks for any number of clients.
+    /// Returns the family of a configuration, or `None` unless the configuration asks for any number of clients.
     pub(crate) fn of(
         file: &ModelFile,
         variant: Option<&str>,

@@ -24,7 +24,7 @@ pub(super) struct Split {
     pub lock: Part,
 }
 
-/// `None` unless there are both jobs and a lock.
+/// Splits a configuration into its jobs and its named lock. Returns `None` unless it has both.
 pub(super) fn split(
     file: &ModelFile,
     variant: Option<&str>,

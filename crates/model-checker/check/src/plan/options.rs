@@ -61,7 +61,7 @@ pub enum WantedFixes {
 pub struct Plans {
     /// One plan for each configuration, model by model.
     pub all: Vec<Arc<CheckPlan>>,
-    /// One for each configuration of jobs, file by file.
+    /// One plan for each configuration of jobs, file by file.
     pub jobs: Vec<JobPlan>,
     /// The variant of `--compare`.
     pub compared: Option<CheckPlan>,

@@ -19,7 +19,7 @@ pub struct PropertyResult {
     pub id: PropertyId,
     pub verdict: Verdict,
     pub status: Status,
-    /// Whether it is a violation that is tolerated because the data is proved safe.
+    /// Whether the verdict is a violation that is tolerated because the data is proved safe.
     pub is_harmless: bool,
     pub plan: Arc<CheckPlan>,
     /// The search of the plan's own model. After a proof [without the lock](crate::Searched::without_lock), that search
@@ -86,7 +86,7 @@ impl PropertyResult {
         verdict_words::label(self.id, &self.model().program, self.word())
     }
 
-    /// Whether it is violated, and that does not fail the check.
+    /// Whether the property is violated, and the violation does not fail the check.
     pub fn is_tolerated(&self) -> bool {
         matches!(self.status, Status::Finding | Status::Note)
             && self.verdict.counterexample().is_some()
@@ -108,7 +108,7 @@ impl PropertyResult {
         verdict_words::predicate(self.id, &self.model().program, self.word())
     }
 
-    /// The value of `expect` that it meets; `None` if it is unknown.
+    /// The value of `expect` that the verdict meets, or `None` if the verdict is unknown.
     pub fn word_to_expect(&self) -> Option<&'static str> {
         // A search without coverage cannot tell that a proof has ceased to be vacuous.
         let stays_vacuous =
@@ -137,7 +137,7 @@ impl PropertyResult {
         self.verdict.counterexample().is_some() && self.model().program.mode.has_fast_steps
     }
 
-    /// Whether it is violated, but a limit has stopped the search before it could build the counterexample.
+    /// Whether the property is violated, but a limit has stopped the search before it could build the counterexample.
     pub fn lacks_counterexample(&self) -> bool {
         self.verdict == Verdict::Violated(None)
     }
@@ -165,7 +165,7 @@ impl PropertyResult {
         }
     }
 
-    /// Whether it is a proof that is not vacuous.
+    /// Whether the verdict is a proof that is not vacuous.
     pub fn is_evidence(&self) -> bool {
         self.verdict.is_proof() && self.vacuity().is_none()
     }
@@ -182,7 +182,7 @@ impl PropertyResult {
         }
     }
 
-    /// Whether it is about a harm that the lock is there to prevent, and nobody competes for the lock.
+    /// Whether the property is about damage that the lock should prevent, but nobody competes for the lock.
     fn lacks_second_client(&self) -> bool {
         let program = &self.model().program;
         is_harm(self.id)

@@ -26,7 +26,7 @@ pub struct Searched {
     /// What was checked.
     pub plan: Arc<CheckPlan>,
     pub searches: Vec<Arc<Search>>,
-    /// In report order.
+    /// The result for each property, in the order of the report.
     pub properties: IndexMap<PropertyId, PropertyResult>,
     /// A model error. There are then no searches and no properties.
     pub(crate) error: Option<RuntimeError>,

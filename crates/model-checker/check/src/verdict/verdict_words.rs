@@ -93,7 +93,7 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
     }
 }
 
-/// For a counterexample or a model error that no search in lockstep has found.
+/// Returns a sentence about the speed of steps, for a counterexample or a model error that no search in lockstep has found.
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
     program.mode.has_fast_steps.then(|| {
         if program.measures_time() {

@@ -72,7 +72,7 @@ pub(crate) fn conditions(check: &CheckResult) -> Option<String> {
     (!all.is_empty()).then(|| format!("The proof assumes that you do this: {}", all.join(" ")))
 }
 
-/// With `--storage`, the durations that the user has perhaps never seen.
+/// Lists the durations of a check with `--storage`, because the user has perhaps never seen them.
 pub(crate) fn durations(check: &CheckResult) -> Option<String> {
     check.plan.model.storage?;
     let mut all = check.plan.described();
@@ -114,7 +114,7 @@ pub(crate) fn still_possible(check: &CheckResult, with_fix: bool) -> Option<Stri
     (!all.is_empty()).then(|| format!("{}{fix}.", capital(&all)))
 }
 
-/// For the formats of CI: each harm that a passing configuration tolerates without a warning.
+/// Returns a notice for the formats of CI about each violation of the data that a passing configuration tolerates without a warning.
 pub(crate) fn notices(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, String)> {
     let has_passed = check.conclusion() == Conclusion::Holds && !check.plan.checks_expectations();
     harm::found(check)

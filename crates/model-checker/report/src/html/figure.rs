@@ -57,7 +57,7 @@ pub struct Figure<'a> {
 
 struct Layout {
     class: &'static str,
-    /// The width that it should have.
+    /// The width that the diagram should have.
     width: f64,
     strip: Option<String>,
     diagram: Diagram,
@@ -177,7 +177,7 @@ impl Layout {
         Some(format!("<div class=\"pointer\" {place}></div>"))
     }
 
-    /// In percent, because a narrow page scales the drawing.
+    /// Returns the style that places a row. The values are in percent, because a narrow page scales the drawing.
     fn style(&self, (top, bottom): (f64, f64)) -> String {
         let [top, height] = [top, bottom - top].map(|it| 100.0 * it / self.diagram.height);
         format!("style=\"top:{top:.3}%;height:{height:.3}%\"")

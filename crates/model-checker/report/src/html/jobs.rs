@@ -73,7 +73,7 @@ impl<'a> JobPanels<'a> {
         }
     }
 
-    /// Without `steps`, the rows are not links.
+    /// Returns the drawing of the execution. Without `steps`, its rows are not links.
     pub fn figure<'f>(&'f self, steps: Option<&'f Steps<'f>>) -> Figure<'f> {
         let has_rows = (self.check.plan.jobs.design.operations())
             .any(|operation| operation.rows().next().is_some());

@@ -20,7 +20,7 @@ pub struct JobCase<'a> {
 }
 
 impl<'a> JobCase<'a> {
-    /// `None` if the property has no counterexample.
+    /// Returns the case of a property, or `None` if the property has no counterexample.
     pub fn of(check: &'a JobCheck, harm: Harm) -> Option<JobCase<'a>> {
         let execution = &check.assessment.violation(harm)?.execution;
         Some(JobCase {
@@ -83,7 +83,7 @@ impl<'a> JobCase<'a> {
         invocation.of_jobs("check", &self.check.plan, self.story.harm.into())
     }
 
-    /// For each choice of its path: the description, the variables afterwards, and the properties that are then violated.
+    /// Returns, for each choice of the path, its description, the variables afterwards, and the properties that are then violated.
     pub(super) fn steps(
         &self,
     ) -> impl Iterator<Item = (String, Vec<(String, String)>, Vec<&'static str>)> {

@@ -14,7 +14,7 @@ use crate::scope::searches;
 /// The lines of a report without `--verbose`, in a pipe, apart from the field `Needs`. Commands and steps that do not matter for the violation are left out to keep it.
 const USUAL_LINES: usize = 40;
 
-/// Only beyond this many are words of the closing block left out.
+/// Words of the closing block are left out only if the report would have more lines than this.
 const MAX_LINES: usize = 52;
 
 /// The closing block is cut if it leaves the timeline fewer lines.

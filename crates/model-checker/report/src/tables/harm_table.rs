@@ -20,7 +20,7 @@ pub(crate) struct HarmTable {
 
 pub(crate) struct HarmRow {
     pub fault: String,
-    /// One for each heading.
+    /// One cell for each heading.
     pub cells: Vec<HarmCell>,
 }
 
@@ -42,7 +42,7 @@ impl HarmTable {
         lines
     }
 
-    /// For a terminal, with an empty line after each part.
+    /// Renders the table for a terminal, with an empty line after each part.
     pub(crate) fn text(&self) -> String {
         let lines = self.lines();
         let width = |column: usize| lines.iter().map(|line| line[column].len()).max();

@@ -117,7 +117,7 @@ pub(super) fn run(design: &Design, entries: &[Entry<'_>]) -> Result<Execution, S
 }
 
 impl Migration<'_> {
-    /// `None` if the event cannot happen.
+    /// Follows one event of the saved schedule. Returns `None` if the event cannot happen.
     fn follow(&mut self, event: &Event<'_>) -> Option<()> {
         if event.name.starts_with("start-job-") || event.name == "fault, redelivery" {
             self.workers

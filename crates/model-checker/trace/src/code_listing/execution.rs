@@ -17,7 +17,7 @@ pub(super) struct LineId {
 }
 
 impl LineId {
-    /// `None` for a generated instruction.
+    /// Returns the line of an instruction, or `None` for a generated instruction.
     pub(super) fn of(program: &Program, at: (CodeId, Pc), sources: &[Source]) -> Option<LineId> {
         let code = &program.codes[at.0];
         let span = code
@@ -40,7 +40,7 @@ pub(super) struct Executed {
     pub next: Option<(CodeId, Pc)>,
     /// Whether the step begins here.
     pub is_first: bool,
-    /// For a branch in a service's code, who evaluates it.
+    /// The server that evaluates the instruction, if it is a branch in a service's code.
     pub server: Option<(ServiceId, ServerId)>,
     /// The part of the journal that has its reads. Only a service's branches leave an entry that narrows it.
     pub reads: Range<usize>,

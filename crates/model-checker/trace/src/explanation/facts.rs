@@ -52,14 +52,14 @@ pub(super) enum Subject {
 /// A statement that is true of the trace, whichever other facts are chosen.
 pub(super) struct Fact {
     rank: Rank,
-    /// The step that gives it its place in the paragraph.
+    /// The step that gives the fact its place in the paragraph.
     position: usize,
     /// A sentence without its full stop.
     text: String,
     subject: Option<Subject>,
-    /// Whether it tells of a read or write of the protected data, and not of the lock.
+    /// Whether the fact is about a read or write of the protected data, and not about the lock.
     is_access: bool,
-    /// The steps whose times it names. Unless it is essential, it is left out if the timeline does not show them.
+    /// The steps whose times the fact names. Unless the fact is essential, it is left out if the timeline does not show these steps.
     times: Vec<usize>,
 }
 

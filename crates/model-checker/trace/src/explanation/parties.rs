@@ -12,10 +12,10 @@ use super::context::Context;
 pub(super) struct Party {
     pub client: ClientId,
     pub thread: Option<ThreadId>,
-    /// `None` if no service grants a lock.
+    /// The lock that the client relies on, or `None` if no service grants a lock.
     pub lock: Option<LockId>,
     pub action: Option<Action>,
-    /// The step up to which it relies on the lock.
+    /// The step up to which the client relies on the lock.
     pub until: usize,
     /// The step in which the client got the lock.
     pub acquired: Option<usize>,
@@ -77,7 +77,7 @@ impl Party {
         }
     }
 
-    /// The step of its last `hold`.
+    /// Returns the step of the client's last `hold`.
     pub(super) fn last_hold(&self, context: &Context<'_>) -> Option<usize> {
         let holds = |it: &Observation| {
             matches!(*it, Observation::Held { client, lock, now: true, .. }

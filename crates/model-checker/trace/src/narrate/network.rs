@@ -43,7 +43,7 @@ impl Delivery {
         self.what.clone() + &phrase::some(program, " on ", self.service, &self.servers)
     }
 
-    /// For summaries: "A's write arrives: 'A'", "A's write is lost".
+    /// Words the delivery for a step's summary: "A's write arrives: 'A'", "A's write is lost".
     pub(crate) fn sentence(&self, program: &Program) -> String {
         let subject = self.subject(program);
         match &self.outcome {
@@ -53,7 +53,7 @@ impl Delivery {
         }
     }
 
-    /// For cells: "A's write: 'A'", "A's write: lost".
+    /// Words the delivery for a cell of the timeline: "A's write: 'A'", "A's write: lost".
     pub(crate) fn text(&self, program: &Program) -> String {
         let subject = self.subject(program);
         match &self.outcome {

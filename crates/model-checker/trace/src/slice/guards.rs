@@ -15,7 +15,7 @@ use crate::{Frame, Trace, changes, variables};
 pub(super) struct Guards {
     /// The changes that a rule's guard, a `wait until`, or the test of a step without effect reads afterwards.
     pub stores: Vec<(usize, Location)>,
-    /// For each change, the first such step.
+    /// For each of these changes, the first step that reads it in such a test.
     pub tests: BTreeSet<usize>,
 }
 

@@ -42,7 +42,7 @@ pub(crate) struct Slice {
 }
 
 impl Slice {
-    /// `None` if the trace is not confirmed to violate the property.
+    /// Computes the slice of a counterexample. Returns `None` if the trace is not confirmed to violate the property.
     pub(crate) fn of(trace: &Trace, property: CheckId) -> Option<Slice> {
         let criteria = match trace.evidence() {
             Some(evidence) => Criteria::of_condition(trace, &evidence),

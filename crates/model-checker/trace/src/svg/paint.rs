@@ -13,7 +13,7 @@ pub(super) const LINE: f64 = 15.0;
 pub(super) const MARGIN: f64 = 10.0;
 /// The distance between a lifeline and the end of an arrow.
 pub(super) const GAP: f64 = 5.0;
-/// From the middle of a line to its baseline.
+/// The distance from the middle of a line of text to its baseline.
 const BASELINE: f64 = 4.0;
 /// The length of an arrowhead.
 const HEAD: f64 = 7.0;

@@ -27,15 +27,15 @@ pub struct Step {
     pub client: Option<String>,
     /// The server at the other end of a message.
     pub server: Option<String>,
-    /// The other servers that it reaches in the same step.
+    /// The other servers that the request reaches in the same step.
     pub further_servers: Vec<String>,
     /// What is drawn.
     pub kind: Kind,
-    /// Whether it ends its client's bar, as [`Kind::Drop`] does, whatever its kind.
+    /// Whether the step ends its client's bar, as [`Kind::Drop`] does, whatever the step's kind is.
     pub ends_hold: bool,
     /// Whether the server responds, but the response does not reach the client.
     pub is_response_lost: bool,
-    /// What stands beside it.
+    /// The text that stands beside the step.
     pub text: String,
 }
 
@@ -74,7 +74,7 @@ impl Step {
         }
     }
 
-    /// The fates of its request and of its response. `None` stands for a message that it does not have.
+    /// The fates of the step's request and of its response. `None` stands for a message that the step does not have.
     fn messages(&self) -> [Option<Fate>; 2] {
         let response = if self.is_response_lost {
             Fate::Lost

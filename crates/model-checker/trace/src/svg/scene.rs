@@ -22,7 +22,7 @@ const MIN_COLUMNS: usize = 24;
 const COMPACT_SHARE: f64 = 0.4;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
-/// How far before it a request ends at a mark with a token.
+/// The gap between the end of a request's arrow and a mark with a token.
 const TOKEN_GAP: f64 = 9.0;
 
 pub(super) struct Scene<'a> {

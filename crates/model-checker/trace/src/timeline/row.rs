@@ -22,9 +22,9 @@ pub(crate) struct Row {
     pub is_step: bool,
     /// Whether a client sends a message that arrives later.
     pub is_send: bool,
-    /// Whether it is only a denied request for a lock.
+    /// Whether the row shows only a denied request for a lock.
     pub is_poll: bool,
-    /// Whether it shows a violation.
+    /// Whether the row shows a violation.
     pub is_marked: bool,
     /// The service that is called or acts.
     pub service: Option<ServiceId>,
@@ -48,7 +48,7 @@ pub(crate) struct Row {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ThreadPrefix {
     pub thread: ThreadId,
-    /// In bytes.
+    /// The length of the prefix, in bytes.
     pub len: usize,
 }
 

@@ -7,7 +7,7 @@ use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
 use fencepost_trace::Trace;
 use fencepost_trace::requests::{self, Stage, has_quorum};
 
-/// One part of an outcome. Arguments, tokens and variables are none, because a fix changes them without any effect.
+/// One part of a step's outcome. Arguments, tokens and variables are not facts, because a fix changes them without any effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Fact {
     pub client: Option<String>,

@@ -33,11 +33,11 @@ use other::Other;
 pub struct Comparison {
     /// What selects the other configuration: "--fencing reads", "--variant fixed".
     pub options: String,
-    /// Whether it is the checked fix, and not the variant of `--compare`.
+    /// Whether the other configuration is the checked fix, and not the variant of `--compare`.
     pub is_fix: bool,
     /// The schedule in the other configuration, as far as it can happen.
     pub trace: Trace,
-    /// For the steps of `trace`, the position of the original's step that each stands for.
+    /// For each step of `trace`, the position of the step in the original trace that it stands for.
     pub origins: Vec<Option<usize>>,
     /// The position of the first differing or impossible step in the original trace.
     pub original_step: Option<usize>,
@@ -50,7 +50,8 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// `None` if the check has no `--compare`, and no checked fix that proves the row's property.
+    /// Replays `trace` in the other configuration. Returns `None` if the check has no `--compare`, and no checked fix that proves
+    /// the row's property.
     pub fn of(check: &CheckResult, row: &PropertyResult, trace: &Trace) -> Option<Comparison> {
         Some(Comparison::with(Other::of(check, row)?, row.id, trace))
     }

@@ -11,7 +11,7 @@ pub type FaultTable = Result<Vec<FaultRow>, String>;
 
 #[derive(Debug)]
 pub struct FaultRow {
-    /// With its size, such as "1 crash of lock".
+    /// The name of the fault with its size, such as "1 crash of lock".
     pub fault: String,
     pub outcome: FaultOutcome,
     /// The reason for the outcome, or what qualifies it.

@@ -12,7 +12,7 @@ use fencepost_search::{Limit, Limits};
 
 use super::{Answer, Budget, CheckPlan, Query, Searched, Slot, follow_first};
 
-/// As much as a main thread usually has.
+/// The stack size of a search's thread, which is as much as a main thread usually has.
 const STACK_BYTES: usize = 8 << 20;
 
 /// The index of a check, and of a query in it.
