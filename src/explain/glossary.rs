@@ -1,4 +1,4 @@
-//! The terms of the manual's glossary, and those of `terms.toml`.
+//! The terms of the manual's glossary, and the less common terms of `terms.toml`.
 
 use super::spelling::as_name;
 use super::topics::tables;
@@ -6,21 +6,24 @@ use super::topics::tables;
 const PAGE: &str = include_str!("../../docs/start/glossary.md");
 
 pub(super) struct Term {
-    /// In lower case, with hyphens for spaces.
+    /// The names of the term, in lower case and with hyphens for spaces.
     pub names: Vec<String>,
-    /// Markdown, without a full stop.
+    /// The definition in Markdown, without its final full stop.
     pub meaning: String,
+    /// A command that demonstrates the term, from the optional third column of the glossary.
+    pub command: Option<String>,
     pub page: String,
 }
 
-/// In alphabetical order.
+/// Returns all terms in alphabetical order.
 pub(super) fn terms() -> Vec<Term> {
-    let rows = PAGE.lines().skip_while(|it| !it.starts_with("|---"));
+    let rows = PAGE.lines().filter(|it| !it.starts_with("| Term |"));
     let others = tables(include_str!("terms.toml"))
         .into_iter()
         .map(|it| Term {
             names: it["names"].split(' ').map(as_name).collect(),
             meaning: it["meaning"].clone(),
+            command: None,
             page: it["page"].clone(),
         });
     let mut terms = Vec::from_iter(rows.filter_map(from_row).chain(others));
@@ -29,10 +32,12 @@ pub(super) fn terms() -> Vec<Term> {
 }
 
 fn from_row(row: &str) -> Option<Term> {
-    let (names, meaning) = row.strip_circumfix("| ", " |")?.split_once(" | ")?;
+    let mut cells = row.strip_circumfix("| ", " |")?.split(" | ");
+    let (names, meaning) = (cells.next()?, cells.next()?);
     Some(Term {
         names: names.split(", ").map(as_name).collect(),
         meaning: meaning.to_owned(),
+        command: cells.next().map(|it| it.trim_matches('`').to_owned()),
         page: "docs/start/glossary.md".to_owned(),
     })
 }

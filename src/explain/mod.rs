@@ -12,7 +12,7 @@ use topics::{COMMANDS, Kind, Topic};
 
 const INDENT: &str = "         ";
 
-/// All names, by kind.
+/// Lists all names that `explain` knows, grouped by kind.
 pub(crate) fn list() -> String {
     let topics = topics::all();
     let section = |topics: &[Topic]| {
@@ -36,7 +36,8 @@ pub(crate) fn list() -> String {
     )
 }
 
-/// Everything that has this name, or else another form of it. The error says that nothing has.
+/// Describes everything that has this name. If nothing has exactly this name, other forms of the word match too, such as
+/// its plural. If nothing matches, the error is the message for the user.
 pub(crate) fn describe(words: &str) -> Result<String, String> {
     let (topics, terms) = (topics::all(), glossary::terms());
     let name = spelling::as_name(words);
@@ -69,7 +70,7 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
     }
 }
 
-/// Suggests the names that contain the word, or else a similar one.
+/// Returns the error for an unknown word. It suggests the names that contain the word, or else a name with a similar spelling.
 fn unknown(word: &str, topics: &[Topic]) -> String {
     let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
     let recipes = Vec::from_iter(recipes::all().flat_map(|recipe| recipe.names));
@@ -92,7 +93,7 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
     )
 }
 
-/// For one topic, and as the heading of all.
+/// Returns the noun for one topic of this kind, and the heading for the list of all such topics.
 fn nouns(kind: Kind) -> (&'static str, &'static str) {
     match kind {
         Kind::Property => ("a property", "Properties"),
@@ -149,8 +150,13 @@ fn definition(term: &glossary::Term) -> String {
         "Meaning  ",
         INDENT,
     );
+    // The command is not wrapped, so that the user can paste it into a shell.
+    let command = match &term.command {
+        Some(command) => format!("Try      {command}\n"),
+        None => String::new(),
+    };
     format!(
-        "{}: a term\n\n{meaning}\nManual   {}\n",
+        "{}: a term\n\n{meaning}\n{command}Manual   {}\n",
         term.names.join(", "),
         term.page
     )

@@ -35,7 +35,7 @@ pub(super) const PAGES: [Page; 2] = [
 ];
 
 pub(super) struct Recipe {
-    /// With hyphens for spaces.
+    /// The names of the step or rule, with hyphens for spaces.
     pub names: Vec<String>,
     page: &'static Page,
     /// What applies to the whole page, to the group, and to this recipe.

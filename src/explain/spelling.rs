@@ -16,12 +16,12 @@ const ENDINGS: [(&str, &str); 12] = [
     ("ions", "e"),
 ];
 
-/// In lower case, with hyphens for spaces.
+/// Converts words to the spelling of names: lower case, with hyphens for spaces.
 pub(super) fn as_name(words: &str) -> String {
     words.to_lowercase().replace(' ', "-")
 }
 
-/// Whether both can be forms of one word, as `proves` and `proved` are.
+/// Whether both words can be forms of one word, as `proves` and `proved` are.
 pub(super) fn is_same_word(one: &str, other: &str) -> bool {
     base_forms(one).any(|base| base_forms(other).any(|it| it == base))
 }

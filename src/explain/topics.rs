@@ -18,14 +18,15 @@ pub(crate) enum Kind {
 
 pub(crate) const COMMANDS: [&str; 3] = ["check", "test", "audit"];
 
-/// Each has the fields `names`, `meaning`, `example` and `repair`. Its file describes any others.
+/// A property, a defect or a fault. Every topic has the fields `names`, `meaning`, `example` and `repair`.
+/// The comment at the top of its file describes any other fields.
 pub(crate) struct Topic {
     pub kind: Kind,
     fields: BTreeMap<String, String>,
 }
 
 impl Topic {
-    /// Empty if the topic lacks the field.
+    /// Returns the text of a field, or an empty string if the topic does not have the field.
     pub(crate) fn field(&self, key: &str) -> &str {
         self.fields.get(key).map_or("", String::as_str)
     }
@@ -34,7 +35,7 @@ impl Topic {
         self.field("names").split(' ')
     }
 
-    /// The page of the manual that lists it.
+    /// The page of the manual that lists this topic.
     pub(crate) fn page(&self) -> String {
         let file = match (self.field("page"), self.kind) {
             ("", Kind::Property) if !self.field("check").is_empty() => "properties.md",
@@ -47,7 +48,7 @@ impl Topic {
     }
 }
 
-/// Ordered by kind.
+/// Returns all topics, ordered by kind.
 pub(crate) fn all() -> Vec<Topic> {
     let kinds = [
         read(Kind::Property, include_str!("properties.toml")),

@@ -210,7 +210,8 @@ fn a_name_gets_all_its_meanings() {
 #[ignore = "slow"]
 fn every_term_of_the_glossary_is_explained() {
     let page = fencepost_test_support::manual::page("docs/start/glossary.md");
-    let rows = page.lines().filter_map(|it| it.strip_prefix("| ")).skip(1);
+    let rows = page.lines().filter_map(|it| it.strip_prefix("| "));
+    let rows = rows.filter(|row| !row.starts_with("Term |"));
     let terms = Vec::from_iter(rows.flat_map(|it| it.split(" | ").next().unwrap().split(", ")));
     assert!(
         ["Diverged", "Vacuous", "Lease"]
@@ -220,6 +221,48 @@ fn every_term_of_the_glossary_is_explained() {
     for term in terms {
         let text = shows(&fencepost(&["explain", term]), 0, &[": a term"]);
         assert!(!text.contains("]("), "{text}");
+    }
+}
+
+/// Terms that users know from elsewhere. Each has the property or step that corresponds to it, and the exit code of the
+/// command that its explanation suggests.
+const FAMILIAR_TERMS: [(&str, &str, i32); 10] = [
+    ("deadlock", "stuck-lock", 1),
+    ("race condition", "lost-update", 1),
+    ("write skew", "stale-decision", 1),
+    ("split brain", "belief-overlap", 1),
+    ("mutual exclusion", "double-grant", 1),
+    ("optimistic locking", "if unchanged", 0),
+    ("idempotency", "with key", 0),
+    ("deduplication", "claim", 0),
+    ("dedup", "claim", 0),
+    ("exactly once", "duplicate-effect", 1),
+];
+
+#[test]
+fn a_familiar_term_is_explained_with_a_space_a_hyphen_or_two_arguments() {
+    for (term, counterpart, _) in FAMILIAR_TERMS {
+        let parts = [": a term", counterpart, "Try fencepost check "];
+        let text = shows(&fencepost(&["explain", term]), 0, &parts);
+        for spelling in [term.to_owned(), term.replace(' ', "-")] {
+            assert_eq!(stdout(&run(&format!("explain {spelling}"))), text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_command_for_a_familiar_term_shows_what_the_explanation_says() {
+    for (term, counterpart, code) in FAMILIAR_TERMS {
+        let text = stdout(&fencepost(&["explain", term]));
+        let (_, rest) = text.split_once("\nTry      fencepost ").unwrap();
+        let command = rest.lines().next().unwrap();
+        let words = shlex::split(command).unwrap();
+        let output = fencepost(&Vec::from_iter(words.iter().map(String::as_str)));
+        let report = shows(&output, code, &[]);
+        // A failing command reports the property, and a passing command uses the step.
+        let evidence = if code == 0 { command } else { report.as_str() };
+        assert!(evidence.contains(counterpart), "{term}: {evidence}");
     }
 }
 
