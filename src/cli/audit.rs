@@ -28,21 +28,23 @@ use super::search_args::time_limit;
 use super::unfinished::Schema;
 use super::{CliError, CliResult};
 
-/// Check the logs of a real lock, or a Jepsen history
+/// Look for overlapping lock holders and lost updates in logs or in a Jepsen history
 ///
-/// The files form one history. They are JSON Lines, logfmt or CSV with a call on each line, or the
-/// logs of client-go's leader election, Patroni, ShedLock or Kubernetes' API server. A property is
-/// violated if every execution that fits the history violates it. It is possible if clock skew,
-/// rounded times or an unknown outcome could explain the finding.
+/// `audit` merges the files into one history of calls. A file can be JSON Lines, logfmt or CSV, with one call on each line.
+/// `audit` also recognises the logs of client-go's leader election, Patroni, ShedLock and the Kubernetes API server.
+///
+/// A log does not show exactly when each call took effect. A property is reported as violated only if it is violated in
+/// every order of events that fits the logs. It is reported as possible if clock skew, rounded timestamps or a call with an
+/// unknown outcome could explain the finding.
 #[derive(Args)]
-#[command(after_help = r#"A history:
+#[command(after_help = r#"A history in JSON Lines looks like this:
   {"op":"acquire","result":"ok","client":"A","start":0,"end":2,"ttl":500}
   {"op":"write","result":"ok","client":"A","start":5,"end":8,"based-on":"v1"}
   {"op":"release","result":"ok","client":"A","start":9,"end":10}
 
   op      acquire, renew, release, lost, hold, drop, read or write
   result  ok, refused or unknown
-  Optional: host, lock, data, ttl, token, version, based-on, owner, seq
+  The optional fields are host, lock, data, ttl, token, version, based-on, owner and seq.
 
 Examples:
   fencepost audit pod-a.log pod-b.log
@@ -50,51 +52,60 @@ Examples:
   fencepost audit app.log.gz --map op=event,client=pod,acquire=locked
   fencepost audit store/latest/history.edn
 
-Exit codes: 0 no violation seen; 1 a property is violated, or nothing was checked; 2 invalid arguments or a bad line; 3 a violation is possible, or the time ran out."#)]
+Exit codes:
+  0  No violation was found, or every violation is tolerated or accepted.
+  1  A property is violated, or the logs do not have the fields to check any property.
+  2  The arguments are invalid, or a line of a log is invalid.
+  3  A violation is possible but not certain, or the time limit was reached."#)]
 pub(super) struct Audit {
-    /// The files of the history, or - for standard input
+    /// The log files, or - for standard input
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// The most by which two clocks differ, such as 50ms; required for several hosts
+    /// The largest difference between the clocks of two hosts, such as 50ms; required if the history names several hosts
     #[arg(long, value_name = "DURATION")]
     skew: Option<String>,
-    /// The step to which the times are rounded, such as 1m, or 0 if they are exact [default: inferred]
+    /// The interval to which the timestamps are rounded, such as 1m, or 0 if they are exact [default: inferred from the
+    /// logs]
     #[arg(long, value_name = "DURATION", value_parser = precision)]
     precision: Option<Nanos>,
-    /// The guaranteed lease of grants without a `ttl`, such as 30s, or `forever`
+    /// How long a lease is guaranteed to last if its log line has no `ttl`, such as 30s or `forever`
     #[arg(long, value_name = "DURATION")]
     ttl: Option<String>,
-    /// The unit of plain numbers: s, ms, us or ns [default: ms, or inferred for Unix times; for Jepsen, ns]
+    /// The unit of times that are plain numbers: s, ms, us or ns [default: ms; inferred for Unix times; ns for Jepsen]
     #[arg(long, value_name = "UNIT")]
     time_unit: Option<Unit>,
-    /// The unit of leases that are plain numbers [default: that of --time-unit]
+    /// The unit of lease durations that are plain numbers [default: the same as --time-unit]
     #[arg(long, value_name = "UNIT")]
     ttl_unit: Option<Unit>,
-    /// The zone of times that have none: UTC, an offset such as +01:00, or a name such as Europe/Berlin; FILE=ZONE for one file (repeatable)
+    /// The time zone of timestamps that do not state their zone, such as UTC, +01:00 or Europe/Berlin; use FILE=ZONE for a
+    /// single file (repeatable)
     #[arg(long, value_name = "ZONE", allow_hyphen_values = true, value_parser = zone)]
     time_zone: Vec<(Option<String>, Zone)>,
-    /// A regular expression for a line that the program logs only when it starts (repeatable)
+    /// A regular expression that matches a line which your program logs only when it starts (repeatable)
     #[arg(long, value_name = "PATTERN")]
     restart: Vec<Restart>,
-    /// The log's names for fields, events and results, such as client=pod.name,acquire=locked,ok=true (repeatable)
+    /// The names that your log uses for fields, events and results, such as client=pod.name,acquire=locked,ok=true
+    /// (repeatable)
     #[arg(long, value_name = "OURS=THEIRS", value_delimiter = ',')]
     map: Vec<Alias>,
-    /// A file of patterns for free text, or client-go, patroni, shedlock or kubernetes-audit [default: recognised]
+    /// How to read free-text logs: a file of patterns, or one of client-go, patroni, shedlock and kubernetes-audit [default:
+    /// detected from the logs]
     #[arg(long, value_name = "FILE|NAME")]
     profile: Option<PathBuf>,
-    /// Refuse a history that needs more memory than this, in MiB [default: 8192, or the free memory if that is less]
+    /// Stop with an error if the history needs more memory than this, in MiB [default: 8192, or the free memory if that is
+    /// less]
     #[arg(long, value_name = "MIB")]
     max_memory: Option<NonZeroUsize>,
     /// Report only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = property(), value_delimiter = ',')]
     property: Vec<Property>,
-    /// Report a violation of this property without failing (repeatable)
+    /// Report a violation of this property, but do not fail because of it (repeatable)
     #[arg(long, value_name = "NAME", value_parser = property(), value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
     accept: Vec<Property>,
-    /// Time limit, in seconds or with a unit (90, 5m)
+    /// The time limit, in seconds or with a unit, such as 90 or 5m
     #[arg(long, value_name = "DURATION", value_parser = time_limit)]
     timeout: Option<Duration>,
-    /// Show every holder, verdict and assumption
+    /// Show the full report, with every lock holder, property and assumption
     #[arg(long, short)]
     verbose: bool,
     /// The number of findings to show for each property

@@ -36,33 +36,40 @@ use crate::LoadError;
 use crate::resolve::file_kind::FileKind;
 use crate::resolve::{self, Input, Skipped};
 
-/// Check a model's properties over all schedules
+/// Check a lock or a job in every possible order of steps and faults
 ///
-/// By default, checks every variant against the verdicts that its file expects. With --job, --storage, --fencing,
-/// --clients, --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
+/// A model describes a lock service, its clients and their data. A property is something that can go wrong, such as a lost
+/// update. For each property, `check` either proves that it cannot happen in the model, or prints a counterexample: a
+/// sequence of steps in which it does happen.
 ///
-/// --property, the model's `require` or --storage selects the required properties. Otherwise every violation fails,
-/// unless the model or --accept accepts it, or a fence makes it harmless.
+/// A model file can have variants, which are named configurations with expected results. By default, `check` checks every
+/// variant and compares the results with the expected results. With --job, --storage, --fencing, --clients, --set or
+/// --variant, it checks only that configuration, and exits with 1 if a required property is violated.
+///
+/// You can choose the required properties with --property, or with `require` in the model. --storage has its own list.
+/// Otherwise every violation fails the check, unless you accept it with --accept, the model accepts it, or fencing makes it
+/// harmless.
 #[derive(Args)]
 #[command(mut_arg("hosts", |it| it.hide(false)), mut_arg("process", |it| it.hide(false)))]
 #[command(after_help = "Examples:
   fencepost check --fencing off          see a paused client corrupt the data
-  fencepost check --fencing reads        prove the fix
+  fencepost check --fencing reads        prove that fencing tokens prevent it
   fencepost check --job 'on schedule: lock; skip if done; call mail; mark done; unlock'
-  fencepost check lease --storage sql    a lock, and the storage that it protects
+  fencepost check lease --storage sql    check a lock together with an SQL database
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
-  fencepost check my-lock.toml --watch   again after each save
+  fencepost check my-lock.toml --watch   check again whenever you save the file
   fencepost check --variant unfenced --compare fenced-reads
-  fencepost check models/ --save-expect  record the verdicts in the files
+  fencepost check models/ --save-expect  save the results in the model files
   fencepost check models/ --format human --format junit --out junit.xml
   fencepost check --fencing on --report report/")]
 pub(super) struct Check {
-    /// Model files, directories or built-in model names [default: study-guide, a lock on five servers with two clients]
+    /// The model files, directories or built-in models to check [default: study-guide, a lock on five servers with two
+    /// clients]
     #[arg(value_name = "MODEL")]
     models: Vec<String>,
 
-    /// Also check the models in subdirectories, except hidden ones and symbolic links
+    /// Check the models in subdirectories too, except in hidden directories and behind symbolic links
     #[arg(long, short)]
     recursive: bool,
 
@@ -72,38 +79,47 @@ pub(super) struct Check {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property, predefined or declared by the model, and require it (repeatable)
+    /// Check only this property, and fail if it is violated (repeatable)
+    ///
+    /// The property can be built in, or declared by the model. `fencepost explain NAME` describes a built-in property.
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// Report a violation of this property without failing, in a check of one configuration (repeatable)
+    /// Report a violation of this property, but do not fail because of it (repeatable)
+    ///
+    /// This option applies when a single configuration is checked.
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
     accept: Vec<PropertyId>,
 
-    /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
+    /// Replay each counterexample in this variant, and show the first step that has a different outcome
     #[arg(long, value_name = "VARIANT", conflicts_with_all = ["save_expect", "hosts"])]
     compare: Option<String>,
 
-    /// After a pass, add one kind of fault at a time, and list those that break a required property
+    /// If the check passes, add one kind of fault at a time, and list the faults that violate a required property
     #[arg(long, conflicts_with = "save_expect")]
     try_faults: bool,
 
-    /// Exit with 1 if there is a warning, such as a parameter beyond its real limit
+    /// Exit with 1 if there is a warning, such as a parameter that the real system would not allow
     #[arg(long)]
     deny_warnings: bool,
 
-    /// Write the verdicts into each variant's `expect`, and print what changed instead of a report
+    /// Save the results in the model file as each variant's `expect`, and print what changed instead of a report
     #[arg(long, conflicts_with_all = [
         "job", "storage", "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
         "format", "out", "trace_format", "trace_out", "report",
     ])]
     save_expect: bool,
 
-    /// Show every verdict, counterexample and assumption, the legend, why properties are not asked, and the code that never runs
+    /// Show the full report, with every property, counterexample and assumption
+    ///
+    /// The full report also has the legend of the timelines, says why a property does not apply, and lists the code that
+    /// never runs.
     #[arg(long, short)]
     verbose: bool,
 
-    /// Check again whenever a model or one of its code files is saved, until Ctrl-C; a save cancels a running search
+    /// Check again whenever you save the model or one of its code files, until you press Ctrl-C
+    ///
+    /// Saving a file cancels a search that is still running.
     #[arg(long, conflicts_with = "hosts")]
     watch: bool,
 

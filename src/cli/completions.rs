@@ -6,16 +6,16 @@ use clap_complete::Shell;
 use super::output::emit;
 use super::{CliError, CliResult};
 
-/// Print a shell completion script
+/// Print a script that adds tab completion to your shell
 ///
-/// The examples show where each shell usually looks for it.
+/// Save the script where your shell looks for completions. The examples show the usual places.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost completions bash > ~/.local/share/bash-completion/completions/fencepost
   fencepost completions zsh  > ~/.zfunc/_fencepost
   fencepost completions fish > ~/.config/fish/completions/fencepost.fish")]
 pub(super) struct Completions {
-    /// Target shell
+    /// The shell that will use the script
     #[arg(value_name = "SHELL", value_enum)]
     shell: Shell,
 }

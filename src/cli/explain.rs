@@ -6,17 +6,17 @@ use super::output::{emit_report, for_stdout};
 use super::result::{CliError, CliResult};
 use crate::explain;
 
-/// Describe a property, a defect, a fault, a step of a job, a storage rule or a term
+/// Explain a term, a property, a defect, a fault, a step of a job or a storage rule
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explain                list all names
-  fencepost explain lost-update    a property
-  fencepost explain late-grant     a defect
-  fencepost explain ensure         the SQL statements of a step
-  fencepost explain cas            the recipe of a storage rule
-  fencepost explain fencing        a term")]
+  fencepost explain write skew     explain a term
+  fencepost explain lost-update    explain a property
+  fencepost explain late-grant     explain a defect that `test` reports
+  fencepost explain ensure         show the SQL statements for a step of a job
+  fencepost explain cas            show how to implement a storage rule")]
 pub(super) struct Explain {
-    /// A name or a term from a report. Without one, all names are listed
+    /// The name or term to explain, which can have several words; leave it out to list all names
     name: Vec<String>,
 }
 

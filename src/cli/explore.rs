@@ -26,17 +26,20 @@ use super::site::{Announcement, Site};
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
 
-/// Browse a model's states and counterexamples
+/// Step through a model's states and counterexamples in a browser
 ///
-/// Checks the model, serves stateright's Explorer and a timeline page, and prints the address to open.
-/// The pages show each result when it is known. Loads the model again whenever it is saved. Runs until Ctrl-C.
+/// `explore` checks the model, starts a web server, and prints the address to open. The server has a page with timelines,
+/// and the Explorer of the stateright library, in which you choose each next step yourself. Each result appears as soon as
+/// it is known.
+///
+/// The model is loaded again whenever you save it. Press Ctrl-C to stop the server.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
   fencepost explore --fencing on --open
   fencepost explore no-expiry --addr 127.0.0.1:8080")]
 pub(super) struct Explore {
-    /// Model file or built-in model name [default: study-guide, a lock on five servers with two clients]
+    /// The model file, or the name of a built-in model [default: study-guide, a lock on five servers with two clients]
     #[arg(value_name = "MODEL")]
     model: Option<String>,
 
@@ -46,24 +49,24 @@ pub(super) struct Explore {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property, predefined or declared by the model (repeatable)
+    /// Check only this property, which can be built in or declared by the model (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// Report a violation of this property, but not as a failure (repeatable)
+    /// Report a violation of this property, but do not count it as a failure (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     accept: Vec<PropertyId>,
 
-    /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
+    /// Replay each counterexample in this variant, and show the first step that has a different outcome
     ///
-    /// Without it, the schedule is replayed with the checked fix, if there is one. The variant is searched too.
-    /// --fencing, --clients and --set apply to both sides.
+    /// The variant is also checked in full. --fencing, --clients and --set apply to both configurations. Without this
+    /// option, each counterexample is replayed with the suggested fix, if Fencepost has found and verified a fix.
     #[arg(long, value_name = "VARIANT")]
     compare: Option<String>,
 
-    /// Listen address, as NAME:PORT; port 0 picks a free port
+    /// The address on which the server listens, as NAME:PORT; port 0 picks a free port
     ///
-    /// The server accepts only requests addressed to this name, its IP address or `localhost`.
+    /// The server accepts only requests that are addressed to this name, to its IP address or to `localhost`.
     #[arg(long, value_name = "ADDRESS", default_value_t = default_address().into())]
     addr: Address,
 
@@ -71,7 +74,7 @@ pub(super) struct Explore {
     #[arg(long)]
     open: bool,
 
-    /// Also print the links to each counterexample
+    /// Print the links to each counterexample too
     #[arg(short, long)]
     verbose: bool,
 

@@ -19,10 +19,10 @@ use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult};
 
-/// Export a model as Promela, for SPIN
+/// Translate a model to Promela, the language of the SPIN model checker
 ///
-/// Lets SPIN cross-check a verdict with its own search. Its state count matches that of a
-/// search without symmetry reduction. A model that cannot be exported is rejected with the reason.
+/// Use the export to confirm a result with an independent tool. SPIN counts the same number of states as a Fencepost search
+/// without symmetry reduction. If a model cannot be exported, the error says why.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost export study-guide --fencing reads --format promela --out guide.pml
@@ -30,36 +30,39 @@ use super::{CliError, CliResult};
 
 The file's header explains how to run it and how to read the counts.")]
 pub(super) struct Export {
-    /// Model file or built-in model name
+    /// The model file, or the name of a built-in model
     #[arg(value_name = "MODEL", default_value = DEFAULT_MODEL)]
     model: String,
 
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Export only this property, predefined or declared by the model (repeatable) [default: all built-in safety properties]
+    /// Export only this property, which can be built in or declared by the model (repeatable) [default: all built-in safety
+    /// properties]
     ///
-    /// Liveness properties cannot be exported. Each property that the model states needs its own export.
+    /// Liveness properties, which require that something eventually happens, cannot be exported. Each property that the
+    /// model declares needs a separate export.
     #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// Store counters as bounded numbers instead of ranks, for models that reset them
+    /// Store the values of counters, up to a limit, instead of only their order; use this for a model that resets a counter
     #[arg(long)]
     bound_counters: bool,
 
-    /// Never merge waiting notices; a full queue then fails an assertion
+    /// Never merge the notifications that wait in a client's queue; a full queue then fails an assertion
     #[arg(long)]
     exact_notices: bool,
 
-    /// Let a merged notice be handled any number of times, as in the proofs of `check`; a violation may be spurious
+    /// Let a client handle a merged notification any number of times, as the proofs of `check` do; SPIN may then report a
+    /// violation that cannot really happen
     #[arg(long, conflicts_with = "exact_notices")]
     repeat_notices: bool,
 
-    /// Output format
+    /// The language of the export
     #[arg(long, value_name = "FORMAT", value_enum)]
     format: Format,
 
-    /// Output file [default: standard output]
+    /// Write the export to this file [default: standard output]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }

@@ -18,11 +18,12 @@ const WOULD_CHANGE: u8 = 1;
 
 /// Format the code in model files
 ///
-/// Indents blocks by two spaces, aligns labelled statements and trailing comments, puts one space around
-/// operators and after commas, and collapses repeated blank lines. Meaning, comments and the encoding are preserved.
+/// `fmt` indents blocks by two spaces, aligns labelled statements and trailing comments, puts one space around operators and
+/// after commas, and collapses repeated blank lines. It does not change the meaning of the code, the comments or the file's
+/// encoding.
 ///
-/// In a model file, only `code` in multi-line strings (''' or """) without escapes changes. Short-form models and files
-/// with syntax errors are left unchanged.
+/// In a model file, `fmt` changes only the values of `code` that are multi-line strings (''' or """) without escapes. It
+/// does not change a file with a syntax error, or a short-form model, which has settings instead of code.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost fmt my-lock.toml            format a file in place
@@ -30,15 +31,17 @@ const WOULD_CHANGE: u8 = 1;
   fencepost fmt --check models/         list unformatted files, for CI
   fencepost fmt - < cell.lock           format standard input, for editors
 
-Exit codes: 0 success; 1 --check found an unformatted file; \
- 2 a file cannot be read, parsed or written.")]
+Exit codes:
+  0  All files are formatted.
+  1  --check found a file that needs formatting.
+  2  A file cannot be read, parsed or written.")]
 pub(super) struct Fmt {
-    /// Model files (.toml), code files (.lock), directories, or `-` for standard input [default: the
-    /// current directory]
+    /// The model files (.toml), code files (.lock) or directories to format, or `-` for standard input [default: the current
+    /// directory]
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
 
-    /// Write nothing; list the files that would change, with the first difference in each
+    /// Do not change any file, but list the files that need formatting, with the first difference in each
     #[arg(long)]
     check: bool,
 }

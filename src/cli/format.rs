@@ -15,11 +15,11 @@ pub(super) enum Format {
     Human,
     /// JSON in a documented, versioned format
     Json,
-    /// JUnit XML: one test case per property
+    /// JUnit XML, with one test case for each property
     Junit,
     /// GitHub Actions annotations
     Github,
-    /// One self-contained page
+    /// A self-contained HTML page
     Html,
     /// A summary for a CI job or a pull request
     Markdown,

@@ -5,19 +5,30 @@ use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
 
 #[derive(Args)]
 pub(super) struct JobArgs {
-    /// A job as its trigger and steps, such as 'on request: lock; read row; write row; unlock' (repeatable)
+    /// Describe your code as a trigger and its steps, such as 'on request: lock; read row; write row; unlock' (repeatable)
     ///
-    /// The triggers are `on request`, `on message` and `on schedule [with retry]`. The steps are
-    /// [try] lock [KEY | per message | per request] [in database], unlock [KEY],
-    /// read [pending] ROWS [from replica | with token], write ROWS [if unchanged | with token],
-    /// set ROWS, insert ROWS, increment ROWS, decrement ROWS, delete ROWS, ensure ROWS, commit,
-    /// skip if done, mark done, claim, call NAME [with key | at least once | at most once],
-    /// fill cache [with ttl] and delete cache. ROWS can end with `per message`, `per request` or
-    /// `in STORE`. `and` joins steps into one transaction.
+    /// A job passes if every execution ends as if each request, message or scheduled run had run exactly once, one after
+    /// another. Repeat the option for jobs that share a row or a lock.
     ///
-    /// A job passes if every execution ends as if each request, message or scheduled run had run exactly once, one after another.
+    /// The trigger says what starts the job: `on request`, `on message` or `on schedule [with retry]`. A semicolon ends each
+    /// step, and `and` joins steps into one transaction. `fencepost explain STEP` shows the code that a step stands for.
     ///
-    /// The jobs run under an ideal lock. If MODEL names a real one, the report adds which faults lose it.
+    /// To take and release a lock, use `[try] lock [KEY | per message | per request] [in database]` and `unlock [KEY]`.
+    ///
+    /// To read and change data, use `read [pending] ROWS [from replica | with token]`, `write ROWS [if unchanged | with
+    /// token]`, `set ROWS`, `insert ROWS`, `increment ROWS`, `decrement ROWS`, `delete ROWS`, `ensure ROWS` and `commit`.
+    /// ROWS are your own names for rows or tables, and can end with `per message`, `per request` or `in STORE`. `if
+    /// unchanged` is optimistic locking with a version column, and `with token` checks a fencing token.
+    ///
+    /// To keep a deduplication record, use `skip if done` and `mark done`, or `claim`, which does both atomically.
+    ///
+    /// To call another service, use `call NAME [with key | at least once | at most once]`. `with key` sends an idempotency
+    /// key.
+    ///
+    /// To use a cache, use `fill cache [with ttl]` and `delete cache`.
+    ///
+    /// The result does not depend on a particular lock service. If MODEL names a real lock, the report also says which
+    /// faults make a worker lose that lock.
     #[arg(long, value_name = "LINE", conflicts_with_all = ["storage", "fencing"])]
     job: Vec<String>,
 }

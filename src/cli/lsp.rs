@@ -23,18 +23,21 @@ const MANUAL: &[&str] = &[
 const TIMEOUT: Duration = Duration::from_mins(1);
 const MAX_MEMORY: usize = 2 << 30;
 
-/// Run the language server, for editors
+/// Run the language server, which gives editors support for model files
 ///
-/// Speaks the Language Server Protocol on standard input and output. For model files and code files (.lock) it
-/// provides diagnostics, highlighting, hover, go to definition, completion, formatting and quick fixes. It ignores
-/// the .toml and .lock files of other tools.
+/// The server uses the Language Server Protocol on standard input and output. For model files (.toml) and code files
+/// (.lock), it provides diagnostics, highlighting, hover, go to definition, completion, formatting and quick fixes. It
+/// ignores the .toml and .lock files of other tools.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost lsp    the command to configure in an editor
 
-Exit codes: 0 the editor shut the server down; 1 it left without doing so; 2 the output cannot be written.")]
+Exit codes:
+  0  The editor shut the server down.
+  1  The editor disconnected without shutting the server down.
+  2  The output cannot be written.")]
 pub(super) struct Lsp {
-    /// Has no effect; some editors always pass it
+    /// This option has no effect, and exists because some editors always pass it
     #[arg(long, hide = true)]
     stdio: bool,
 }

@@ -16,7 +16,7 @@ use super::{CliError, CliResult, write};
   fencepost man check | man -l -        read the page of a command
   fencepost man --dir ~/.local/share/man/man1")]
 pub(super) struct Manual {
-    /// Command whose page to print [default: the main page]
+    /// The command whose page you want [default: the main page]
     #[arg(value_name = "COMMAND", conflicts_with = "dir")]
     subcommand: Option<String>,
 

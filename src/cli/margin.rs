@@ -17,14 +17,16 @@ use super::search_args::SearchArgs;
 use super::unfinished::Schema;
 use super::{CliError, CliResult};
 
-/// Find the value of one key at which the verdict changes
+/// Find the value at which a setting, such as the length of a pause, becomes unsafe
 ///
-/// Searches outwards from the configured value, bisects, and explains the violation at the edge. For
-/// a pause, a delay, a partition or a clock offset, a safe value covers all smaller ones. For a parameter, the
-/// result covers only the checked values.
+/// `margin` starts at the configured value, tries values further and further from it, and then uses binary search to find
+/// the boundary between safe and unsafe values. The report explains the violation at that boundary.
 ///
-/// With real durations, the report also has the inequality that decides the violation. If no value is safe, it
-/// names the faults to blame, and settings that prevent the violation.
+/// For a pause, a delay, a network partition or a clock offset, a safe value means that all smaller values are safe too. For
+/// a parameter of the model, the result covers only the values that were checked.
+///
+/// If the model uses real durations, the report also shows the inequality between the durations that allows the violation.
+/// If no value is safe, the report names the faults that cause the violation, and settings that prevent it.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost margin pause-against-lease pause
@@ -32,31 +34,36 @@ use super::{CliError, CliResult};
   fencepost margin my-lock.toml network.delay --variant defaults
   fencepost margin my-lock.toml ttl --to 5m --resolution 100ms --format json
 
-Exit codes: 0 every checked value has a verdict, safe or not; 1 nothing was checked at any value; \
-2 invalid arguments or a model error; 3 some verdict is unknown.")]
+Exit codes:
+  0  Every value that was checked has a result. Unsafe values do not make the command fail.
+  2  The arguments are invalid, or the model has an error.
+  3  The result for a value is unknown, nothing was checked at a value, a limit stopped the search,
+     or the model is incomplete.")]
 pub(super) struct Margin {
-    /// Model file or built-in model name
+    /// The model file, or the name of a built-in model
     model: String,
-    /// A parameter or numeric key, such as ttl, pause, network.delay or network.partition.length
+    /// The parameter or numeric setting to vary, such as ttl, pause, network.delay or network.partition.length
     key: String,
     #[command(flatten)]
     model_args: ModelArgs,
-    /// Require this property (repeatable) [default: those that the model requires]
+    /// Count a value as safe only if this property is not violated (repeatable) [default: the properties that the model
+    /// requires]
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
-    /// Precision of the result [default: 1ms for a duration; 1 for a whole number; 0.01% for a fraction, or 1% in ticks]
+    /// The precision of the result [default: 1ms for a duration; 1 for a whole number; 0.01% for a fraction, or 1% if the
+    /// model counts time in ticks]
     #[arg(long, value_name = "VALUE")]
     resolution: Option<String>,
-    /// Lowest value to check [default: the lowest that the key accepts]
+    /// The lowest value to check [default: the lowest value that KEY accepts]
     #[arg(long, value_name = "VALUE")]
     from: Option<String>,
-    /// Highest value to check [default: 4 times the model's longest duration or largest parameter]
+    /// The highest value to check [default: 4 times the model's longest duration or largest parameter]
     #[arg(long, value_name = "VALUE")]
     to: Option<String>,
-    /// Suggest and prove settings with which this value of the key is safe
+    /// Suggest other settings that make this value of KEY safe, and prove that they do
     #[arg(long, value_name = "VALUE")]
     tolerate: Option<String>,
-    /// Also show the counterexample at the edge, and all assumptions
+    /// Show the counterexample at the boundary, and all assumptions
     #[arg(long, short)]
     verbose: bool,
     #[command(flatten)]

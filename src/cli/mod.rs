@@ -56,9 +56,9 @@ use result::{CliError, CliResult};
     bin_name = "fencepost",
     version,
     about = "A model checker and tester for distributed locks",
-    long_about = "Finds out whether a distributed lock protects its data. `check` explores every schedule of \
-                  a model, `test` runs real code against real servers under faults, and `audit` reads the \
-                  logs of a real system.",
+    long_about = "Fencepost finds out whether a distributed lock protects your data. `check` tries every possible order of \
+                  steps and faults in a model of your design. `test` runs your real code against real servers, and injects \
+                  faults. `audit` looks for violations in the logs of a real system.",
     after_help = "Examples:
   fencepost check --fencing off         see a paused client corrupt the data
   fencepost check --job 'on request: lock; read row; write row; unlock'
@@ -67,11 +67,14 @@ use result::{CliError, CliResult};
   fencepost check my-lock.toml          check your own model
   fencepost test billing.toml           test an application
   fencepost test -- python3 w.py        test a lock library through a worker
-  fencepost audit a.log b.log           look for two holders in logs
+  fencepost audit a.log b.log           look for overlapping lock holders in logs
+  fencepost explain write skew          look up a term
 
-Exit codes: 0 every required property holds, or every expectation is met; 1 a property is \
-                  violated or an expectation is not met; 2 invalid arguments or a model error; 3 a property is unknown, \
-                  for the reason that the report gives."
+Exit codes:
+  0  No required property is violated, or all results are as the model file expects.
+  1  A required property is violated, or a result is not as expected.
+  2  The arguments are invalid, or the model has an error.
+  3  A property could not be decided. The report says why."
 )]
 struct Cli {
     #[command(subcommand)]

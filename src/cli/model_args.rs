@@ -21,33 +21,39 @@ use crate::resolve::{self, Skipped};
 
 #[derive(Args)]
 pub(super) struct OverrideArgs {
-    /// What the lock protects, in place of the model's own store
+    /// Check the lock together with this kind of storage, instead of the store in the model
     ///
-    /// sql: a row that is read and written back. s3: an object that is read and replaced. api: a
-    /// call to an outside service, made once for each job. Without --variant, the client is as it
-    /// ships, with real timeouts and one pause of any length.
+    /// With `sql`, a client reads a row and writes it back. With `s3`, it reads an object and replaces it. With `api`, it
+    /// calls an external service, which must happen once for each job.
+    ///
+    /// Unless you pass --variant, the lock's client has the settings that it ships with, including its real timeouts, and it
+    /// can pause once for any length of time.
     #[arg(long, value_name = "KIND", value_parser = Storage::ALL.map(Storage::name))]
     storage: Option<String>,
 
-    /// How the store refuses an outdated holder, such as off, on, reads or cas
+    /// How the store rejects a client that has lost the lock, such as off, on, reads or cas
     ///
-    /// off: it accepts everything. on: it refuses a write whose token is below the highest seen.
-    /// reads: it does that for reads too. cas: it compares versions instead.
+    /// With `off`, the store accepts every write. With `on`, it rejects a write whose fencing token is lower than the
+    /// highest token that it has seen. With `reads`, it checks and remembers the tokens of reads too. With `cas`, it uses
+    /// optimistic locking: it rejects a write if the data has changed since the client read it.
     ///
-    /// With --storage, sql also takes issued, s3 takes if-match, and api takes idempotency-key.
-    /// docs/reference/short-form.md has the rarer rules strict, owner and ask.
+    /// `--storage sql` also accepts `issued`, `--storage s3` accepts `if-match`, and `--storage api` accepts
+    /// `idempotency-key`. `fencepost explain RULE` shows how to implement them. The less common rules `strict`, `owner` and
+    /// `ask` are described in docs/reference/short-form.md.
     #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(fencing_rules()), hide_possible_values = true)]
     fencing: Option<String>,
 
-    /// Number of identical clients; `check` also takes `any`
+    /// The number of identical clients; `check` also accepts `any`, to try a proof for any number of clients
     #[arg(long, value_name = "N|any", value_parser = client_count)]
     clients: Option<String>,
 
-    /// Override a model parameter or key, such as lock.ttl=20, lock.servers=3 or client.A.rounds=2
+    /// Change a parameter or a setting of the model, as in lock.ttl=20, lock.servers=3 or client.A.rounds=2
     ///
-    /// With --storage or --job, only-fault checks only some rows of the table of faults, as in only-fault=none.
-    /// With --storage, work=45s and pause=2s set the longest work and pause, and unlock=before-commit
-    /// lets the commit follow the unlock.
+    /// With --storage or --job, the report has a table with a row for each kind of fault. The setting only-fault restricts
+    /// the check to the faults that you name, and only-fault=none checks what happens when nothing fails.
+    ///
+    /// With --storage, work=45s sets the longest time that the work takes, and pause=2s sets the longest pause of a client.
+    /// Use unlock=before-commit if your code releases the lock before its transaction commits.
     #[arg(long, value_name = "KEY=VALUE")]
     set: Vec<String>,
 }
@@ -57,7 +63,7 @@ pub(super) struct ModelArgs {
     #[command(flatten)]
     changes: OverrideArgs,
 
-    /// Model variant to use
+    /// Use this variant, which is a named configuration in the model file
     #[arg(long, value_name = "NAME")]
     pub(super) variant: Option<String>,
 }
@@ -190,7 +196,8 @@ pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, F
     }
 }
 
-/// Its errors quote the option that the user has typed.
+/// Returns the override that an option such as `--fencing` stands for. An error in the override quotes the option as the
+/// user typed it.
 fn of_option(option: &str, key: &str, value: &str) -> Override {
     let place = Location::new(&SourceText::argument(option, value), 0..value.len());
     Override::literal(key, place.clone(), value, place)

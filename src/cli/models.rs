@@ -18,43 +18,46 @@ use super::output::{emit, emit_report, for_stdout, stdout_is_terminal};
 use super::overwrite::Inputs;
 use super::{CliError, CliResult, write};
 
-/// List the built-in models, or show one of them
+/// List the built-in models, or print the source of a model
 ///
-/// Without NAME, lists the systems; with --all or in a pipe, every model, one on each line. With NAME,
-/// prints that model's source, which you can copy as a starting point.
+/// Without NAME, `models` lists the models of real lock systems. With --all, or if the output goes to a pipe, it lists every
+/// model, one on each line. With NAME, it prints the source of that model, which you can copy as a starting point for your
+/// own model.
 #[derive(Args)]
 #[command(group(ArgGroup::new("model").args(["name", "job"]).multiple(true)))]
 // `--job` only gets the error that says why jobs cannot be expanded.
 #[command(mut_arg("job", |job| job.requires("expanded").hide(true)))]
 #[command(after_help = "Examples:
-  fencepost models                            the catalogue
-  fencepost models study-guide --verbose      its variants and expected verdicts
+  fencepost models                            list the built-in models
+  fencepost models study-guide --verbose      list a model's variants and expected results
   fencepost models study-guide > my-lock.toml copy a model as a starting point
-  fencepost models study-guide --expanded     the same in the long form
+  fencepost models study-guide --expanded     print the complete model, with its code
   fencepost models --format json
-  fencepost models --pages catalogue          write it as Markdown pages")]
+  fencepost models --pages catalogue          write Markdown pages about the models")]
 pub(super) struct Models {
-    /// Built-in model name, or a component such as library/lock; --expanded and --slots also take a model file
+    /// The name of a built-in model, or of a component such as library/lock; --expanded and --slots also accept a model file
     #[arg(value_name = "NAME")]
     name: Option<String>,
 
-    /// List the reported bugs, the algorithms and the study guide's variations too
+    /// List every model, including the models of reported bugs, published algorithms and variations of the default model
     #[arg(long, conflicts_with = "name")]
     all: bool,
 
-    /// Expand a short-form model into a complete long-form file
+    /// Print a short-form model, which has only settings, as the complete model with code that it stands for
     #[arg(long, requires = "model", conflicts_with_all = ["format", "slots"])]
     expanded: bool,
 
-    /// Show the compiled state slots and each transition group's read and write sets
+    /// Show the variables (slots) of the compiled model's state, and the slots that each group of transitions reads and
+    /// writes
     #[arg(long, requires = "name", conflicts_with = "format")]
     slots: bool,
 
-    /// List the variants and their expected verdicts
+    /// List the variants of each model, and the results that they expect
     #[arg(long, short, conflicts_with_all = ["expanded", "slots"])]
     verbose: bool,
 
-    /// Write the catalogue to a directory as Markdown pages: a comparison, and each system's verdicts
+    /// Write Markdown pages about the built-in models to this directory: a comparison of the systems, and the results for
+    /// each system
     #[arg(long, value_name = "DIR", conflicts_with_all = ["name", "format", "verbose"])]
     pages: Option<PathBuf>,
 
@@ -64,7 +67,7 @@ pub(super) struct Models {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Output format [default: human; with NAME, the model's source]
+    /// The format of the output [default: human; with NAME, the model's source]
     #[arg(long, value_name = "FORMAT", value_enum)]
     format: Option<Format>,
 }
@@ -75,7 +78,7 @@ enum Format {
     Human,
     /// JSON in a documented, versioned format
     Json,
-    /// Markdown with every verdict
+    /// Markdown, with the result for every property
     Markdown,
 }
 

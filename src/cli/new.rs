@@ -11,9 +11,10 @@ use super::output::emit;
 use super::{CliError, CliResult};
 use crate::atomic_file;
 
-/// Create a model file, or an application file, worker or server file for `test`, from a template
+/// Create a model, or a file for `fencepost test`, from a template
 ///
-/// The template is a small, commented model of a lock and a store. It passes `check` as generated.
+/// By default, `new` writes a small, commented model of a lock and a store, which passes `check` without changes. The
+/// options write an application file, a worker or a server file instead.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost new my-lock                   writes my-lock.toml
@@ -21,16 +22,16 @@ use crate::atomic_file;
   fencepost new billing --application     writes billing.toml
   fencepost new worker --worker python    writes worker.py and fencepost_job.py")]
 pub(super) struct New {
-    /// Model name: lower-case letters, digits and single hyphens
+    /// The name of the new file without its extension, made of lower-case letters, digits and single hyphens
     #[arg(value_name = "NAME", value_parser = name)]
     name: String,
-    /// Write a worker for `fencepost test` in this language, instead of a model
+    /// Write a worker in this language, which is a short program with which `fencepost test` tests a lock library
     #[arg(long, value_name = "LANGUAGE")]
     worker: Option<Runtime>,
-    /// Write a server file for `fencepost test --server`, instead of a model
+    /// Write a server file, which tells `fencepost test --server` how to start your own lock server
     #[arg(long, conflicts_with = "worker")]
     server: bool,
-    /// Write an application file for `fencepost test`, instead of a model
+    /// Write an application file, which tells `fencepost test` how to run and check your program
     #[arg(long, conflicts_with_all = ["worker", "server"])]
     application: bool,
 }

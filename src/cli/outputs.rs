@@ -52,10 +52,11 @@ fn format() -> Arg {
         .value_name("FORMAT")
         .action(ArgAction::Append)
         .value_parser(value_parser!(Format))
-        .help("Output format (repeatable) [default: human]")
+        .help("The format of the report (repeatable) [default: human]")
         .long_help(
-            "Output format [default: human]\n\nRepeatable: each goes to the file of the --out \
-             that follows it, or to standard output. Only `human` and `github` can share standard output.",
+            "The format of the report [default: human]\n\nRepeat this option to get several formats. \
+             Each report goes to the file of the --out that follows its --format, or else to standard output. \
+             Only `human` and `github` can share standard output.",
         )
 }
 
@@ -67,9 +68,10 @@ fn out() -> Arg {
         .value_parser(value_parser!(PathBuf))
         .help("Write the preceding --format to this file instead of standard output")
         .long_help(
-            "Write the preceding --format to this file instead of standard output\n\nIts directory is \
-             created if needed. When all arguments are valid, the file is replaced with a report that says that the run \
-             did not finish. The result replaces that report atomically. A usage error changes no file.",
+            "Write the preceding --format to this file instead of standard output\n\nThe file's directory is \
+             created if it does not exist. As soon as the arguments are known to be valid, the file is replaced with a \
+             report that says that the run did not finish, so that an interrupted run does not leave an old result behind. \
+             The final report then replaces the file atomically. If the arguments are invalid, no file is changed.",
         )
 }
 
@@ -224,7 +226,7 @@ impl Outputs {
 /// `--format` and `--out` of a command that writes one report, as text or as JSON.
 #[derive(Args)]
 pub(super) struct SingleOutput {
-    /// Output format
+    /// The format of the report
     #[arg(long, value_name = "FORMAT", value_parser = ["human", "json"], default_value = "human")]
     format: String,
     /// Write the report to this file instead of standard output

@@ -26,18 +26,21 @@ use super::{CliError, CliResult};
 use crate::PropertyId;
 use crate::resolve::file_kind::SCHEDULE;
 
-/// Execute one schedule and report its violations
+/// Run a model through one given sequence of steps, and report what goes wrong
 ///
-/// A schedule lists who acts at which tick. A step that the model does not allow is an error. Exits with 1 if
-/// the run violates a required property. As in `check`, --property or the model's `require` selects those.
-/// A clean run proves nothing about other schedules: use `check` for that.
+/// The sequence is called a schedule, and lists who acts at which tick of the model's clock. If the schedule has a step that
+/// the model does not allow, `run` reports an error.
+///
+/// `run` exits with 1 if the run violates a required property. As in `check`, you can choose the required properties with
+/// --property, or with `require` in the model. A run without a violation proves nothing about other schedules. Use `check`
+/// to search all of them.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost run study-guide              a built-in schedule
+  fencepost run study-guide              run a built-in schedule
   fencepost run study-guide --fencing on
   fencepost run kleppmann-2016
   fencepost run recheck-too-early --set lock.ttl=9
-  fencepost run my-story.toml            a schedule of your own")]
+  fencepost run my-story.toml            run your own schedule")]
 pub(super) struct Run {
     /// A schedule file, or the name of a built-in schedule: study-guide, kleppmann-2016,
     /// recheck-too-early, restart-forgets-the-fence
@@ -47,11 +50,11 @@ pub(super) struct Run {
     #[command(flatten)]
     changes: OverrideArgs,
 
-    /// Require only this property, predefined or declared by the model (repeatable)
+    /// Fail only if this property is violated; it can be built in or declared by the model (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// Also show the source lines, calls and changed variables of every step
+    /// Show the source lines, the calls and the changed variables of every step
     #[arg(long, short)]
     verbose: bool,
 

@@ -6,10 +6,10 @@ use fencepost_loader::schema;
 use super::output::emit;
 use super::{CliError, CliResult};
 
-/// Print the JSON Schema of model files, for editor completion and validation
+/// Print the JSON Schema of model files, with which an editor can complete and validate them
 ///
-/// In editors that use Taplo (Even Better TOML), start a model file with the line `#:schema
-/// ./fencepost.schema.json`.
+/// Save the schema in a file. If your editor uses Taplo (Even Better TOML), then start each model file with the line
+/// `#:schema ./fencepost.schema.json`.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost schema > fencepost.schema.json")]

@@ -25,46 +25,54 @@ use super::{CliError, ctrl_c};
 #[derive(Args, Clone)]
 #[command(next_help_heading = "Search options")]
 pub(super) struct SearchArgs {
-    /// Search engine; timed models need the default
+    /// The search engine to use; a model with real durations needs the default engine
     #[arg(long, value_name = "ENGINE", value_enum, default_value_t = EngineKind::Fast)]
     engine: EngineKind,
 
-    /// Number of search threads, 1 to 128 [default: one per core; 1 for the plain engine]
+    /// The number of threads for the search, from 1 to 128 [default: one per core; 1 for the plain engine]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=128))]
     threads: Option<u8>,
 
-    /// Disable symmetry reduction, and the shortcuts for large models
+    /// Turn off the optimisations that reduce the number of states to search
+    ///
+    /// These are symmetry reduction, which treats identical clients or servers as interchangeable, and the shortcuts for
+    /// large models. They change the number of states, but not the results.
     #[arg(long)]
     no_reductions: bool,
 
-    /// Stop a search once the report counts N states; undecided properties are unknown
+    /// Stop a search after N states, as the report counts them; properties that are not yet decided are reported as unknown
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 
-    /// Memory limit in MiB, also for reports; reconstructing a deep counterexample may exceed it by up to 50 bytes per visited state [default: the free memory]
+    /// The memory limit for the search and its report, in MiB [default: the free memory]
+    ///
+    /// Building a long counterexample can exceed the limit by up to 50 bytes for each state that was visited.
     #[arg(long, value_name = "MIB", value_parser = at_least_one)]
     max_memory: Option<u64>,
 
-    /// Time limit for the whole command, in seconds or with a unit (90, 5m, 1h30m); its searches share it
+    /// The time limit for the whole command, in seconds or with a unit, such as 90, 5m or 1h30m
+    ///
+    /// If the command runs several searches, they share this time.
     #[arg(long, value_name = "DURATION", value_parser = time_limit)]
     timeout: Option<Duration>,
 
-    /// Search on a cluster: a file with one host:port per line (see docs/guides/cluster.md)
+    /// Spread the search over several machines, which this file lists with one host:port on each line (see
+    /// docs/guides/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process", hide = true)]
     pub(super) hosts: Option<PathBuf>,
 
-    /// Index of this process in --hosts, from 0; process 0 writes the report
+    /// The position of this process in the --hosts file, counted from 0; process 0 writes the report
     #[arg(long, value_name = "I", requires = "hosts", hide = true)]
     process: Option<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum EngineKind {
-    /// Parallel search over compressed states, with symmetry reduction
+    /// A parallel search that compresses states and uses symmetry reduction
     Fast,
-    /// Sequential breadth-first search over uncompressed states
+    /// A breadth-first search on one thread, without compression
     Plain,
-    /// stateright's breadth-first search; counterexamples may not be the cheapest
+    /// The breadth-first search of the stateright library; its counterexamples may have more faults or steps than necessary
     Stateright,
 }
 
@@ -310,5 +318,36 @@ pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
         Ok(0) => Err("it has to be at least 1; leave it out for no limit".to_string()),
         Ok(number) => Ok(number),
         Err(error) => Err(format!("{error}")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use clap::Parser;
+
+    use super::SearchArgs;
+
+    #[derive(Parser)]
+    struct CommandLine {
+        #[command(flatten)]
+        search: SearchArgs,
+    }
+
+    #[test]
+    fn a_timeout_takes_seconds_or_a_unit() {
+        for (text, seconds) in [
+            ("300", 300),
+            ("45s", 45),
+            ("5m", 300),
+            ("2.5m", 150),
+            ("1h30m", 5400),
+            ("90000ms", 90),
+        ] {
+            let parsed = CommandLine::try_parse_from(["fencepost", "--timeout", text]).unwrap();
+            let expected = Some(Duration::from_secs(seconds));
+            assert_eq!(parsed.search.timeout, expected, "{text}");
+        }
     }
 }

@@ -12,24 +12,27 @@ use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
 
-/// Check common claims about leases and fencing on the default model
+/// Check common claims about leases and fencing tokens against the default model
 ///
-/// The claims are those of an essay, the study guide, which you do not need: `study -v` prints the evidence for each.
-/// Without SECTION, prints a table of the claims, each confirmed or corrected.
+/// The claims come from an essay that is called the study guide. You do not need the essay, because `study -v` prints the
+/// evidence for each claim. Without SECTION, `study` prints a table that confirms or corrects each claim.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost study          the table of claims
-  fencepost study -v       the whole guide
-  fencepost study 6.5      the lengths of leases and pauses
+  fencepost study          print the table of claims
+  fencepost study -v       print the evidence for every claim
+  fencepost study 6.5      check the section on the lengths of leases and pauses
   fencepost study 6.5 --timeout 10
 
-Exit codes: 0 success; 2 invalid arguments; 3 stopped by a limit or Ctrl-C.")]
+Exit codes:
+  0  The claims were checked.
+  2  The arguments are invalid.
+  3  A limit or Ctrl-C stopped the search.")]
 pub(super) struct Study {
-    /// A section of the guide: 5.1, 5.2, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3, 7.5, 8 or 9
+    /// The section of the study guide to check: 5.1, 5.2, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3, 7.5, 8 or 9
     #[arg(value_name = "SECTION")]
     section: Option<String>,
 
-    /// Print all sections before the table, and end with the work of all searches
+    /// Print every section before the table, and the total work of all searches after it
     #[arg(short, long)]
     verbose: bool,
 

@@ -30,14 +30,16 @@ const STOPPING: &str = "note: stopping; finished cells will be reported";
 
 /// Check a model for every value of one or two numeric parameters
 ///
-/// KEY=FROM..TO covers the integers from FROM to TO inclusive; KEY=FROM..TO..STEP sets a step. The first
-/// axis is horizontal, the second vertical. KEY is a parameter name or a numeric key such as
-/// lock.servers or adversary.pauses.length (pause for short). Short-form models take keys such as
-/// lock.ttl, and the aliases ttl, servers, pause, pauses, B.arrives, rounds and attempts. In a timed
-/// model, an axis can have units: ttl=10s..1m..5s.
+/// The result is a grid with a cell for each combination of values. Give each axis as KEY=FROM..TO, which covers the
+/// integers from FROM to TO inclusive, or as KEY=FROM..TO..STEP. The first axis is horizontal, and the second is vertical.
+/// If the model uses real durations, an axis can have units, as in ttl=10s..1m..5s.
 ///
-/// Violations do not fail a sweep: it succeeds once every cell has a verdict. With --formula, it fails
-/// if the formula is wrong in any cell.
+/// KEY is the name of a parameter, or a numeric setting such as lock.servers or adversary.pauses.length, which you can
+/// shorten to pause. A short-form model has settings such as lock.ttl, and also accepts the short names ttl, servers, pause,
+/// pauses, B.arrives, rounds and attempts.
+///
+/// A violation does not make a sweep fail: the sweep succeeds if every cell has a result. With --formula, it fails if the
+/// formula is wrong for any cell.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost sweep pause=1..40 ttl=1..40
@@ -47,42 +49,47 @@ const STOPPING: &str = "note: stopping; finished cells will be reported";
   fencepost sweep ttl=1..20 my-lock.toml
   fencepost sweep pause=1..40 ttl=1..40 --svg grid.svg --png grid.png --csv grid.csv
 
-Exit codes: 0 every cell has a verdict; 1 the formula is wrong; 2 invalid arguments or a model error; \
-3 some cells are unknown. After a limit or Ctrl-C, partial results are still shown and written. \
+Exit codes:
+  0  Every cell has a result.
+  1  The formula is wrong for at least one cell.
+  2  The arguments are invalid, or the model has an error.
+  3  The results of some cells are unknown.
+
+If a limit or Ctrl-C stops the sweep, the results so far are still shown and written. \
 A second Ctrl-C ends the command immediately, and leaves the output files without a result.")]
 pub(super) struct Sweep {
-    /// One or two axes, then a model file or built-in model name [default: pause-against-lease]
+    /// One or two axes, followed by a model file or the name of a built-in model [default: pause-against-lease]
     #[arg(value_name = "KEY=FROM..TO[..STEP] | MODEL", required = true)]
     arguments: Vec<String>,
 
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property, predefined or declared by the model (repeatable)
+    /// Check only this property, which can be built in or declared by the model (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// List the cells that contradict a formula, such as 'pause > max(12, ttl)'
+    /// Test a formula that predicts the violations, such as 'pause > max(12, ttl)', and list the cells where it is wrong
     ///
-    /// The formula predicts where stale-overwrite is violated or, with --property, where any selected
-    /// property is. It may use integers, axis names, + - * / min max, comparisons, and or not, and
-    /// parentheses.
+    /// The formula should be true exactly where stale-overwrite is violated. With --property, it should be true where any of
+    /// the selected properties is violated. It can use integers, the names of the axes, parentheses, comparisons, the
+    /// operators `+`, `-`, `*` and `/`, and `min`, `max`, `and`, `or` and `not`.
     #[arg(long, value_name = "FORMULA")]
     formula: Option<String>,
 
-    /// Write the grid as SVG
+    /// Write the grid to this file as an SVG image
     #[arg(long, value_name = "FILE")]
     svg: Option<String>,
 
-    /// Write the grid as PNG
+    /// Write the grid to this file as a PNG image
     #[arg(long, value_name = "FILE")]
     png: Option<String>,
 
-    /// Write the cells as CSV; `-` prints them instead of the grid
+    /// Write the cells to this file as CSV, or use `-` to print them instead of the grid
     #[arg(long, value_name = "FILE")]
     csv: Option<String>,
 
-    /// Write the full result as JSON; `-` prints it instead of the grid
+    /// Write the full result to this file as JSON, or use `-` to print it instead of the grid
     #[arg(long, value_name = "FILE")]
     json: Option<String>,
 

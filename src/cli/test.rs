@@ -29,37 +29,48 @@ const WORKER_ARGUMENTS: [&str; 11] = [
 ];
 
 const EXAMPLES: &str = "Examples:
-  An application runs unmodified, and your own checks decide.
+  Test an unmodified application with your own checks of its result:
   fencepost new billing --application
   fencepost test billing.toml --fail-fast
   fencepost test billing.toml --partition 2/8
 
-  A worker is a short program that uses a lock library, which the test judges.
+  Test a lock library through a worker, which is a short program that uses the library:
   fencepost new worker --worker python
   fencepost test --fork -- python3 worker.py
   fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
   fencepost test --nodes 3 --expect findings.toml -- node worker.mjs";
 
-const DETAILS: &str = "A worker:
-  connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
-  prints `hold`, or `hold TOKEN`;
-  reads the key `data` of the store at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
-  writes the value back with FENCEPOST_NAME appended;
-  prints `drop`, and releases the lock;
-  does that FENCEPOST_ROUNDS times, with a sleep of FENCEPOST_REST_MS in between;
-  sleeps for FENCEPOST_LINGER_MS, and exits.
+const DETAILS: &str =
+    "A worker must follow these steps. The names in capitals are environment variables.
+  1. Connect to 127.0.0.1 at the comma-separated FENCEPOST_PORTS, and take the lock with a lease of
+     FENCEPOST_LEASE_MS.
+  2. Print `hold`, or `hold TOKEN` if the lock has a fencing token.
+  3. Read the key `data` from the store at FENCEPOST_DATA_PORT, and sleep for FENCEPOST_WORK_MS.
+  4. Write the value back, with FENCEPOST_NAME appended.
+  5. Print `drop`, and release the lock.
+  6. Do all this FENCEPOST_ROUNDS times, and sleep for FENCEPOST_REST_MS between the rounds.
+  7. Sleep for FENCEPOST_LINGER_MS, and exit.
 
-Exit codes: 0 every finding is tolerated, accepted or expected; 1 a property is violated or an \
-expectation is not met; 2 invalid arguments, a missing server, a worker that breaks its contract, or a check that cannot run; 3 unknown, \
-because the search was stopped or a violation did not replay.";
+Exit codes:
+  0  Nothing was found, or every finding is tolerated, accepted or expected.
+  1  A property is violated, or the findings are not as expected.
+  2  The arguments are invalid, a server is missing, the worker does not follow the steps above, or
+     one of the application's checks cannot run.
+  3  The result is unknown, for example because the test was stopped, or because a violation did not
+     happen again when its run was repeated.";
 
 /// Test an application or a lock library against real servers, with one fault at a time
 ///
-/// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
-/// lost messages, partitions, crashes, restarts and clock faults at each request, and names each
-/// defect, with a timeline and the usual repair. Needs Linux with glibc.
+/// `test` starts its own servers and several copies of your program, and runs them on a simulated clock. It repeats the run
+/// many times, and injects a fault at a different request each time: a pause, a delay, a lost message, a network partition,
+/// a crash, a restart or a clock error. Each such run is called a schedule. A test can find bugs, but it cannot prove that
+/// there are none. It needs Linux with glibc.
 ///
-/// With a FILE, it runs your unmodified program instead, and your own checks decide.
+/// To test an application, pass a FILE that describes it. Your program runs unmodified, and the checks in the file decide
+/// whether the result is correct.
+///
+/// To test a lock library, pass the COMMAND that starts a worker, which is a short program that uses the library. The report
+/// names each defect that it finds, and shows a timeline and the usual fix.
 #[derive(Args)]
 #[command(
  mut_arg("command", |it| it.required(false).required_unless_present("application")),
@@ -67,17 +78,17 @@ because the search was stopped or a violation did not replay.";
 )]
 #[command(after_help = EXAMPLES, after_long_help = format!("{EXAMPLES}\n\n{DETAILS}"))]
 pub(super) struct Test {
-    /// An application file, which names a program, its servers and its checks
+    /// The application file, which names your program, the servers that it needs and the checks of its result
     #[arg(value_name = "FILE", value_parser = application_file, conflicts_with_all = WORKER_ARGUMENTS, help_heading = "Only for an application (FILE)")]
     application: Option<PathBuf>,
     #[command(flatten)]
     options: Options,
-    /// Write the findings to this file, for --expect
+    /// Save the findings in this file, so that a later test can compare its findings with --expect
     #[arg(long, value_name = "FILE", conflicts_with_all = ["schedule", "fail_fast", "partition"])]
     save_expect: Option<PathBuf>,
-    /// Write the run of --schedule to this file, for `fencepost audit`
+    /// Save the run of --schedule in this file, as a history that `fencepost audit` can read
     ///
-    /// It replaces a history only if `test` has written that history.
+    /// If the file already contains a history, it is replaced only if `test` wrote that history.
     #[arg(
         long,
         value_name = "FILE",
@@ -85,7 +96,7 @@ pub(super) struct Test {
         help_heading = "Only for workers (-- COMMAND)"
     )]
     history: Option<PathBuf>,
-    /// Also show the measurements, all bounds, and the details of accepted defects
+    /// Show the full report, with the measurements, all limits of the test, and the details of accepted defects
     #[arg(long, short)]
     verbose: bool,
     #[command(flatten)]

@@ -81,7 +81,7 @@ impl Progress {
     }
 }
 
-/// It has no time left, because each run can add schedules.
+/// Returns the text of the progress bar. The text does not estimate the remaining time, because each run can add schedules.
 fn message(
     progress: fencepost_harness::Progress,
     unconfirmed: usize,

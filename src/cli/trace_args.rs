@@ -19,33 +19,34 @@ use crate::resolve::file_kind::SCHEDULE;
 #[derive(Args)]
 #[command(next_help_heading = "Counterexample output")]
 pub(super) struct TraceArgs {
-    /// Counterexample format
+    /// The format in which counterexamples are written
     ///
-    /// Without --trace-out, it replaces the report on standard output.
+    /// Without --trace-out, the counterexamples are printed to standard output instead of the report.
     #[arg(long, value_name = "FORMAT", value_parser = formats())]
     trace_format: Option<String>,
 
-    /// Write counterexamples to this file; `-` prints them instead of the report
+    /// Write the counterexamples to this file, or use `-` to print them instead of the report
     ///
-    /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json, .toml) selects the format unless
-    /// --trace-format is given. HTML holds all counterexamples, and is written even if there is none.
+    /// The file's extension (.txt, .svg, .html, .mmd, .itf.json, .json or .toml) selects the format, unless you pass
+    /// --trace-format. An HTML file contains all counterexamples, and is written even if there are none.
     ///
-    /// Other formats get one file for each counterexample: cex.svg becomes cex-lost-update.svg.
-    /// With several configurations, the name also has the model and variant. To write exactly FILE, check
-    /// one --property in one configuration.
+    /// In the other formats, each counterexample gets a file of its own, so cex.svg becomes cex-lost-update.svg. If several
+    /// configurations are checked, the name also includes the model and the variant. To write to exactly FILE, check one
+    /// --property in one configuration.
     ///
-    /// Before the search, an existing file with exactly one of these names is emptied, unless it is a schedule.
+    /// If a file with one of these names already exists, it is emptied before the search starts. A saved schedule is not
+    /// emptied.
     #[arg(long, value_name = "FILE")]
     trace_out: Option<String>,
 
-    /// Write an HTML page, report.json and every counterexample in every format but `schedule` to this directory
+    /// Write an HTML report, report.json and all counterexamples to this directory
     ///
-    /// The directory is created if needed. It must be empty or hold an earlier report; files with the
-    /// same names are replaced.
+    /// Each counterexample is written in every format except `schedule`. The directory is created if it does not exist. An
+    /// existing directory must be empty or contain an earlier report, and files with the same names are replaced.
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
 
-    /// The reader that ITF traces are written for; they differ in the value of `None`
+    /// The tool that will read the traces in ITF (Informal Trace Format); the tools represent `None` differently
     #[arg(long, value_name = "READER", value_enum, default_value_t = ItfDialect::Quint)]
     itf_dialect: ItfDialect,
 }

@@ -111,9 +111,10 @@ fn models_with_one_name_have_distinct_cases() {
     assert_eq!(all[alone.len()][0], "same (locks/b)");
 }
 
+/// The unit test `a_timeout_takes_seconds_or_a_unit` checks which duration each text stands for.
 #[test]
 #[ignore = "slow"]
-fn a_timeout_takes_seconds_or_a_unit() {
+fn a_timeout_is_validated_and_stops_the_search() {
     let directory = directory_with(&[("a.toml", MODEL)]);
     let with = |limit| run_in(&directory, &format!("check a.toml --timeout={limit}"));
     for limit in ["5m", "1h30m", "90000ms", "2.5m"] {

@@ -374,5 +374,5 @@ fn the_help_lists_examples_and_exit_codes() {
     assert_eq!(output.status.code(), Some(0));
     let help = stdout(&output);
     assert!(help.contains("Examples:\n  fencepost fmt "), "{help}");
-    assert!(help.contains("Exit codes: 0 "), "{help}");
+    assert!(help.contains("Exit codes:\n  0 "), "{help}");
 }
