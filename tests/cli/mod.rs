@@ -20,6 +20,7 @@ mod causes;
 mod check;
 mod ci_output;
 mod closing_block;
+mod command_reference;
 mod compare;
 mod compatibility;
 mod counterexamples;
