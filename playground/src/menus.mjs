@@ -15,6 +15,16 @@ const GROUPS = {
   "models/algorithms/": "Algorithms",
 };
 
+/** What each value of `--fencing` stands for. The menu shows these words after the value. */
+const RULE_HINTS = new Map([
+  ["cas", "version column"],
+  ["issued", "token from the row"],
+  ["reads", "token on reads too"],
+  ["on", "token on writes"],
+  ["if-match", "ETag"],
+  ["if-match-nonce", "ETag"],
+]);
+
 /** @type {(text: string) => string | undefined} */
 export const nameOf = (text) => text.match(/^name *= *["'](.*?)["']/m)?.[1];
 
@@ -31,6 +41,9 @@ export function showMenus(subject, model, input) {
   if (subject === "storage") {
     fill("storage", [], model.storages, settingOf(input, STORAGE));
     fill("rule", [new Option("off", "")], model.rules.slice(1), settingOf(input, RULE));
+    for (const option of byId("rule").querySelectorAll("option")) {
+      if (RULE_HINTS.has(option.value)) option.append(` (${RULE_HINTS.get(option.value)})`);
+    }
   }
 }
 

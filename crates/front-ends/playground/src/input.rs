@@ -112,7 +112,8 @@ impl Input {
         command
     }
 
-    /// The same input with other jobs, written where the checked ones are: in a setting, the variant or the file.
+    /// Returns a copy of this input in which `lines` replace the jobs that were checked. The new jobs are written where the
+    /// old jobs were: in a setting, in the variant or at the top level of the file.
     pub(crate) fn with_jobs(&self, lines: &[String]) -> Option<Input> {
         let mut fixed = self.clone();
         if let Some((_, value)) = fixed.set.iter_mut().find(|(key, _)| key == jobs::JOBS) {
@@ -136,7 +137,7 @@ impl Input {
         Some(fixed)
     }
 
-    /// The same model, with the settings of a fix.
+    /// Returns an input that has this input's model and the settings of a fix.
     pub(crate) fn with_settings_of(&self, plan: &CheckPlan, file: &ModelFile) -> Input {
         let pair = |it: &Override| {
             Some((
