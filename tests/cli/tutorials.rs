@@ -82,7 +82,7 @@ fn copy_of(directory: &str) -> TempDir {
 #[ignore = "slow"]
 fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
-        ("guides/data", &[1][..]),
+        ("guides/data", &[1, 1][..]),
         ("guides/shared-locks", &[0, 0, 1]),
         ("guides/storage", &[1, 0, 1, 1, 1, 0]),
         ("guides/study", &[1]),
@@ -92,7 +92,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("jobs/consumer", &[1, 0]),
         ("jobs/outbox", &[1, 0]),
         ("jobs/scheduled-job", &[1, 1, 0, 0, 0, 0]),
-        ("jobs/transfer", &[1, 0]),
+        ("jobs/transfer", &[1, 0, 1]),
         ("jobs/webhook", &[1, 0]),
         ("jobs/withdrawal", &[1, 0]),
         ("reference/audit", &[1, 1, 3, 0, 3, 1, 3, 0]),
@@ -103,6 +103,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("reference/properties", &[1]),
         ("reference/schedules", &[1]),
         ("reference/statements", &[0]),
+        ("start/concepts", &[1, 0]),
         ("start/proved", &[0]),
         ("start/start", &[1, 0, 0]),
     ] {
