@@ -1,4 +1,4 @@
-"""Searches the built manual in Chromium for the terms that engineers bring. Usage: test_site_search.py SITE_DIRECTORY."""
+"""Searches the built manual in Chromium for the terms that engineers use. The argument is the site's directory."""
 
 import re
 import subprocess
