@@ -20,13 +20,14 @@ use crate::semantics::step::Path;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Verdict {
-    /// It holds in every execution of any length, within the bounds and assumptions that the report prints.
-    /// For a `sometimes` condition, an execution reaches it.
+    /// The property holds in every execution of any length, within the bounds and assumptions that the report prints. For a
+    /// `sometimes` condition, an execution reaches the condition.
     Proved,
     /// There is a counterexample, or no execution reaches a `sometimes` condition. This fails a check, unless it is
     /// [tolerated](Report::exit_code).
     Violated,
-    /// Its events are too rare to violate it, so it says nothing about the system. A check then cannot pass.
+    /// The events that the property is about happen too rarely to violate it, so the result says nothing about the system. A
+    /// check with this verdict cannot pass.
     Vacuous,
     /// Something prevented a proof, such as a limit. The report names it.
     Unknown,

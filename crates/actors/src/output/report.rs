@@ -16,7 +16,8 @@ impl fmt::Display for Report {
 }
 
 impl Report {
-    /// Those of the wanted entries that are not proved. Equal ones share a heading.
+    /// Renders the executions of the entries that `is_wanted` selects and that are not proved. Entries with the same heading
+    /// and the same timeline are shown together.
     pub(crate) fn executions(&self, is_wanted: impl Fn(&Entry) -> bool) -> String {
         let shown = self
             .entries

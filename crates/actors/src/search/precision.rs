@@ -1,4 +1,7 @@
-//! Which zones a pass joins.
+//! How precisely one pass of the search keeps track of time.
+//!
+//! A *zone* is a set of possible values of the running timers. To *join* two zones is to replace them with one zone that
+//! contains both. Joining makes the search smaller, but the joined zone can contain values that no execution reaches.
 
 use fencepost_dbm::{Bound, Zone, add};
 
@@ -7,7 +10,8 @@ use crate::semantics::world::{Timer, World};
 /// The bound `≤ 0`.
 const NOT_POSITIVE: Bound = 1;
 
-/// The first three can add executions, and the last two can miss some.
+/// Which zones a pass joins or drops. `Merged`, `Ordered` and `Phased` can add executions that the system does not have.
+/// `Pruned` and `Prompt` can miss executions.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Precision {
     /// Zones are joined if they agree on which deadline ends first. Resends are folded.
@@ -18,9 +22,10 @@ pub(super) enum Precision {
     /// between any two timers of one actor. That keeps the rounds of a periodic timer apart.
     Phased,
     Exact,
-    /// A zone is dropped if the join of the earlier ones covers it.
+    /// A zone is dropped if the join of the earlier zones covers it.
     Pruned,
-    /// Likewise, and messages are delivered or lost in one order, before any timer fires.
+    /// Zones are dropped as with `Pruned`. In addition, messages are delivered or lost in one fixed order, before any timer
+    /// fires.
     Prompt,
 }
 

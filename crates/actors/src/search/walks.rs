@@ -16,15 +16,15 @@ use crate::semantics::world::World;
 
 const LONGEST_WALK: usize = 300;
 
-/// The walks begin when the search has computed so many successors.
+/// The walks begin when the main search has computed this many successors.
 const BEGIN_AT: usize = 8_000;
 
-/// They take one step for so many successors, which costs about a twentieth of the time.
+/// The walks take one step for this many successors of the main search, which costs about a twentieth of the time.
 const SUCCESSORS_PER_STEP: usize = 12;
 
 #[derive(Default)]
 pub(super) struct Walks {
-    /// Also the seed of the next walk.
+    /// The number of walks so far, which is also the seed of the next walk.
     count: usize,
     steps: usize,
 }

@@ -1,4 +1,5 @@
-//! The steps of a world whose countdowns are the clocks of a zone.
+//! Computes the successors of a state (a *world*) whose countdowns are represented by a zone. A *zone* is a set of possible
+//! clock values, described by bounds on each clock and on the differences between clocks.
 //!
 //! A clock is minus the ticks that are left, so it rises to zero, and there are finitely many
 //! zones. The length of a timer or a pause is chosen when it starts. All bounds are whole ticks and
@@ -37,7 +38,8 @@ pub(super) struct Successor<'a> {
 #[derive(Clone, Copy)]
 pub(super) enum Selection<'a> {
     All,
-    /// Those that `keep_prompt` keeps.
+    /// Only the steps that `keep_prompt` keeps. While a message can arrive, these steps are the delivery or loss of the first
+    /// message, and the faults of its recipient.
     Prompt,
     Reduced(&'a Reduction),
 }

@@ -1,4 +1,4 @@
-//! Follows leases, grants and values, and judges the built-in properties.
+//! The *ledger* is the part of a state that tracks leases, grants and values in order to decide the built-in properties.
 //!
 //! The ledger keeps no history: a grant is forgotten once nothing refers to it, and a value is only current or
 //! outdated. So actors with finitely many states have a finite search, however long they run.
@@ -23,9 +23,9 @@ pub(crate) struct Ledger {
     written: ActorSet,
     /// The resources that have not saved anything since their last write.
     unsaved: ActorSet,
-    /// Of the resources whose version is known, in their order.
+    /// The version of each resource whose version is known, sorted by resource.
     versions: Vec<Version>,
-    /// From the last step only.
+    /// The evidence that the last step has produced about the built-in properties.
     pub(crate) evidence: Vec<(BuiltIn, Evidence)>,
 }
 

@@ -18,7 +18,7 @@ pub(crate) struct World {
     pub(crate) actors: Vec<Process>,
     /// Sorted by actor, and then by key.
     pub(crate) timers: Vec<Timer>,
-    /// Likewise.
+    /// The random choices that actors have opened and not yet made. Sorted by actor, and then by key.
     pub(crate) choices: Vec<Choice>,
     pub(crate) network: Network,
     /// Deadlines that have fired in a pause, and whose commands wait for its end. Sorted by actor.

@@ -1,6 +1,8 @@
 //! Describes a compiled program for `models --slots`: its state vector and its dependency matrix.
 //!
 //! As in LTSmin, the matrix has a row for each transition group and a column for each slot, in search order.
+//!
+//! A *slot* is one small integer of a state. A *transition group* is a set of transitions that read and write the same slots.
 
 use std::fmt::Write;
 
@@ -21,28 +23,28 @@ pub struct Described {
 /// One slot of the state vector.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DescribedSlot {
-    /// Its name.
+    /// The slot's name.
     pub name: String,
-    /// The number of values it can hold.
+    /// The number of values that the slot can hold.
     pub values: u32,
-    /// Its width.
+    /// The slot's width in bits.
     pub bits: u32,
-    /// Its owner.
+    /// The part of the model that the slot belongs to.
     pub owner: Owner,
-    /// Its type.
+    /// The type of the slot's value.
     pub meaning: SlotType,
-    /// Whether it is computed instead of stored.
+    /// Whether the slot is computed from other slots instead of stored.
     pub is_derived: bool,
 }
 
 /// One transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DescribedGroup {
-    /// Its label.
+    /// The group's display name.
     pub label: String,
-    /// Its read set.
+    /// The slots that the group may read.
     pub reads: Vec<u16>,
-    /// Its write set.
+    /// The slots that the group may write.
     pub writes: Vec<u16>,
 }
 

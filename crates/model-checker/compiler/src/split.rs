@@ -119,7 +119,7 @@ impl Part {
         }
     }
 
-    /// Its label, its read and write sets, and the values that it needs.
+    /// The part as a transition group: its label, its read and write sets, and the slot values that it needs.
     #[must_use]
     pub fn group(&self) -> Group {
         let (needs, mut reads) = (self.restriction.slots.clone(), self.footprint.reads.clone());

@@ -74,9 +74,9 @@ pub struct CountdownSlot {
 pub struct Thread {
     /// The slot with an index into [`Thread::places`].
     pub location: u16,
-    /// The slot of its wait or timeout.
+    /// The slot of the thread's wait or timeout.
     pub wait: Option<u16>,
-    /// Its control locations. The last stands for the stopped thread.
+    /// The thread's control locations. The last location stands for the stopped thread.
     pub places: Vec<Place>,
 }
 

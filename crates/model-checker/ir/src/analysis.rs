@@ -107,7 +107,7 @@ pub struct Analysis<'a> {
     derived: Vec<Option<&'a Derived>>,
     /// Whether each slot is the key of a derived slot.
     is_key: Vec<bool>,
-    /// Its last variable counts the choices so far.
+    /// The abstract state in which the analysis begins. Its last variable counts the choices that have been made so far.
     entry: State,
     forced: Vec<u8>,
     found: Footprint,

@@ -1,4 +1,4 @@
-//! The evaluator of the IR.
+//! The evaluator of the intermediate representation (IR): executes a guarded command in a state, to find its transitions.
 //!
 //! A command's choices are enumerated depth first, which is the order of transitions. At a choice, the evaluator saves its
 //! variables, and it restores them for the next alternative.
@@ -52,7 +52,7 @@ impl Findings {
 
 /// Why a path has no transition.
 enum Exit<'a> {
-    /// Its choices differ from the forced ones.
+    /// The path's choices differ from the choices that the caller has forced.
     Excluded,
     Discard,
     Fail(&'a str),

@@ -116,16 +116,16 @@ pub struct Command {
     pub event: Option<fencepost_semantics::interpreter::Event>,
     /// Whether the command is enabled.
     pub guard: Query,
-    /// A slot that is not zero wherever the guard holds.
+    /// A slot that is not zero in any state in which the guard holds.
     pub nonzero: Option<u16>,
-    /// Values of that slot at which the guard is false.
+    /// Values of the slot `nonzero` at which the guard is false.
     pub disabling: &'static [u16],
-    /// Its atomic effect.
+    /// The command's effect, which is executed atomically.
     pub body: Procedure,
     /// How many statements at the end of the body update a deadline or a property's status. Each has no effect unless the
     /// transition has written a slot that it uses.
     pub updates: usize,
-    /// The fairness marks of its transitions.
+    /// The fairness marks of the command's transitions.
     pub marks: u32,
     /// The client that acts: by its code or its messages, as the target of a fault, or as the first client that a rule
     /// or a declared fault binds.
@@ -165,12 +165,12 @@ pub struct Urgent {
 /// Predicates about one thread.
 #[derive(Debug)]
 pub struct ThreadStatus {
-    /// The slot of its control location.
+    /// The slot of the thread's control location.
     pub location: u16,
-    /// It is paused while one of these slots is not 0.
+    /// The thread is paused while any of these slots is not 0.
     pub pauses: Vec<u16>,
 
-    /// Fairness does not require it to step. Only for threads with `pace = "any"`.
+    /// The condition under which fairness does not require the thread to take a step. Only threads with `pace = "any"` have it.
     pub idle: Option<Query>,
 }
 

@@ -87,7 +87,8 @@ impl<'a> Cycle<'a> {
         self.endless_hold().or_else(|| self.endless_work())
     }
 
-    /// Likewise for a thread that is not paused, or a handler.
+    /// Finds a thread that is not paused, or a handler, that works under a lock in the loop although its client never has a
+    /// quorum.
     fn endless_work(&self) -> Option<Witness> {
         let is_awake = |it: Agent| it.thread().is_none_or(|it| !self.is_paused(it));
         let joins = self.history.signals().filter(|(at, signal)| {

@@ -78,9 +78,9 @@ pub struct Contention {
 pub struct Starvation {
     /// The client.
     pub client: ClientId,
-    /// Its thread, if that competes with others of the client.
+    /// The thread that is passed over, if it competes for the lock with other threads of the client.
     pub rival: Option<ThreadId>,
-    /// The lock that it requests.
+    /// The lock that the client requests.
     pub lock: LockId,
     /// The other clients that get that lock, or a conflicting one, in the loop.
     pub winners: std::collections::BTreeSet<(ClientId, LockId)>,

@@ -68,7 +68,7 @@ impl Deadline {
         }
     }
 
-    /// The same deadline, extended by a grace period.
+    /// Returns this deadline, extended by a grace period.
     pub(super) fn with_grace(self, length: Duration) -> Deadline {
         Deadline {
             grace: Some((length, Arc::default())),

@@ -1,4 +1,7 @@
 //! [`Findings`]: what one search, or several searches of one program, established.
+//!
+//! A *cutoff* is a reason why a search has left out some executions or could not judge them. A cutoff prevents the proof of
+//! each property that it affects.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -63,11 +66,12 @@ pub struct Findings {
     pub bounds: Vec<Bound>,
     /// Why the search ended.
     pub stop: Stop,
-    /// Its size, if it has ended only because its [turn](crate::Pass::turn) was over. It then reports no violation.
+    /// The size of the search, if it has ended only because its [turn](crate::Pass::turn) was over. A suspended search does not
+    /// report any violation.
     pub suspended: Option<Size>,
     /// Code coverage. An engine may also report what an incomplete search has covered.
     pub coverage: Option<Coverage>,
-    /// The properties whose [subject](Subjects) never occurred there.
+    /// The properties whose [subject](Subjects) never occurred in the code that the search has covered.
     pub without_subject: CheckSet,
     /// The size of the search.
     pub statistics: Statistics,
@@ -76,12 +80,12 @@ pub struct Findings {
 /// Why a search ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stop {
-    /// It had the counterexamples that it was looking for, or [enough states](crate::Pass::enough_states).
+    /// The search had the counterexamples that it was looking for, or [enough states](crate::Pass::enough_states).
     #[default]
     Answered,
     /// No state was left to visit.
     Complete,
-    /// It reached a limit.
+    /// The search reached a limit.
     Limit(Limit),
 }
 
@@ -107,9 +111,9 @@ pub enum Undecided {
     ClockRanges,
     /// Whole jumps of the clocks violate nothing, but the search that covers smaller ones reaches a violation.
     PartialJumps,
-    /// Likewise, a path to a violation of safety.
+    /// The zone engine can neither confirm nor exclude a path to a violation of a safety property.
     NoTimes,
-    /// Either of these, in a model whose clocks drift or jump.
+    /// The zone engine can neither confirm nor exclude a cycle or a path, in a model whose clocks drift or jump.
     UnlistedRates,
     /// All zones were searched, but a limit came before the possible violations were decided.
     Confirming,
@@ -119,9 +123,9 @@ pub enum Undecided {
     MergedNotices,
     /// No complete search has checked the property.
     NotSearched,
-    /// It is proved for some numbers of clients, but all were asked for.
+    /// The property is proved for some numbers of clients, but a proof for every number was requested.
     AnyClients,
-    /// Another property is violated, which was answer enough.
+    /// Another property is violated, and one violation was enough to answer the check.
     Skipped,
 }
 
@@ -181,7 +185,8 @@ impl fmt::Display for Undecided {
 /// A restriction of the executions that a proof covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Bound {
-    /// These counters are real numbers up to a maximum, because their ranks were inexact.
+    /// The named counters hold their actual values, up to the given maximum, because replacing the values by their ranks was
+    /// inexact.
     Counters(Vec<String>, i64),
 }
 
@@ -292,7 +297,7 @@ impl Findings {
         self.statistics = self.statistics.plus(statistics);
     }
 
-    /// The same evidence, for a search whose states and coverage another search reports.
+    /// Returns these findings without statistics and coverage, for a search whose states and coverage another search reports.
     pub(crate) fn uncounted(self) -> Findings {
         Findings {
             statistics: Statistics::default(),

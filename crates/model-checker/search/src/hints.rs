@@ -1,4 +1,5 @@
-//! What a caller hands to a search, beside its task. None of it can give a proof.
+//! Optional input that a caller gives to a search in addition to its task, such as a counterexample to try first. A hint can
+//! never produce a proof.
 
 use std::fmt;
 use std::panic::RefUnwindSafe;
@@ -52,18 +53,19 @@ pub const AFTER_FAILURE: usize = 1 << 19;
 /// The states of each search for an [optional](Demand::optional) property that a bound has made unprovable.
 pub(crate) const UNPROVABLE: usize = 1 << 19;
 
-/// What may stay unknown. The default asks for every verdict.
+/// Which verdicts the caller allows to stay unknown. The default asks for every verdict.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Demand {
-    /// One violation among these is answer enough.
+    /// One violation of any of these properties is enough to answer the check.
     pub decisive: CheckSet,
-    /// What all other properties get after it.
+    /// The number of states that all other properties get after a decisive violation.
     pub states_after_failure: usize,
-    /// What is left of that, once there is such a violation.
+    /// How many of `states_after_failure` are left, once there is a decisive violation.
     pub states_left: Option<usize>,
-    /// These get only a limited search for a violation, if a bound has made them unprovable.
+    /// The properties that get only a limited search for a violation, if a bound has made them unprovable.
     pub optional: CheckSet,
-    /// These are proved elsewhere. A search without properties goes on until it has exercised them.
+    /// The properties that are proved elsewhere. A search without properties of its own continues until it has exercised them,
+    /// which shows that their proofs are not vacuous.
     pub to_exercise: CheckSet,
     /// In ticks, a limit on all searches together. It replaces the limit on each for the properties that hold in lockstep.
     pub total_states: Option<usize>,
@@ -72,7 +74,7 @@ pub struct Demand {
 /// Gets counterexamples that are not confirmed yet, with the program in which they replay.
 #[derive(Clone)]
 pub struct Observer {
-    /// It may be called several times for one property.
+    /// The callback, which may be called several times for one property.
     pub notify: Arc<Notify>,
 }
 
@@ -96,11 +98,11 @@ pub struct PauseRange {
 /// The longest pause of a [`PauseRange`] at which the over-approximation has no violation.
 #[derive(Clone, Copy, Debug)]
 pub struct LongestPause {
-    /// Its length.
+    /// The length of the pause.
     pub length: Nanos,
-    /// The properties whose proofs cover it. For others it is only a guess.
+    /// The properties whose proofs cover a pause of this length. For other properties, the length is only a guess.
     pub proved: CheckSet,
-    /// A slightly longer pause, which is probably violated.
+    /// A slightly longer pause, with which a property is probably violated.
     pub next: Nanos,
 }
 

@@ -55,7 +55,7 @@ pub(crate) fn count(states: u64, transitions: u64) {
     RUNNING.set(RUNNING.get() + more);
 }
 
-/// Likewise.
+/// Adds comparisons of zones to the work of the search that this thread leads.
 pub(crate) fn count_comparisons(comparisons: u64) {
     RUNNING.set(
         RUNNING.get()
@@ -73,22 +73,22 @@ pub(crate) fn count_unless_counted(states: usize, transitions: usize) {
     }
 }
 
-/// Why a check searches another model than its own.
+/// Why a check searches a model other than its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// Steps can take less than a tick.
     FasterSteps,
-    /// It has this many clients.
+    /// The searched model has this many clients.
     Clients(usize),
-    /// It is a storage's work without the lock.
+    /// The searched model is a storage's work without the lock.
     WorkAlone,
-    /// It shows what else an accepted violation covers.
+    /// The search shows what else an accepted violation covers.
     Acceptance,
-    /// It is a candidate for a fix.
+    /// The searched model is a candidate for a fix.
     Fix,
-    /// It is the variant of `--compare`.
+    /// The searched model is the variant that `--compare` names.
     Comparison,
-    /// It has this further fault.
+    /// The searched model has this additional fault.
     Fault(String),
 }
 
@@ -106,11 +106,11 @@ pub enum Unit {
 /// Why a search has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// It has done what it was asked.
+    /// The search has done what it was asked to do.
     Finished,
-    /// It has reached a limit.
+    /// The search has reached a limit.
     CutOff,
-    /// It has no result.
+    /// The search has ended without a result.
     Abandoned,
 }
 

@@ -1,4 +1,4 @@
-//! [`Turn`]: when a search is suspended, so that another can run.
+//! [`Turn`]: how far a search may run before it is suspended, so that another search can run.
 
 use std::any::Any;
 use std::fmt;
@@ -11,9 +11,9 @@ use crate::threads::lock;
 /// How far an unfinished search has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Size {
-    /// Its states or zones.
+    /// The number of states or zones that the search has found.
     pub states: usize,
-    /// Those that wait to be expanded.
+    /// The number of states or zones that wait to be expanded.
     pub frontier: usize,
 }
 

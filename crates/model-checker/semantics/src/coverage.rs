@@ -1,4 +1,6 @@
 //! Instruction and branch coverage of a search, used to report unreachable code and vacuous proofs.
+//!
+//! A proof is *vacuous* if the property holds only because the action that it is about never happens.
 
 use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
@@ -61,7 +63,7 @@ pub enum Trigger {
     Release,
     /// A client begins to act as holder.
     Hold,
-    /// It does so with a token.
+    /// A client begins to act as holder with a token.
     Token,
     /// A protected value is written.
     Write,
@@ -147,10 +149,10 @@ struct CodeNumber(u16);
 /// A piece of uncovered code.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Uncovered {
-    /// The code that it belongs to.
+    /// The routine that the uncovered code belongs to.
     #[serde(with = "CodeNumber")]
     pub code: CodeId,
-    /// Its first instruction.
+    /// The first instruction of the uncovered code.
     pub pc: Pc,
     /// The kind of gap.
     pub what: UncoveredKind,

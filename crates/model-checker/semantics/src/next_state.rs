@@ -12,11 +12,11 @@ use fencepost_language::program::{ClassId, ClientId, ServiceId};
 /// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// Its display name: `A: acquire`, `A pauses`.
+    /// The group's display name, such as `A: acquire` or `A pauses`.
     pub label: String,
-    /// The slots that its guard and effect depend on.
+    /// The slots that the group's guard and effect depend on.
     pub reads: SlotSet,
-    /// The slots that it may change, before normalisation.
+    /// The slots that the group may change, before normalisation.
     pub writes: SlotSet,
     /// Guard conjuncts of the form slot = value. The first slot belongs to the group's owner.
     pub needs: Vec<(u16, u16)>,
@@ -25,9 +25,9 @@ pub struct Group {
 /// The cost and marks of a transition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransitionLabel {
-    /// Its cost in faults.
+    /// The number of faults that the transition costs.
     pub faults: u8,
-    /// Its liveness marks (see [`crate::property::marks`]).
+    /// The transition's liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
 }
 

@@ -1,4 +1,4 @@
-//! The elements of a state vector.
+//! The elements of a state vector. The search engines see a state as a vector of small integers, and each element is a *slot*.
 
 use fencepost_language::program::{ClassId, ClientId, ServiceId};
 /// A state vector.
@@ -10,13 +10,13 @@ pub type SlotSet = Vec<u16>;
 /// One element of the state vector.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slot {
-    /// Its name in the model's terms: `lock[2].owner`, `A.token`.
+    /// The slot's name in the model's terms, such as `lock[2].owner` or `A.token`.
     pub name: String,
-    /// Its maximum value; the minimum is 0.
+    /// The slot's maximum value. The minimum is 0.
     pub most: u16,
-    /// Its owner.
+    /// The part of the model that the slot belongs to.
     pub owner: Owner,
-    /// Its type.
+    /// The type of the slot's value.
     pub meaning: SlotType,
 }
 
@@ -66,8 +66,8 @@ pub const IDS_PER_POOL: u16 = 16;
 /// A set of slots that a tick updates independently of all others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TickPart {
-    /// Its display name: `lock[2].owner`.
+    /// The part's display name, such as `lock[2].owner`.
     pub label: String,
-    /// The slots that it reads and writes. Parts are disjoint.
+    /// The slots that the part reads and writes. No two parts share a slot.
     pub slots: SlotSet,
 }

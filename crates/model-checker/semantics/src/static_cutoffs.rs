@@ -1,4 +1,7 @@
 //! The cutoffs that follow from the text of a program, before any search.
+//!
+//! A *cutoff* is a reason why a search leaves out some executions or cannot judge them. It prevents the proof of each property
+//! that it affects.
 
 use fencepost_language::failed_calls::timeout_in_handler;
 use fencepost_language::program::clocks::Rate;
@@ -7,7 +10,7 @@ use fencepost_language::program::{CrashRule, PauseRule, Program};
 use crate::interpreter::cutoff::Cutoff;
 use crate::property::{CheckId, CheckSet, Monitors, Property, Workers};
 
-/// Those that apply to a check of these properties.
+/// The cutoffs that are known before any search and that apply to a check of the `asked` properties.
 pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
     let work = &program.annotations.work;
     let guards =

@@ -1,5 +1,5 @@
-//! Says in a few sentences how a counterexample comes about. A repair is named only if the execution shows that the
-//! design lacks it.
+//! Explains in a few sentences how a counterexample comes about. A repair is suggested only if the execution shows that the
+//! design does not already have that repair.
 
 mod data;
 mod drift;
@@ -58,7 +58,7 @@ struct Explanation {
 /// An event of the execution.
 #[derive(Clone, Copy)]
 struct Occurrence {
-    /// Of its record.
+    /// The index, in the timeline's history, of the record that contains the event.
     index: usize,
     time: Duration,
     event: Event,

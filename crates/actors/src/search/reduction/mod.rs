@@ -1,7 +1,18 @@
-//! Partial-order reduction: postpones the moves that no other actor and no property can notice.
+//! Partial-order reduction: makes the search smaller by postponing the moves that no other actor and no property can notice.
+//! For example, a client that counts five replies sends nothing until the last reply, so the search does not need a state for
+//! each subset of the replies.
 //!
-//! Such an *invisible* move waits until its actor takes a visible step, or until time must pass.
-//! The search stores no state in between. `docs/internals/actor-reduction.md` has the argument.
+//! - A *move* is one actor's receipt of a message, or the firing of one of its timers.
+//! - A move is *invisible* if nothing outside its actor can notice it. For example, it must not send a message or start a
+//!   timer. `inbox.rs` tests the exact conditions. Every other step is *visible*.
+//! - An actor's *inbox* has its pending messages and timers, and the *sequences* of invisible moves that they allow. The first
+//!   sequence, `sequences[0]`, is always the empty sequence, which stands for the actor as it is in the current state. An inbox
+//!   therefore has an invisible move only if it has more than one sequence.
+//! - A *world* is a state of the whole system, and a *zone* is a set of possible values of its clocks.
+//! - A *link* holds the messages in flight from one actor to another.
+//!
+//! An invisible move is postponed until its actor takes a visible step, or until time must pass. The search does not store the
+//! states in between. `docs/internals/actor-reduction.md` explains why no violation is lost.
 
 mod inbox;
 mod set;
@@ -26,26 +37,29 @@ use crate::semantics::transition::Machine;
 use crate::semantics::value::hash;
 use crate::semantics::world::World;
 
-/// With more combinations of the actors' states, a condition is assumed to tell them apart.
+/// The most combinations of the actors' states that `changes_condition` evaluates. If there are more, it assumes that some
+/// combination changes a condition, which is safe because fewer moves are then postponed.
 const MAX_COMBINATIONS: usize = 512;
 
+/// The reduction for one search.
 pub(super) struct Reduction {
-    /// Those of the invariants and of `sometimes`.
+    /// The conditions of the checked `invariant` and `sometimes` properties.
     conditions: Vec<Condition>,
-    /// Nothing is postponed in a state with a longer link, so that postponing does not fill it.
+    /// The most messages that a link may hold while moves are postponed. Nothing is postponed in a state with a longer link, so
+    /// that postponed deliveries do not fill the link.
     longest_link: usize,
-    /// The answers of `changes_condition`, by the hash of its question.
+    /// A cache of the results of `changes_condition`. The key is a hash of the actors and of the states that they can reach.
     known_changes: Mutex<HashMap<u64, bool, FixedState>>,
 }
 
 impl Reduction {
-    /// `None` unless the reduction is sound for the plan, and pays.
+    /// Returns `None` if the plan turns the reduction off, or if the reduction would be unsound or not worthwhile for the plan.
     pub(super) fn new(plan: &Plan) -> Option<Self> {
         let machine = &plan.machine;
         let applies = plan.uses_reduction
-            // With another delay, each postponed message keeps a clock, which adds zones.
+            // With any other delay, each postponed message keeps a clock, which adds zones.
             && matches!(machine.settings.delay, AtMost(Duration::ZERO) | Unlimited)
-            // In a set, no delivery uses its message up.
+            // If the network is a set of messages, a delivery does not remove its message.
             && !machine.settings.network_is_set()
             && machine.settings.lockstep.is_empty()
             && machine.boundaries.is_empty()
@@ -61,7 +75,8 @@ impl Reduction {
         })
     }
 
-    /// The invisible moves of a state, unless it has none or too many.
+    /// Finds the invisible moves of a state. Returns `None` if the state has no invisible move, has too many of them, has a
+    /// link that is too long, or has already failed. The search then expands the state without the reduction.
     pub(super) fn invisible_moves<'a>(
         &self,
         machine: &'a Machine,
@@ -77,7 +92,8 @@ impl Reduction {
         let read = |actor, visibility| Inbox::new(machine, world, zone, actor, visibility);
         let inboxes = running.map(|actor| read(actor, Visibility::default()));
         let mut inboxes = inboxes.collect::<Option<Vec<_>>>()?;
-        // More visible moves leave fewer sequences, so these two answers stay safe.
+        // The inboxes above assume that no change of state and no end of a lease can be noticed. Reading an inbox again with
+        // more visible moves only removes sequences, so these two results remain safe afterwards.
         let visibility = Visibility {
             of_states: self.changes_condition(machine, world, &inboxes),
             of_releases: contested_releases(world, &inboxes),
@@ -126,10 +142,12 @@ impl Reduction {
     }
 }
 
-/// The clients that can lose a lease on one server, and get one from another in its next step.
-/// The order of the two decides whether their leases reach the quorum anew, which starts a grant.
+/// Returns the clients that can lose a lease on one server, and get a lease from another server in that server's next step. The
+/// order of these two events decides whether the client's leases reach the quorum anew, which starts a new grant. The end of
+/// such a client's lease must therefore be visible.
 fn contested_releases(world: &World, inboxes: &[Inbox]) -> Set {
-    // An inbox shows what messages and timers lead to, but not what these handlers do.
+    // An inbox shows what messages and timers lead to. It does not show the handlers for a random choice, a deferred deadline
+    // or a start, and any of these handlers might grant a lease.
     let has_other_handlers = !world.choices.is_empty()
         || !world.deferred.is_empty()
         || world.actors.iter().any(|process| !process.is_up());
@@ -145,31 +163,36 @@ fn contested_releases(world: &World, inboxes: &[Inbox]) -> Set {
     contested
 }
 
+/// The invisible moves of one state.
 pub(super) struct InvisibleMoves<'a> {
     machine: &'a Machine,
     world: &'a World,
     zone: &'a Zone,
-    /// Of each actor that is not paused, and has a message or a timer.
+    /// The inbox of each actor that is not paused and that has a pending message or timer.
     inboxes: Vec<Inbox<'a>>,
 }
 
-/// Invisible moves of one actor, and the visible steps that it can take next.
+/// A sequence of invisible moves of one actor, and the visible steps that the actor can take after the sequence.
 pub(super) struct Branch<'a> {
+    /// The invisible moves, in order.
     pub(super) prelude: &'a [Move],
-    /// After the prelude.
+    /// The world after the prelude.
     pub(super) world: &'a World,
     /// The part of the state's zone in which the prelude is possible.
     pub(super) zone: &'a Zone,
+    /// The visible steps that can follow the prelude.
     pub(super) steps: &'a [Step],
 }
 
 impl InvisibleMoves<'_> {
+    /// Whether a step is invisible in the current state, that is, after the empty sequence.
     pub(super) fn contains(&self, step: &Step) -> bool {
         let mut inboxes = self.inboxes.iter();
         inboxes.any(|inbox| inbox.is_invisible_after(&inbox.sequences[0], step))
     }
 
-    /// Visits each way in which invisible moves lead to a visible step of their actor.
+    /// Visits each way in which invisible moves lead to a visible step of their actor. The empty sequence is skipped, because
+    /// the caller takes the visible steps of the current state itself.
     pub(super) fn before_steps(&self, visit: &mut dyn FnMut(Branch<'_>)) {
         let machine = self.machine;
         for inbox in &self.inboxes {
@@ -184,7 +207,7 @@ impl InvisibleMoves<'_> {
                     let mut steps = enabled(machine, &world);
                     steps.retain(|step| {
                         let first = &step.moves()[0];
-                        // Invisible moves wait for the end of a pause.
+                        // A pause only follows the empty sequence: invisible moves wait for the end of the pause.
                         first.actor == inbox.actor
                             && !matches!(first.input, Input::Pause(_))
                             && !inbox.is_invisible_after(sequence, step)
@@ -201,7 +224,8 @@ impl InvisibleMoves<'_> {
         }
     }
 
-    /// Visits the invisible moves after which each actor can let time pass, or else can pause.
+    /// Visits each combination of one sequence per actor after which time can pass, with the part of the zone in which the
+    /// combination is possible. An actor that can pause may contribute the empty sequence even if it has a move that is due.
     pub(super) fn before_time_passes(&self, visit: &mut dyn FnMut(&[Move], &Zone)) {
         if self.inboxes.iter().all(Inbox::can_let_time_pass) {
             combine_sequences(&self.inboxes, self.zone, &mut Vec::new(), visit);
@@ -209,7 +233,7 @@ impl InvisibleMoves<'_> {
     }
 }
 
-/// Extends `moves` with a sequence of each inbox.
+/// Extends `moves` with one sequence of each inbox in every possible way, and visits each result that is not empty.
 fn combine_sequences(
     inboxes: &[Inbox],
     zone: &Zone,

@@ -1,4 +1,5 @@
-//! The result of slot allocation, and the encodings of the slots that are not user variables.
+//! The result of slot allocation, and the encodings of the slots that are not user variables. A compiled state is a vector of
+//! small integers, and a *slot* is one element of that vector.
 //!
 //! Unless noted, a `u16` here is a slot index. An `Option` is `None` where the program needs no such slot.
 
@@ -56,7 +57,7 @@ pub(crate) struct Layout {
     pub(crate) expiring: Option<u16>,
     /// For each duration with which a timed program compares `left of`, one bit for each timer that has more time left.
     pub(crate) remainders: Vec<u16>,
-    /// By slot.
+    /// The declaration of each timer, by the timer's slot.
     pub(crate) timers: BTreeMap<u16, TimerDecl>,
     /// The instants that keep their relative order however old they are.
     pub(crate) ordered_instants: Vec<(u16, Scalar)>,
@@ -65,7 +66,7 @@ pub(crate) struct Layout {
     pub(crate) snapshots: BTreeMap<DataId, Vec<u16>>,
     /// The status of each instance of the selected user property.
     pub(crate) statuses: Vec<u16>,
-    /// Its history variables.
+    /// The slot of each history variable of the selected user property.
     pub(crate) ghosts: BTreeMap<Ghost, u16>,
     pub(crate) monitors: Range<u16>,
     pub(crate) violated: Option<u16>,
@@ -160,7 +161,7 @@ pub(crate) struct Instance {
 
 pub(crate) struct ActionSlots {
     pub(crate) instance: Instance,
-    /// Its position among the service's actions.
+    /// The action's position among the service's actions.
     pub(crate) index: u8,
     /// 0 if disabled, otherwise the remaining ticks plus 1.
     pub(crate) deadline: Option<u16>,
@@ -229,12 +230,12 @@ pub(crate) struct MessageSlots {
     pub(crate) link: usize,
     pub(crate) stage: u16,
     pub(crate) delay: u16,
-    /// The wait timer of its operation.
+    /// The wait timer of the message's operation.
     pub(crate) wait: Option<u16>,
     pub(crate) role: u16,
-    /// Its 1-based position among the ordered requests between two servers.
+    /// The slot with the message's 1-based position among the ordered requests between two servers.
     pub(crate) sequence: Option<u16>,
-    /// The operations that it can request.
+    /// The operations that the message can request.
     pub(crate) operations: BTreeMap<u8, Continuation>,
     pub(crate) slots: Range<u16>,
 }
@@ -301,7 +302,7 @@ pub(crate) mod mailbox {
 pub(crate) enum Believer {
     /// The hold of the client.
     Client,
-    /// That of a contender.
+    /// The hold of a contender, which is a thread that competes for the lock with other threads of its client.
     Contender(ThreadId),
     /// The work of a thread.
     Worker(ThreadId),

@@ -21,7 +21,7 @@ pub(super) enum Priority {
     Action,
     /// A delivery, an `action` or most faults. Also waits for urgent internal actions.
     Environment,
-    /// Also waits for urgent deliveries.
+    /// Any other command. Waits for everything above, and also for urgent deliveries.
     Normal,
 }
 

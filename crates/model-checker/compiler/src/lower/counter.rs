@@ -1,4 +1,4 @@
-//! Lowers `raise` under the rank abstraction, which keeps only the order of a class of counters.
+//! Compiles the `raise` statement under the rank abstraction, which replaces the values in a class of counters by their order.
 //!
 //! A raised counter gets a value above every rank. That is exact only if it was the maximum of its class,
 //! which is checked at run time unless it holds by construction. In a class with
@@ -102,7 +102,8 @@ impl Builder<'_> {
         sum(keys.map(|key| value.gt(key * stride).if_else(stride, 0)))
     }
 
-    /// The same after a `raise`, in which a counter that has no key takes that of its entry.
+    /// The part of a counter that encodes its key after a `raise`. A counter that does not have a key yet takes the key of its
+    /// table entry.
     fn raised_key_offset(&self, class: ClassId, value: &Expr, entry: u16) -> Expr {
         let own = self.key_offset(class, value);
         match entry * self.layout.shapes(self.program).key_stride(class) {

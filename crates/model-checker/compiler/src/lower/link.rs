@@ -218,7 +218,7 @@ impl<'a> Builder<'a> {
         self.is_decided_with(thread, call, &[stage::NO])
     }
 
-    /// Likewise, if lost messages count as refusals.
+    /// Whether the replies that have arrived decide a call, if lost messages count as rejections.
     pub(super) fn is_decided_or_lost(&self, thread: ThreadId, call: &Call) -> Expr {
         self.is_decided_with(thread, call, &[stage::NO, stage::LOST])
     }

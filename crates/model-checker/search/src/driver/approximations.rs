@@ -1,4 +1,6 @@
-//! The programs that enclose a model, from the narrowest to the widest.
+//! The versions of a model that the driver can search, from the narrowest to the widest. A narrower version has fewer
+//! executions than the model, so it can only find violations. A wider version has more executions, so it can only prove
+//! properties.
 //!
 //! # Merged notices
 //!
@@ -39,9 +41,9 @@ use crate::slice::Slice;
 /// Which executions of a program in ticks a verdict is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Steps {
-    /// Only its own. A program is loaded in lockstep.
+    /// Only the executions of the program as it is given. A program is loaded in lockstep, with one step per thread and tick.
     AsGiven,
-    /// Also those whose steps take less than a tick. That is what a model means.
+    /// The program's own executions, and also the executions whose steps take less than a tick. This is the meaning of a model.
     Faster,
 }
 
@@ -87,21 +89,21 @@ impl Width {
     }
 }
 
-/// The widths that differ for one model.
+/// The distinct versions of one model, by their width.
 pub(super) struct Approximations {
     programs: BTreeMap<Width, Arc<Program>>,
-    /// The narrowest one that has every execution of the model.
+    /// The narrowest version that has every execution of the model.
     pub(super) covering: Width,
     pub(super) narrowest: Width,
     reduced: CheckSet,
-    /// It is made on demand, because most checks are too small for it.
+    /// The slice without timing. It is built on demand, because most checks are too small to need it.
     slice: OnceCell<Option<Slice>>,
-    /// Likewise.
+    /// The program in real time. It is also built on demand.
     real_time: OnceCell<Option<Arc<Program>>>,
 }
 
 impl Approximations {
-    /// It has the reductions for the properties in `reduced`.
+    /// Builds the versions of a program, including the reductions for the properties in `reduced`.
     pub(super) fn new(given: &Arc<Program>, steps: Steps, reduced: CheckSet) -> Approximations {
         let model = steps.of(given);
         let narrowest = if Arc::ptr_eq(&model, given) {

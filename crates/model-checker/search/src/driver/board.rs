@@ -1,4 +1,7 @@
 //! [`Board`]: what the searches so far have shown about each property.
+//!
+//! A check runs several searches, on versions of the model that have fewer or more executions than the model itself (see
+//! `approximations.rs`). The driver chooses each search from the status that the board records.
 
 use std::collections::BTreeMap;
 
@@ -14,15 +17,16 @@ use crate::turn::Turn;
 /// What a search is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Aim {
-    /// It decides a small model, and finds the early violations of a large one.
+    /// A short search, which decides a small model and finds the early violations of a large model.
     Probe,
-    /// It measures the model without monitors.
+    /// A search without the properties' monitors, which measures the size of the model.
     Size,
-    /// It expects no violation.
+    /// A search that is expected to find no violation.
     Proof,
-    /// Likewise, but ahead of a narrower program. So it only proves, and builds no path.
+    /// A search that is expected to find no violation, and that runs ahead of the search of a narrower program. It can
+    /// therefore only prove properties, and does not build the path to a violation.
     Shortcut,
-    /// It expects a violation.
+    /// A search that is expected to find a violation.
     Counterexample,
 }
 
@@ -32,7 +36,7 @@ pub(super) struct Attempt {
     pub(super) aim: Aim,
     pub(super) width: Width,
     pub(super) asked: CheckSet,
-    /// It may end soon after this many states.
+    /// The number of states soon after which the search may end.
     pub(super) states: Option<usize>,
     pub(super) turn: Option<Turn>,
     pub(super) builds_lassos: bool,
@@ -44,16 +48,16 @@ impl Attempt {
     }
 }
 
-/// Numbers refer to [`Board::searches`].
+/// What is known about one property. The numbers are indices into [`Board::searches`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Status {
     Open,
     /// A search has seen a possible violation.
     Suspected,
-    /// A search has no violation, but its proof waits for real executions that exercise the property, or for the
+    /// A search has found no violation, but its proof waits for real executions that exercise the property, or for the
     /// [search in lockstep](Board::awaits_lockstep).
     Unconfirmed(usize),
-    /// It is proved, unless a cutoff affects it.
+    /// The property is proved, unless a cutoff affects it.
     Unviolated(usize),
     Refuted(usize),
     Undecided(Undecided),

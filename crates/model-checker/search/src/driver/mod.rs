@@ -161,13 +161,13 @@ struct Driver<'a> {
     bounds: Vec<Bound>,
     /// Whether a restart has replaced the program by one without merged notices.
     is_unmerged: bool,
-    /// Every counterexample so far in the current program, for the case that a limit stops a later search.
+    /// Every counterexample found so far in the current program. They are kept in case a limit stops a later search.
     counterexamples: Findings,
-    /// The same for earlier programs.
+    /// The counterexamples that were found in earlier programs, which are kept for the same reason.
     earlier: Vec<Checked>,
     /// The counterexamples that need faster steps.
     faster: Vec<Checked>,
-    /// The size of the largest search so far, for the case that a limit stops a later one at its start.
+    /// The size of the largest search so far, in case a limit stops a later search at its start.
     largest: Statistics,
     /// The last search at each width, if it can go on.
     continuations: BTreeMap<Width, Continuation>,

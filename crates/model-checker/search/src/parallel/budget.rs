@@ -42,7 +42,7 @@ impl Budget {
         }
     }
 
-    /// The same limits, for checkpoints.
+    /// The budget's limits as a deadline, which cancellation checkpoints can test.
     pub(super) fn deadline(&self) -> Deadline {
         Deadline::new(&self.limits, self.begin)
     }

@@ -2,6 +2,9 @@
 //!
 //! Many guards test the same few fields, such as program counters. So each field is extracted once, as bytes, and compared
 //! with each of its values in 16 states at a time. Only its low byte is compared, so `!=` is ignored for a wider field.
+//!
+//! A *guard* is the condition under which a group of transitions is enabled, and a *conjunct* is a part of a guard that must be
+//! true for the whole guard to be true.
 
 use std::ops::Range;
 
@@ -22,9 +25,9 @@ pub(super) struct Comparisons(IndexSet<Comparison>);
 /// The conjuncts of some groups' guards, as indices into [`Comparisons`].
 #[derive(Clone, Debug)]
 pub(super) struct Conjuncts {
-    /// Those with `==`, which the groups have in common.
+    /// The conjuncts with `==`, which the groups have in common.
     equal: Vec<usize>,
-    /// For each group, those with `!=`.
+    /// For each group, its conjuncts with `!=`.
     unequal: Vec<Vec<usize>>,
 }
 

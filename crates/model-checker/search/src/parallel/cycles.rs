@@ -120,7 +120,7 @@ struct Allowed<'a> {
     condition: &'a AcceptanceCondition,
     /// An allowed state has all facts of at least one of these masks.
     withs: &'a [u64],
-    /// Otherwise one accepting component is enough.
+    /// Whether every accepting component must be found. If not, one accepting component is enough.
     needs_all: bool,
 }
 

@@ -18,7 +18,8 @@ use super::transitions::Transitions;
 use super::tree::Root;
 use crate::plain_search::Cost;
 
-/// It keeps the number of edges below 2^32. Small in the crate's tests, so that they exceed it.
+/// The largest size of the log, which keeps the number of edges below 2^32. The crate's tests use a small value, so that they
+/// exceed it.
 const MAX_BYTES: usize = if cfg!(test) {
     1 << 12
 } else {

@@ -211,7 +211,8 @@ impl Subgraph for Edges<u32> {
     }
 }
 
-/// The same graph on state numbers.
+/// The graph of the transitions that can lie on a loop, with state numbers as its nodes. Its edges are computed again on
+/// demand, for a search that has no edge log.
 struct Recomputed<'a>(StoredSuccessors<'a>, Repeatable);
 
 impl Subgraph for Recomputed<'_> {

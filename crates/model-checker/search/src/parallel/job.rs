@@ -20,7 +20,7 @@ use crate::reductions::Reductions;
 /// The model of a search.
 pub(crate) struct Model {
     pub(super) system: Arc<dyn NextState>,
-    /// The same model, if the compiler has made it and can split its groups.
+    /// The model in its compiled form, if the compiler has built it and can split its transition groups.
     pub(super) compiled: Option<Arc<Compiled>>,
 }
 
@@ -74,12 +74,12 @@ pub(crate) struct Job {
     pub(super) cross_check: CrossCheck,
 }
 
-/// Both forms are packed.
+/// An initial state in two forms, both of which are packed.
 #[derive(Debug)]
 pub(super) struct InitialState {
-    /// Where a counterexample starts.
+    /// The state itself, where a counterexample starts.
     pub(super) concrete: Vec<u64>,
-    /// Its representative under symmetry, where the search starts.
+    /// The state's representative under symmetry, where the search starts.
     pub(super) canonical: Vec<u64>,
 }
 

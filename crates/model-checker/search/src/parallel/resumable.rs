@@ -1,4 +1,4 @@
-//! [`Resumable`]: a search in one process, which can go on after it has ended for lack of states.
+//! [`Resumable`]: a search in one process that can be continued after it has used up the states that it was allowed.
 
 use std::sync::Arc;
 
@@ -37,7 +37,7 @@ impl Resumable {
         }
     }
 
-    /// The same search with another goal, which must have the same [mode](Goal::mode).
+    /// Gives this search another goal, which must have the same [mode](Goal::mode).
     pub(crate) fn with_goal(mut self, goal: Goal) -> Option<Resumable> {
         let job = Arc::get_mut(&mut self.job).filter(|job| job.goal.mode == goal.mode)?;
         job.goal = goal;

@@ -1,4 +1,4 @@
-//! Successor function over stored state numbers, by recomputation.
+//! Finds the successors of a stored state, given by its number, by computing its transitions again.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -23,7 +23,7 @@ pub(super) struct StoredSuccessors<'a> {
 
 /// Selects transitions by their label and the liveness facts of their source.
 pub(super) trait Filter {
-    /// Otherwise the facts are given as 0.
+    /// Whether `allows` reads its argument `facts`. If not, the facts are passed as 0.
     fn needs_facts(&self) -> bool {
         false
     }

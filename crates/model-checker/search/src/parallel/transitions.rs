@@ -1,4 +1,4 @@
-//! The transitions of some states of a batch. Those of one state are in order, but not adjacent.
+//! A buffer for the transitions of some states of a batch. The transitions of one state are in order, but not adjacent.
 //!
 //! A *self-loop* is a transition whose target is its source. It reaches no new state, so the exploration sets it aside,
 //! and neither stores nor looks up its target.
@@ -10,11 +10,11 @@ use super::columns::{BATCH, Column, Columns, Selection};
 /// What a caller needs to know about self-loops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SelfLoops {
-    /// They are listed in order with the other transitions, as the numbering of a path requires.
+    /// Self-loops are listed in order with the other transitions, as the numbering of a path requires.
     Listed,
-    /// They are set aside with their labels, for liveness.
+    /// Self-loops are set aside with their labels, for the liveness check.
     Labelled,
-    /// They are only counted. The caller must not filter the transitions.
+    /// Self-loops are only counted. The caller must not filter the transitions.
     Counted,
 }
 

@@ -20,9 +20,9 @@ pub(super) struct Unpacked {
     names: Arc<Normaliser>,
     /// The source state.
     pub(super) state: Vec<u16>,
-    /// Its values before they were [altered](Unpacked::alter).
+    /// The values of the source state before they were [altered](Unpacked::alter).
     unaltered: Vec<u16>,
-    /// Its packed form.
+    /// The packed form of the source state.
     packed: Vec<u64>,
     /// The last state at each index of a batch, in both forms. Several bundles may need it.
     recent: Vec<(Vec<u64>, Vec<u16>)>,

@@ -24,7 +24,7 @@ struct Effect {
     changes_nothing: bool,
     /// The moves that have this effect. Sorted during a round of joins.
     moves: Vec<Id>,
-    /// Those that were known in the last round.
+    /// The moves with this effect that were already known in the last round of joins.
     joined: Vec<Id>,
 }
 

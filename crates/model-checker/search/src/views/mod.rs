@@ -94,7 +94,8 @@ pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
     /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
     pub proved: CheckSet,
-    /// Those that hold, unless some number of clients keeps time from passing. It includes [`ViewFindings::proved`].
+    /// The properties that hold unless some number of clients keeps time from passing. This set includes
+    /// [`ViewFindings::proved`].
     pub proved_if_time_passes: CheckSet,
     /// The number of clients in a view. Fewer clients need an ordinary search.
     pub from: usize,

@@ -1,4 +1,6 @@
 //! The steps of a view: the compiled model's successor function, on two clients and stand-ins for the hidden ones.
+//!
+//! A *view* is the global state together with two clients. All other clients are *hidden*.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -113,7 +115,7 @@ pub(super) struct Step {
 #[derive(Debug)]
 pub(super) struct Pair {
     pub(super) instance: Instance,
-    /// Those of the second client, and those without an actor.
+    /// The transition groups of the second client, and the groups that have no acting client.
     groups: Vec<Group>,
     closed_queue: Option<Unsupported>,
     may_stop_time: bool,

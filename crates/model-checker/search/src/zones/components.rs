@@ -59,9 +59,9 @@ impl Index<LocationId> for Facts {
 
 #[derive(Default)]
 pub(super) struct Known {
-    /// Its liveness facts, one bit each.
+    /// The liveness facts of the location, one bit each.
     pub(super) facts: u64,
-    /// A lower bound on the faults that it takes to get there.
+    /// A lower bound on the number of faults that it takes to reach the location.
     pub(super) faults: u32,
 }
 

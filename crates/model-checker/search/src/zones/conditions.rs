@@ -1,4 +1,6 @@
 //! The acceptance conditions that are checked on an automaton, with and without client symmetry.
+//!
+//! An *acceptance condition* describes the cycles that violate a liveness property.
 
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
@@ -9,7 +11,7 @@ use crate::family::Family;
 
 /// An acceptance condition, or the union of a [`Family`].
 pub(super) struct Condition {
-    /// Its `with` does not count.
+    /// The acceptance condition. Its field `with` is ignored, because `withs` replaces it.
     pub(super) rest: AcceptanceCondition,
     /// An allowed location has all facts of one of these masks.
     withs: Vec<u64>,

@@ -1,4 +1,7 @@
 //! Subsumption of zones, given what the future can ask of each clock.
+//!
+//! A *zone* is a set of possible clock values, stored as a difference-bound matrix (DBM). One zone *subsumes* another if it
+//! allows everything that the other zone allows, so that the other zone does not need to be explored.
 
 pub(super) use fencepost_dbm::Zone;
 use fencepost_dbm::add;
@@ -21,11 +24,12 @@ pub(super) struct Window {
 /// is much larger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// It includes the deadline of a thread's step, which a busy loop lifts.
+    /// The timer includes the deadline of this thread's next step. The search lifts that deadline if the thread is in a busy
+    /// loop.
     Step(ThreadId),
-    /// It ends only after its time has been exceeded.
+    /// The timer of a response property, which ends only after its time has been exceeded.
     Response,
-    /// It ends before all other events of the same instant.
+    /// The timer ends before all other events of the same instant.
     HalfOpen,
     Other,
 }

@@ -66,10 +66,10 @@ impl Distances {
 /// Which paths come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
-    /// The fewest faults, then the fewest edges. No path has fewer faults than `least`, and those with more than
-    /// `most` are left out.
+    /// The paths with the fewest faults, and then with the fewest edges. No path has fewer faults than `min`, and paths with
+    /// more than `max` faults are left out.
     Cheapest { min: u32, max: u32 },
-    /// Those that get close to a goal quickly.
+    /// The paths that get close to a goal quickly.
     Greedy,
 }
 

@@ -22,12 +22,12 @@ use crate::hints::Loops;
 const MAX_VISITED: usize = 48;
 
 impl Automaton {
-    /// Whether a timer is a deadline that the search ignores. Once it is, it stays so.
+    /// Whether a timer is a deadline that the search ignores. Once a deadline is lifted, it stays lifted.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
         self.lifts(at, self.windows(at, &Rates::Any)[timer].kind, loops)
     }
 
-    /// The same, given the timer's kind.
+    /// Whether the search ignores the deadline of a timer of this kind in a location.
     #[inline]
     pub(super) fn lifts(&mut self, at: LocationId, kind: Kind, loops: Loops) -> bool {
         match kind {

@@ -1,5 +1,5 @@
-//! Turns a shrunk counterexample into the one that is shown: as cheap, but with the order and times that a person would
-//! draw. Where that fails, the counterexample stays as it is.
+//! Turns a shrunk counterexample into the counterexample that is shown. The result is just as cheap, but has the order and
+//! times that a person would draw. If that fails, the counterexample stays as it is.
 
 use fencepost_semantics::interpreter::{Product, TimeEvent};
 
@@ -34,7 +34,7 @@ pub(super) fn finite(
     witness.map(Counterexample::from)
 }
 
-/// The same events, with a loop that begins no later.
+/// Rebuilds a liveness counterexample with the same events, and with a loop that begins no later than before.
 pub(super) fn lasso(product: &Product, found: &Counterexample) -> Option<Counterexample> {
     let loop_from = found.loop_from?;
     let step = product.world.program.timing.as_ref()?.step;

@@ -22,8 +22,8 @@ use super::dbm::{Kind, Window};
 pub(super) enum Rates {
     /// Each timer runs at any rate in its clock's range.
     Any,
-    /// Likewise, but each thread takes its step as soon as it wakes up. A merged wake-up then adds no executions, and
-    /// some are left out, so it proves nothing.
+    /// Each timer runs at any rate in its clock's range, and each thread takes its step as soon as it wakes up. A merged
+    /// wake-up then does not add executions. Some executions are left out, so this search cannot prove anything.
     Prompt,
     /// Each clock runs at this rate, and leases see whole jumps. That leaves out executions, so it proves nothing.
     Fixed(Vec<Rate>),

@@ -16,7 +16,7 @@ use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 use crate::turn::Turn;
 
-/// It only proves safety, and leaves each property undecided that it fails on.
+/// An engine that can only prove safety properties. Each property that it fails to prove stays undecided.
 #[derive(Default)]
 pub(crate) struct RealTimeProof {
     suspended: Cell<Option<Relaxed>>,

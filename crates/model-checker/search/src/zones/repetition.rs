@@ -22,10 +22,10 @@ use super::rates::Rates;
 use super::times::Constraints;
 use crate::hints::{Clocks, Loops};
 
-/// A wait that takes fewer edges lists them all.
+/// A wait that takes fewer edges than this is listed edge by edge, without a repetition.
 const MIN_EDGES: Nanos = 4_000;
 
-/// The same in a shrunk counterexample.
+/// The threshold that replaces `MIN_EDGES` while a counterexample is being shrunk.
 const MIN_SHRUNK_EDGES: Nanos = 32;
 
 /// This many rounds are listed at each end of a repetition.

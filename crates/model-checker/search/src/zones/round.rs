@@ -1,4 +1,7 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
+//!
+//! The zone engine searches timed models. A round computes an *over-approximation*, which contains every reachable location and
+//! possibly more. A violation in it is only a *suspect* until the round has found a real execution that reaches it.
 
 mod progress;
 mod shortcuts;
@@ -40,13 +43,14 @@ pub(super) struct Round<'a> {
     asked: CheckSet,
     /// The over-approximation.
     pub(super) reach: Reach,
-    /// Whether it is complete.
+    /// Whether the over-approximation is complete.
     pub(super) is_complete: bool,
     facts: Facts,
     scout: Option<Scout>,
     /// Whether a probe has left a liveness property undecided.
     has_candidate: bool,
-    /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
+    /// For each safety property, the locations of the over-approximation that violate it, cheapest first. The key `None` stands
+    /// for model errors.
     suspects: BTreeMap<Option<CheckId>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
     findings: &'a mut Findings,

@@ -1,4 +1,7 @@
 //! The reductions and the knowledge that one round of the zone engine hands to the next.
+//!
+//! A *relaxation* is a version of the program with more behaviour but fewer locations, on which a proof of safety is tried (see
+//! `relaxed.rs`).
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -26,7 +29,7 @@ pub(super) struct Strategy {
     pub(super) merges_wakeups: bool,
     /// The properties that each relaxation has failed on.
     pub(super) failures: BTreeMap<Relaxation, CheckSet>,
-    /// It is made on demand, because most searches are too small for it.
+    /// The slice without timing. It is built on demand, because most searches are too small to need it.
     pub(super) slice: OnceCell<Option<Slice>>,
     /// The search of a relaxation whose turn is over.
     pub(super) suspended: BTreeMap<Relaxation, Relaxed>,
@@ -34,7 +37,7 @@ pub(super) struct Strategy {
     pub(super) relaxed_zones: usize,
     /// Whether a round has left out executions with too many messages in flight.
     pub(super) fills_links: bool,
-    /// Whether one violation is answer enough.
+    /// Whether one violation is enough to answer the check.
     pub(super) needs_one: bool,
     /// The search ends when all rounds together have this many.
     pub(super) enough_zones: Option<usize>,

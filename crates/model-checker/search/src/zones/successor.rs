@@ -1,4 +1,6 @@
 //! The successors of a zone, under a chosen over-approximation.
+//!
+//! A *zone* is a set of possible values of the running timers in one location of the automaton.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -23,7 +25,7 @@ impl Abstraction {
         self.starting(automaton, INITIAL, extra)
     }
 
-    /// Likewise, the zone of a location whose timers all start now.
+    /// The zone of a location whose timers all start now. The zone has `extra` clocks after the timers, which are never reset.
     pub(super) fn starting(&self, automaton: &mut Automaton, at: LocationId, extra: usize) -> Zone {
         let zone = Zone::zero(automaton.timers(at).len() + extra);
         self.wait(automaton, at, zone)
@@ -90,7 +92,7 @@ impl Abstraction {
         })
     }
 
-    /// The same abstraction in the target of an edge, which may have renamed the clock that time is measured on.
+    /// This abstraction as it applies in the target of an edge. The edge may have renamed the clock that time is measured on.
     pub(super) fn renamed(&self, automaton: &Automaton, edge: EdgeId) -> Cow<'_, Abstraction> {
         let (Some(clock), Some(symmetry)) = (self.rates.reference(), &automaton.symmetry) else {
             return Cow::Borrowed(self);

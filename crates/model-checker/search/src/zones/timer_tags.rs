@@ -16,7 +16,7 @@ pub(super) fn tag_of(timer: &Timer) -> u16 {
     u16::try_from(timer.age).expect("the timer has a tag")
 }
 
-/// Its position when it was tagged; `None` if it has started since.
+/// The position that a timer had when it was tagged, or `None` if the timer has started since then.
 pub(super) fn origin_of(timer: &Timer) -> Option<usize> {
     usize::try_from(timer.age - 1).ok()
 }

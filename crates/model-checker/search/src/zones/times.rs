@@ -26,11 +26,11 @@ pub(super) struct Constraints {
 /// `time[later] ≥ time[earlier] + distance`. The distance may be negative.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Constraint {
-    /// The number of an event, or 0 for the start.
+    /// The number of the earlier event, or 0 for the start.
     pub earlier: usize,
-    /// Likewise.
+    /// The number of the later event, or 0 for the start.
     pub later: usize,
-    /// In true time.
+    /// The least distance between the two events, in true time.
     pub distance: Nanos,
     /// Whether equality is excluded.
     pub is_strict: bool,

@@ -26,7 +26,7 @@ use crate::hints::{Clocks, Loops};
 /// The search gives up after this many zones.
 const MAX_ZONES: usize = 500_000;
 
-/// It also gives up after this many zones that get neither further along the path nor later in time.
+/// The search also gives up after this many zones that get neither further along the path nor later in time.
 const MAX_BACKTRACKING: usize = 5_000;
 
 /// A new zone is only compared with this many recent ones of its location.

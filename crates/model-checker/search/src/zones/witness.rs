@@ -31,7 +31,7 @@ impl Origin {
         }
     }
 
-    /// Its edges in an automaton without reductions; `None` if that cannot take the events.
+    /// The edges that the events take in an automaton without reductions, or `None` if the automaton cannot take the events.
     pub(super) fn path(&self, automaton: &mut Automaton) -> Option<Vec<EdgeId>> {
         let (mut at, mut path) = (INITIAL, Vec::new());
         for event in &self.events {
@@ -63,16 +63,16 @@ pub(super) struct Witness {
     pub(super) choices: Vec<Choice>,
     pub(super) faults: u32,
     pub(super) loop_from: Option<usize>,
-    /// Its first event, which may set the clocks.
+    /// The first event of the execution, which may set the clocks.
     pub(super) first: Option<Event>,
-    /// The number of its events that take no time.
+    /// The number of events in the execution that take no time.
     pub(super) events: u64,
-    /// They replace the rates that the first edge chooses.
+    /// The rates of the clocks, which replace the rates that the first edge chooses.
     pub(super) rates: Vec<Rate>,
     pub(super) end: ProductState,
     pub(super) origin: Option<Origin>,
     pub(super) is_shrunk: bool,
-    /// The model error that its last event raises.
+    /// The model error that the last event raises.
     pub(super) error: Option<ModelError>,
 }
 

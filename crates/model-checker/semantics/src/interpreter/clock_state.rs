@@ -14,9 +14,9 @@ pub struct ClocksState {
 /// The state of one clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ClockState {
-    /// Its next phase in the drift cycle.
+    /// The clock's next phase in the drift cycle.
     pub beat: u8,
-    /// Its offset from true time in ticks; tracked only if the clock is read.
+    /// The clock's offset from true time, in ticks. It is tracked only if the model reads the clock.
     pub ahead: i32,
 }
 

@@ -24,13 +24,13 @@ pub struct Execution {
 pub struct Step {
     /// The event.
     pub event: Event,
-    /// Its cost in faults.
+    /// The number of faults that the event costs.
     pub faults: u32,
-    /// The observations it emitted.
+    /// The observations that the event emitted.
     pub seen: Vec<Observation>,
-    /// Each with the number of observations before it.
+    /// The signals that the event emitted, each with the number of observations before it.
     pub signals: Vec<(usize, Signal)>,
-    /// The instructions it executed.
+    /// The instructions that the event executed.
     pub lines: Vec<(CodeId, Pc)>,
     /// The resulting state.
     pub after: State,

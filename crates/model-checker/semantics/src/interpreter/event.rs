@@ -1,4 +1,6 @@
 //! Events: the transition labels of the interpreter. A state and an event determine the successor.
+//!
+//! Where the model allows several outcomes, the event's *nondeterministic choices* record which outcome was taken.
 
 use std::iter::{RepeatN, repeat_n};
 
@@ -16,7 +18,7 @@ pub enum Event {
     Act {
         /// The thread.
         thread: ThreadId,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the step makes.
         choices: Choices,
     },
     /// A pause begins, in place of a step.
@@ -27,14 +29,14 @@ pub enum Event {
         thread: ThreadId,
         /// The server.
         server: ServerId,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the resumed operation makes.
         choices: Choices,
     },
     /// A message advances: the request arrives, its operation resumes, or the reply arrives.
     Deliver {
         /// The message's pseudo-thread id.
         message: ThreadId,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the delivery makes.
         choices: Choices,
     },
     /// A client's handler takes a notification.
@@ -43,7 +45,7 @@ pub enum Event {
         client: ClientId,
         /// The handler's index in the client kind.
         handler: u8,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the handler makes.
         choices: Choices,
     },
     /// A delayed notification arrives.
@@ -57,42 +59,42 @@ pub enum Event {
     Serve {
         /// The action, its server and the values of its binders.
         instance: Instance,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the action makes.
         choices: Choices,
     },
     /// A declared fault happens.
     Fault {
         /// The fault, its server and the values of its binders.
         instance: Instance,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the fault makes.
         choices: Choices,
     },
     /// A crashed machine recovers. Happens at the start of a tick, before any step.
     Recover {
         /// The machine.
         machine: Machine,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the recovery makes.
         choices: Choices,
     },
-    /// A machine crashes and recovers at once.
+    /// A machine crashes and recovers immediately.
     Restart {
         /// The machine.
         machine: Machine,
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that the restart makes.
         choices: Choices,
     },
     /// A server or a node crashes, and is down.
     Crash(Machine),
     /// A partition begins; the choice selects its sides.
     Part {
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that select the sides of the partition.
         choices: Choices,
     },
     /// The partition heals. Happens at the start of a tick, before any step.
     Heal,
     /// The first event: chooses initial values, clock rates and clock offsets.
     Begin {
-        /// Its nondeterministic choices.
+        /// The nondeterministic choices that select the values, rates and offsets.
         choices: Choices,
     },
     /// A clock jumps.
@@ -185,7 +187,7 @@ impl Event {
         self.clone().with(Choices::new())
     }
 
-    /// The same event with these choices.
+    /// Returns this event with its choices replaced by `chosen`.
     #[must_use]
     pub fn with(mut self, chosen: Choices) -> Event {
         match &mut self {

@@ -22,7 +22,7 @@ pub struct Evidence {
     pub values: Vec<(String, String)>,
     /// The index of the condition's source text.
     pub source: u16,
-    /// Its span in that text.
+    /// The condition's span in its source text.
     pub span: Span,
     /// For a response, the number of steps after which it became pending.
     pub since: Option<usize>,

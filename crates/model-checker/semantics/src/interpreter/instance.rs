@@ -10,11 +10,11 @@ pub type Choices = SmallVec<u8, 4>;
 /// An internal action or fault with its server and binder values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
-    /// The service that declares it.
+    /// The service that declares the action or fault.
     pub service: ServiceId,
-    /// The server; 0 if it concerns the whole service.
+    /// The server, or 0 if the action or fault concerns the whole service.
     pub server: ServerId,
-    /// Its index in the service.
+    /// The index of the action or fault in its service.
     pub number: u8,
     /// The value of each binder, as an index into its domain.
     pub bound: Choices,

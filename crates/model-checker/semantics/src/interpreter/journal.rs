@@ -19,9 +19,9 @@ pub enum Scope {
 /// A variable, or a part of one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Location {
-    /// Its owner.
+    /// The owner of the variable.
     pub scope: Scope,
-    /// Its position among the variables of its owner.
+    /// The variable's position among the variables of its owner.
     pub variable: u16,
     /// The positions of table entries and record fields.
     pub path: Vec<usize>,
@@ -47,13 +47,13 @@ pub enum Entry {
     Store {
         /// The location.
         location: Location,
-        /// Its value before.
+        /// The location's value before the write.
         old: Value,
-        /// Its value after.
+        /// The location's value after the write.
         new: Value,
         /// The instruction, unless an initial value is chosen.
         at: Option<(CodeId, Pc)>,
     },
-    /// It is tested whether a thread is stopped.
+    /// The code tests whether this thread is stopped.
     Status(ThreadId),
 }

@@ -79,9 +79,9 @@ use fencepost_language::program::ClassId;
 /// The result of an event.
 #[derive(Clone, Debug)]
 pub struct Successor {
-    /// The state after it.
+    /// The state after the event.
     pub state: State,
-    /// Its cost in faults.
+    /// The number of faults that the event costs.
     pub faults: u32,
     /// A counter class in which a counter below the maximum was raised, which makes rank
     /// normalisation unsound for it.

@@ -183,7 +183,7 @@ pub enum Observation {
     },
     /// A node or thread was paused.
     Paused(PauseTarget),
-    /// It resumed.
+    /// A paused node or thread resumed.
     Resumed(PauseTarget),
     /// A server or a node crashed, and is down.
     Crashed(Machine),

@@ -1,5 +1,8 @@
 //! The synchronous product of the interpreter and the property monitors, as a
 //! [`stateright::Model`]. The states that it gives to a search are normalised.
+//!
+//! A *monitor* follows an execution in order to decide a property. A state of the *product* is a state of the model together
+//! with the state of each monitor.
 
 use std::sync::Arc;
 
@@ -48,9 +51,9 @@ pub struct ProductState {
 pub struct ObservedStep {
     /// The successor state.
     pub node: ProductState,
-    /// Its cost in faults.
+    /// The number of faults that the transition costs.
     pub faults: u32,
-    /// Its liveness marks (see [`crate::property::marks`]).
+    /// The transition's liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
     /// A counter class in which a counter below the maximum was raised, which makes rank
     /// normalisation unsound for it.

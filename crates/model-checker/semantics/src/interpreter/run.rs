@@ -105,7 +105,7 @@ pub(super) struct Run<'a> {
 pub(super) struct Output {
     /// The input of the property monitors.
     pub(super) observations: Vec<Observation>,
-    /// Their further input, each with the number of observations before it.
+    /// The signals, which are further input for the monitors. Each signal is paired with the number of observations before it.
     pub(super) signals: Vec<(usize, Signal)>,
     /// The number of faults that happened.
     pub(super) faults: u32,
@@ -113,7 +113,7 @@ pub(super) struct Output {
     pub(super) inexact_class: Option<ClassId>,
     /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_pruned: bool,
-    /// The first such bound that a verdict has to report.
+    /// The first exceeded bound that a verdict has to report.
     pub(super) cutoff: Option<Cutoff>,
     pub(super) executed: ExecutedCode,
     /// The reads and writes of variables, if the caller has asked for them.

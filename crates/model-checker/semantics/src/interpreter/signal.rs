@@ -87,7 +87,7 @@ pub enum Signal {
     Starts(Agent, ThreadId),
     /// A handler or `on restart` begins. Until it ends, observations that name the client's first thread are its own.
     HandlerBegins(ClientId),
-    /// It ends.
+    /// A handler or `on restart` ends.
     HandlerEnds(ClientId),
 }
 
@@ -170,12 +170,12 @@ impl Agent {
         }
     }
 
-    /// The thread that it is, if that has rivals for a lock.
+    /// The agent's thread, if the agent is a thread that has rivals for the lock.
     pub fn rival(self, program: &Program, lock: LockId) -> Option<ThreadId> {
         self.thread().filter(|it| program.is_rival(*it, lock))
     }
 
-    /// Its client.
+    /// The client whose code the agent executes.
     pub fn client(self, program: &Program) -> ClientId {
         match self {
             Agent::Thread(thread) => program.client_of(thread),
@@ -183,7 +183,7 @@ impl Agent {
         }
     }
 
-    /// The routines that it executes.
+    /// The routines that the agent executes.
     pub fn codes(self, program: &Program) -> Vec<CodeId> {
         match self {
             Agent::Thread(thread) => vec![program.threads[thread].code],
@@ -194,7 +194,7 @@ impl Agent {
         }
     }
 
-    /// Its display name.
+    /// The agent's display name.
     pub fn name(self, program: &Program) -> String {
         match self {
             Agent::Thread(thread) => program.thread_name(thread),
@@ -204,7 +204,7 @@ impl Agent {
         }
     }
 
-    /// The signals that precede its execution of an instruction.
+    /// The signals that precede the agent's execution of an instruction.
     pub fn signals_at(
         self,
         program: &Program,

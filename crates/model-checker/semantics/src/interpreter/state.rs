@@ -64,7 +64,7 @@ pub struct ServiceState {
 /// The state of a client, excluding its threads.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ClientState {
-    /// Its variables.
+    /// The values of the client's variables.
     pub state: Vec<Value>,
     /// The pending notifications.
     pub notices: Vec<Option<PendingNotification>>,
@@ -75,7 +75,7 @@ pub struct ClientState {
 /// A notification that was sent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingNotification {
-    /// Its value; `yes` if it has none.
+    /// The notification's value, or `yes` if it does not carry a value.
     pub value: Value,
     /// The maximum remaining delay; `None` once it has arrived.
     pub late: Option<Ticks>,
@@ -95,17 +95,17 @@ pub struct TimedBelief {
 /// The state of a thread.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ThreadState {
-    /// Whether it runs; otherwise it is stopped.
+    /// Whether the thread is running rather than stopped.
     pub running: bool,
-    /// The instruction at which it is suspended.
+    /// The instruction at which the thread is suspended.
     pub pc: Pc,
-    /// The remaining ticks of its wait.
+    /// The remaining ticks of the thread's wait.
     pub left: Ticks,
-    /// Whether it has used this tick.
+    /// Whether the thread has used this tick.
     pub acted: bool,
-    /// Its locals.
+    /// The values of the thread's local variables.
     pub locals: Vec<Value>,
-    /// The call that it waits for, if it does.
+    /// The call that the thread is waiting for, if any.
     pub call: Option<CallState>,
 }
 
@@ -119,11 +119,11 @@ pub struct CallState {
 /// The status of a call at one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Reply {
-    /// It was answered with these values.
+    /// The server answered the call with these values.
     Yes(Vec<Value>),
-    /// It was refused.
+    /// The server rejected the call.
     No,
-    /// It was not answered.
+    /// The server did not answer the call.
     Silence,
     /// The operation waits.
     Waits(BlockedOperation),
@@ -132,11 +132,11 @@ pub enum Reply {
 /// An operation that is blocked at a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BlockedOperation {
-    /// The instruction at which it is suspended.
+    /// The instruction at which the operation is suspended.
     pub pc: Pc,
-    /// The remaining ticks of its wait.
+    /// The remaining ticks of the operation's wait.
     pub left: Ticks,
-    /// Its arguments and locals.
+    /// The values of the operation's arguments and local variables.
     pub locals: Vec<Value>,
 }
 
@@ -151,9 +151,10 @@ pub struct Message {
     pub is_last: bool,
     /// Whether it is a duplicate, which is unordered and never awaited.
     pub is_copy: bool,
-    /// Its FIFO position between two servers, from 1; 0 if it has none.
+    /// The message's position in the first-in, first-out order between two servers, from 1. It is 0 if the message has no such
+    /// position.
     pub turn: u8,
-    /// Its delivery stage.
+    /// The stage that the message's delivery has reached.
     pub way: DeliveryStage,
 }
 
@@ -219,7 +220,7 @@ pub enum Value {
     Id {
         /// The client that made it, or on whose behalf it was made.
         pool: u8,
-        /// Its number in the pool, from 1.
+        /// The id's number in its pool, from 1.
         number: u16,
     },
     /// A counter: 0 is below all that were raised.
@@ -232,7 +233,7 @@ pub enum Value {
     Stamp(Box<Stamp>),
     /// A snapshot, or a version, of a protected value: whether it is the current one.
     Snapshot {
-        /// Of which value.
+        /// The protected value that this is a snapshot or version of.
         data: DataId,
         /// Whether nothing was written since.
         current: bool,

@@ -7,13 +7,13 @@ use super::{ObservedValue, State, Value};
 /// The status of a thread.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ThreadStatus {
-    /// At `wait any`.
+    /// The thread is at `wait any`.
     Away,
-    /// Waiting this many more ticks for its first step.
+    /// The thread waits this many more ticks for its first step.
     Coming(Ticks),
     /// The step with this label is next.
     Next(String),
-    /// It is stopped.
+    /// The thread is stopped.
     Done,
 }
 

@@ -37,20 +37,21 @@ pub(crate) enum Fact {
     HasAttempt,
     /// The client acts as holder of the lock, and asks for any.
     AsksAsHolder,
-    /// It acts as holder with a quorum, and a thread that is not paused is at a marked statement.
+    /// The party acts as holder with a quorum, and a thread that is not paused is at a marked statement.
     StaysAtMark,
     HasQuorum,
     LacksQuorum,
-    /// It acts as holder with a quorum, and a thread that is not paused waits for a write that counts as work.
+    /// The party acts as holder with a quorum, and a thread that is not paused waits for a write that counts as work.
     AwaitsWrite(ServiceId, u8),
-    /// It has a quorum while another client has one, of this lock or a conflicting one.
+    /// The client has a quorum while another client also has a quorum, for this lock or for a conflicting lock.
     SharesQuorum,
-    /// A quorum of servers could promise it the lock without an overlap.
+    /// A quorum of servers could promise the client the lock without an overlap.
     IsFree,
     /// Clients that neither have a quorum nor ask for one keep so many servers that no quorum is free. This is the same
     /// for every party.
     IsBlockedByMinorities,
-    /// It has no quorum, and is running and acts as holder, or has a thread at work that is not paused.
+    /// The client does not have a quorum, and yet it is running and acts as holder, or it has a thread that works under the
+    /// lock and is not paused.
     BelievesWithoutQuorum,
 }
 

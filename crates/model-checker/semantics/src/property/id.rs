@@ -38,7 +38,7 @@ impl PropertyId {
         }
     }
 
-    /// Its name in model files, on the command line and in reports.
+    /// The property's name in model files, on the command line and in reports.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -113,7 +113,7 @@ impl PropertyId {
         })))
     }
 
-    /// Its table, if it has one.
+    /// The table of the model file that declares the property, if there is one.
     pub fn declaration<'a>(&self, program: &'a Program) -> Option<&'a NamedProperty> {
         program
             .properties

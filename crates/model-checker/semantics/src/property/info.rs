@@ -24,12 +24,12 @@ impl<'a> PropertyInfo<'a> {
         PropertyInfo::new(program, check.into().id(program))
     }
 
-    /// Its name.
+    /// The property's name.
     pub fn name(self) -> &'static str {
         self.id.name()
     }
 
-    /// Whether it is a reachability goal.
+    /// Whether the property is a reachability goal.
     pub fn is_goal(self) -> bool {
         self.id.is_goal(self.program)
     }

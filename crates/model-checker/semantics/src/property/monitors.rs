@@ -1,6 +1,10 @@
 //! The composition of all monitors and their ghost state into one slice of the state vector.
 //!
 //! Every monitor checks an observation before the ghost state records it.
+//!
+//! A *monitor* follows an execution in order to decide a property. The *ghost state* is what the monitors remember about the
+//! execution, and it never affects the model. A *cutoff* is a reason why some executions cannot be judged, so it prevents a
+//! proof.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -64,9 +68,9 @@ pub struct Monitors {
 /// The result of one observation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorOutput {
-    /// What it violates.
+    /// The properties that the observation violates.
     pub violated: CheckSet,
-    /// Its liveness marks (see [`crate::property::marks`]).
+    /// The observation's liveness marks (see [`crate::property::marks`]).
     pub marks: u32,
     /// The grant that begins, if a checked property reads the ledger.
     pub grant: Option<(LockId, ClientId)>,
@@ -78,15 +82,15 @@ pub struct MonitorOutput {
 /// The result of one signal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SignalOutput {
-    /// Its liveness marks.
+    /// The signal's liveness marks.
     pub marks: u32,
-    /// The cutoff that it raises if it is a call that lacks its `want`.
+    /// The cutoff that the signal raises if it is a call without the `want` that the call needs.
     pub missing_want: Option<Cutoff>,
-    /// Likewise, if it is under no grant.
+    /// The cutoff that the signal raises if it writes guarded data, or shows a token, without being under a grant.
     pub missing_grant: Option<Cutoff>,
-    /// Likewise, if it is a `hold` that is not counted.
+    /// The cutoff that the signal raises if it is a `hold` that is nested too deeply to be counted.
     pub unseen_hold: Option<Cutoff>,
-    /// What it violates.
+    /// The properties that the signal violates.
     pub violated: CheckSet,
 }
 

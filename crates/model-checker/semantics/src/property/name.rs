@@ -68,7 +68,7 @@ impl Property {
         Property::WorkDone,
     ];
 
-    /// Its name in model files, on the command line and in reports.
+    /// The property's name in model files, on the command line and in reports.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -98,7 +98,7 @@ impl Property {
             .find(|property| property.name() == name)
     }
 
-    /// Its category.
+    /// The category that the property belongs to.
     #[must_use]
     pub fn level(self) -> Level {
         match self {

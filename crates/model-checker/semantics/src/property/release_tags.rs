@@ -1,4 +1,6 @@
 //! Ghost state: a value that each release of a client carries from where it is issued to where it takes effect.
+//!
+//! Ghost state is what the property monitors remember about an execution. It never affects the model.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +17,7 @@ pub(super) struct ReleaseTags {
     threads: IdRange<ThreadId>,
     /// The tag of the request that the client is issuing.
     pub(super) current: SlotIndex,
-    /// That of each of its messages that can release the lock.
+    /// The tag of each of the client's messages that can release the lock.
     messages: BTreeMap<ThreadId, SlotIndex>,
 }
 

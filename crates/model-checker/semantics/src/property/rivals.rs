@@ -38,12 +38,13 @@ struct Rival {
     client: ClientId,
     node: u8,
     lock: LockId,
-    /// The messages that are certainly its own.
+    /// The messages that certainly belong to this rival.
     messages: BTreeSet<ThreadId>,
     acts: SlotIndex,
-    /// Whether it has said `under` before it began to act as holder.
+    /// Whether the rival has executed `under` before it began to act as holder.
     shares: SlotIndex,
-    /// Its part in the promise of each server, or of all if they copy each other's. Only for `foreign-release`.
+    /// The rival's claim on the promise of each server, or one claim for all servers if they copy each other's promises. Only
+    /// `foreign-release` uses the claims.
     claims: Vec<SlotIndex>,
 }
 

@@ -40,7 +40,7 @@ pub(super) struct Peers {
     failure: OnceLock<Failure>,
     /// When each peer was last heard.
     heard: Mutex<BTreeMap<usize, Instant>>,
-    /// That of process 0, once it is known here.
+    /// The exit code of process 0, once this process knows it.
     exit_code: OnceLock<u8>,
 }
 

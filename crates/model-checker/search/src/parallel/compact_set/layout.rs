@@ -97,12 +97,12 @@ impl Layout {
         }
     }
 
-    /// The same number of buckets, for hashes of this many bits.
+    /// Returns a layout with the same number of buckets, for hashes of `bits` bits.
     pub(super) fn with_bits(self, bits: u32) -> Layout {
         Layout::of(self.eighths, self.log, bits)
     }
 
-    /// A small set doubles, which saves time. A large one grows by about half, which saves memory.
+    /// The layout to grow into. A small set doubles, which saves time. A large set grows by about half, which saves memory.
     pub(super) fn larger(self) -> Layout {
         let sum = self.eighths + if self.bytes() < LARGE_BYTES { 8 } else { 5 };
         let log = self.log + u32::from(sum >= 16);

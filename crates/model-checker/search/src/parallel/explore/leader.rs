@@ -1,4 +1,5 @@
-//! What happens between rounds: the processes exchange states, and decide whether to go on and with which level.
+//! Coordinates a parallel search between its rounds: the processes exchange states, and decide whether to continue and with
+//! which level.
 
 use std::mem;
 use std::sync::MutexGuard;
@@ -206,7 +207,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         Ok(false)
     }
 
-    /// That of all processes.
+    /// The combined status of all processes.
     fn status(&mut self, workers: &Workers<'_>) -> Result<Status, Failure> {
         let shared = self.shared;
         let mut own = Status {

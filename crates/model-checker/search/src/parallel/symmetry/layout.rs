@@ -18,7 +18,7 @@ use crate::parallel::pack::{Field, Packing};
 pub(super) struct Span {
     pub(super) word: usize,
     pub(super) shift: u32,
-    /// Its bits, from bit 0.
+    /// The span's bits, shifted so that they start at bit 0.
     mask: u64,
 }
 
@@ -64,7 +64,7 @@ pub(super) struct Reference {
 /// The servers of a symmetric service.
 #[derive(Debug, Default)]
 pub(super) struct Service {
-    /// Their numbers.
+    /// The numbers of the servers.
     pub(super) servers: Vec<usize>,
     /// The spans of each server.
     pub(super) columns: Vec<Vec<Span>>,

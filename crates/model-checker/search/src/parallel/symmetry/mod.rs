@@ -47,7 +47,7 @@ pub(super) struct Symmetry {
 #[derive(Clone, Copy, Debug, Default)]
 struct Tie {
     has_equal_keys: StateSet,
-    /// Those that an exchange of the two changes.
+    /// The tied states that change if the two clients are exchanged.
     matters: StateSet,
 }
 

@@ -167,7 +167,8 @@ impl Graph {
         &self.action_lists[number as usize]
     }
 
-    /// Its findings are empty unless they add to the coverage, or have a cutoff.
+    /// The stored result of an action in a state, if there is one. The result's findings are empty unless they add to the
+    /// coverage or have a cutoff.
     pub(super) fn result(
         &self,
         state: StateId,

@@ -1,8 +1,8 @@
 //! [`Store`]: the states of an automaton, either as the interpreter's states or as compiled vectors.
 //!
-//! The interpreter builds the first edges, because compiling takes as long as a few thousand of them. An automaton that
-//! grows beyond that switches to the compiled commands. It switches back for good if they meet a model error or a limit
-//! of their encoding. Both switches convert each location by executing the edge that first reached it, so the numbers
+//! The interpreter builds the first edges, because compiling takes as long as building a few thousand edges. An automaton that
+//! grows beyond that size switches to the compiled commands. It switches back permanently if the commands meet a model error or
+//! a limit of their encoding. Both switches convert each location by executing the edge that first reached it, so the numbers
 //! of all locations and edges stay the same.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -88,7 +88,8 @@ impl Store {
         Some((store, states))
     }
 
-    /// Likewise, a store for the interpreter, which is never compiled again.
+    /// Returns a store for the interpreter, which is never compiled again, and the state of each location in that store.
+    /// `parents` has the edge that first reached each location after the initial location.
     pub(super) fn interpreted<'a>(
         &self,
         context: Context<'_>,

@@ -42,7 +42,7 @@ pub(super) struct Candidate {
     pub(super) script: Script,
     /// 0, then the time of each entry.
     pub(super) times: Vec<Nanos>,
-    /// It includes the rounds of busy loops.
+    /// The estimated cost of the execution, including the rounds of busy loops.
     pub(super) cost: Cost,
 }
 

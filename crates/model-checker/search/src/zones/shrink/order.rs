@@ -1,5 +1,5 @@
-//! Reorders a counterexample so that it tells one story: a client gets the lock and begins its work, it loses the lock,
-//! the others do their work, and the first client does the harm.
+//! Reorders a counterexample so that it tells one story: a client gets the lock and begins its work, it loses the lock, the
+//! other clients do their work, and the first client causes the violation.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -138,7 +138,7 @@ struct Parts {
     opening: Vec<usize>,
     /// The former holder's entries, up to its last write or the violation.
     own: Vec<usize>,
-    /// Its last pause.
+    /// The former holder's last pause.
     pause: Option<usize>,
     resume: Option<usize>,
     /// The entries of the other clients and of the services.

@@ -1,4 +1,6 @@
 //! A traversal of every countdown in a state, in a fixed order.
+//!
+//! A *countdown* is a place in the state that measures the time until something happens, such as the end of a lease or a wait.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr, Instruction, Program, Ticks};
@@ -13,9 +15,9 @@ pub struct Countdown<'a> {
     pub site: Site,
     /// Whose clock drives it; `None` for true time.
     pub owner: Option<ClockOwner>,
-    /// The index of its shortest duration, if that is not stored in it.
+    /// The index of the countdown's shortest duration, if that duration is not stored in the countdown itself.
     pub min: Option<Ticks>,
-    /// Its content, which is not 0.
+    /// The countdown's content, which is not 0.
     pub value: &'a mut Ticks,
 }
 

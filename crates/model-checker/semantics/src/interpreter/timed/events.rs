@@ -17,7 +17,7 @@ use crate::interpreter::{Event, Product, ProductState, State, TimeEvent};
 /// In a path, this choice plus `d` stands for a delay of `d` nanoseconds, or for that event of [`exact_rates`].
 const FIRST_DELAY: Choice = 1_000_000;
 
-/// Likewise for a repetition.
+/// In a path, this choice plus `d` stands for a repetition that lasts `d` nanoseconds.
 const FIRST_REPEAT: Choice = 1 << (Choice::BITS - 2);
 
 /// The expiries that can happen next, if the ages of the timers allow them.

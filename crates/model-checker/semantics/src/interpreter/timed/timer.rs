@@ -14,11 +14,11 @@ use smallvec::SmallVec;
 /// A running timer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timer {
-    /// What it measures. If it is shared, the first of its uses.
+    /// What the timer measures. If the timer is shared, this is the first of its uses.
     pub site: Site,
-    /// Its shortest duration, on its own clock.
+    /// The timer's shortest duration, measured on its own clock.
     pub least: Nanos,
-    /// Its longest duration, on its own clock.
+    /// The timer's longest duration, measured on its own clock.
     pub most: Nanos,
     /// The drifting or jumping clock that drives it; `None` for true time.
     pub clock: Option<u8>,

@@ -29,14 +29,14 @@ pub(super) fn any<T: Term>(conditions: impl Iterator<Item = T>) -> T {
 /// A version to be stored in a row.
 #[derive(Clone, Copy)]
 pub(super) enum Version {
-    /// That of another row.
+    /// The version that another row holds.
     Of(RowId),
-    /// What a replica stores.
+    /// The version that a replica currently stores.
     Current(usize),
-    /// One that a replica has stored earlier. With several replicas, its other ancestors are unknown, and it is taken
-    /// to include their versions and the latest acknowledged write.
+    /// A version that a replica has stored earlier. With several replicas, the version's other ancestors are unknown, so it is
+    /// assumed to include the versions of the replicas and the latest acknowledged write.
     Outdated(usize),
-    /// An outdated one that was replaced during the current request of a reader.
+    /// An outdated version that was replaced during the current request of a reader.
     Recent { replica: usize, reader: usize },
 }
 

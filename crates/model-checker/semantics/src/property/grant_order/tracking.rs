@@ -52,11 +52,12 @@ pub struct TrackedClient {
 /// The condition under which [`Observation::Idle`](crate::interpreter::Observation::Idle) ends a client's grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeadGrant {
-    /// A new grant precedes its next use.
+    /// The grant always ends, because a new grant precedes its next use.
     Always,
-    /// A call precedes its next use that renews it if the client still has a quorum, or else a `want` that is assumed to end it.
+    /// The grant ends only if the client does not have a quorum. Before the grant's next use, there is either a call that
+    /// renews it if the client still has a quorum, or a `want` that is assumed to end it.
     WithoutQuorum,
-    /// That assumption has failed.
+    /// The grant is kept, because the assumption that a `want` ends it has turned out to be false.
     Never,
 }
 

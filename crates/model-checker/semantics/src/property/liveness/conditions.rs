@@ -44,16 +44,17 @@ pub(crate) enum Event {
     Gets(Party, LockId),
     /// The client acts as holder with a quorum, and executes a marked statement.
     PassesMark(Party, LockId),
-    /// It begins to act as holder of the lock, or says `want` for any while it does.
+    /// The client begins to act as holder of the lock, or executes a `want` for any lock while it acts as holder.
     BeginsOrAsksAsHolder(Party, LockId),
-    /// A grant to it begins.
+    /// A grant to the party begins.
     IsGranted(Party, LockId),
-    /// It executes `hold`, or an `under` that begins work, without a quorum.
+    /// The party executes `hold`, or an `under` that begins work, without a quorum.
     HoldsWithoutQuorum(Party, LockId),
-    /// It acts as holder with a quorum, and an operation that it has called refuses, or omits, its read of data that
+    /// The party acts as holder with a quorum, and an operation that it has called rejects or omits its read of data that
     /// counts as work.
     FailsToRead(Party, LockId, DataId),
-    /// Likewise, and its call of this operation on such data succeeds.
+    /// The party acts as holder with a quorum, and its call of this operation succeeds. The operation is on data that counts as
+    /// work.
     Succeeds(Party, LockId, ServiceId, u8),
     /// Any client issues a request for this operation.
     TriesWrite(ServiceId, u8),
@@ -182,7 +183,7 @@ pub(super) struct Builder<'a> {
     holders: Pairs,
     /// The holders that have a marked statement. No other client is ever healthy.
     marked: Pairs,
-    /// Those that can have a quorum.
+    /// The pairs of a party and a lock for which the party can have a quorum.
     grantees: Pairs,
 }
 
@@ -442,7 +443,8 @@ impl<'a> Builder<'a> {
         Some(())
     }
 
-    /// The same for one party. What its rivals ask for does not concern it.
+    /// Returns a variant of `base` for each way in which one party is not a healthy holder. What the party's rivals ask for
+    /// does not affect the result.
     fn unhealthy(&self, base: &Condition, party: Party, marked: &Pairs) -> Vec<Condition> {
         let own = select(marked, |it, _| it == party);
         let is_own = |it: Party, _| {

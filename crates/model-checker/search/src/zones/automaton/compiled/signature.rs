@@ -19,7 +19,7 @@ pub(super) struct Hasher {
 }
 
 struct Place {
-    /// It is equal for slots that a permutation can exchange.
+    /// A value that is mixed into the hash. It is equal for slots that a permutation can exchange.
     salt: u64,
     /// The member to which the slot belongs.
     owner: Option<u8>,
