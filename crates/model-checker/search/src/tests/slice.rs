@@ -372,7 +372,7 @@ fn the_slice_does_not_prove_progress() {
     assert_eq!([GrantOverlap, StuckLock].map(has_slice), [true, false]);
 }
 
-/// Only the slice reaches the write. The counters make the model large enough for it.
+/// Only the slice reaches the write. The counters make the model large enough for the search to try the slice.
 #[test]
 #[ignore = "slow"]
 fn a_proof_on_the_slice_is_not_taken_for_exercised() {
@@ -381,30 +381,35 @@ fn a_proof_on_the_slice_is_not_taken_for_exercised() {
     let client = "thread main\n  loop\n    add: start valid for 3\n         if valid is over\n           \
                   lock.change\n         else\n           lock.add";
     let in_ticks = model(service, client, "");
-    for text in [random_model::in_seconds(&in_ticks), in_ticks] {
+    // The zone engine first tries the slice at 1,000 zones. Counters up to 40 give 861 zones, and counters up to 60 give 1,891.
+    let timed = random_model::in_seconds(&in_ticks.replace("40", "60"));
+    for text in [timed, in_ticks] {
         let task = Task {
             program: load(&text).unwrap(),
             asked: [LostUpdate].into_iter().collect(),
         };
-        let (engine, hints, limits) = (Fast::default(), Hints::default(), Limits::default());
-        let checked = check_with(
-            &engine,
-            &task,
-            Steps::Faster,
-            Until::AllViolated,
-            &hints,
-            &limits,
-        );
-        let found = checked.unwrap().findings;
+        let search = |engine: &Fast| {
+            let (hints, limits) = (Hints::default(), Limits::default());
+            let checked = check_with(
+                engine,
+                &task,
+                Steps::Faster,
+                Until::AllViolated,
+                &hints,
+                &limits,
+            );
+            (checked.unwrap().findings, hints.meter)
+        };
+        let (found, meter) = search(&Fast::default());
         assert!(found.verdict(LostUpdate, &[]).is_proof() && found.vacuity(LostUpdate).is_some());
-        let mut reasons = hints
-            .meter
-            .entries()
-            .into_iter()
-            .map(|search| search.reason);
-        assert!(
-            task.program.timing.is_some()
-                || reasons.any(|reason| reason == "a proof without timing")
-        );
+        if task.program.timing.is_some() {
+            // The zone engine does not list the slice as a separate search, so the slice shows only as additional work.
+            let (plain, plain_meter) = search(&UNREDUCED);
+            assert_eq!(found.statistics.states, plain.statistics.states);
+            assert!(meter.total().states > plain_meter.total().states);
+        } else {
+            let mut reasons = meter.entries().into_iter().map(|entry| entry.reason);
+            assert!(reasons.any(|reason| reason == "a proof without timing"));
+        }
     }
 }
