@@ -1,11 +1,26 @@
-//! The safety monitors in Promela: each observe statement of the IR becomes an update of ghost variables.
+//! Generates the Promela code that checks the safety properties when a model is exported to the model checker SPIN.
+//!
+//! A *monitor* watches the events of an execution and sets a flag when a property is violated. It keeps its own state in
+//! *ghost variables*, which the model never reads. Each observe statement of the compiled model (the IR) becomes an
+//! update of those variables. The functions here return Promela source: a `String` is an expression, and a `Block` is a
+//! list of statements. So a function that tells "whether" something is true returns the expression that SPIN evaluates.
+//!
+//! Each submodule has one monitor. This file passes the events to them, and has the checks that need several monitors.
+//!
+//! - A *lease* is one server's promise of the lock to a client. A *grant* begins when the client has leases from a quorum.
+//! - A *belief* is a client's own view that it holds the lock. It lasts from `hold` to `drop`, and with `hold while` only
+//!   as long as a timer runs.
+//! - An *attempt* to acquire the lock begins at `want`, and ends when the client gets the lock or gives up.
+//! - A thread is *at work* while it is in the lock's critical section.
+//! - *Rivals* are threads of one client that compete for the same lock, or for conflicting locks.
+//! - A lock has as many *permits* as it allows holders at one time.
 //!
 //! This is a second implementation of the checker's monitors, so that SPIN can reveal a bug in either. The two share
 //! only the static analyses that decide which clients and messages need tracking, and the monitor in [`reads`].
 //!
 //! Invariants:
-//! - The code is deterministic and writes no variable of the model.
-//! - After normalisation, its states correspond one to one to those of the checker's monitors.
+//! - The generated code is deterministic and does not write any variable of the model.
+//! - After normalisation, its states correspond one to one to the states of the checker's monitors.
 
 mod attempts;
 mod beliefs;
@@ -37,6 +52,7 @@ use self::tokens::Tokens;
 use crate::syntax::{Block, all, any, not, set, sum, ternary, when};
 use crate::variables::Variables;
 
+/// All monitors of one model.
 pub(crate) struct Monitors<'a> {
     cx: Context<'a>,
     locks: TiVec<LockId, Lock>,
@@ -44,7 +60,7 @@ pub(crate) struct Monitors<'a> {
     effects: Vec<Effects>,
 }
 
-/// The monitors of one lock. Those that no asked property needs have no variables.
+/// The monitors of one lock. A monitor does not declare variables unless a requested property needs it.
 struct Lock {
     id: LockId,
     leases: Leases,
@@ -55,6 +71,7 @@ struct Lock {
 }
 
 impl<'a> Monitors<'a> {
+    /// Declares the ghost variables of all monitors, and a violation flag for each safety property.
     pub(crate) fn new(system: &'a System, variables: &mut Variables) -> Self {
         let program = &*system.program;
         let mut flags = BTreeMap::new();
@@ -94,46 +111,52 @@ impl<'a> Monitors<'a> {
             reads: Reads::new(&cx, variables),
             effects: (0..)
                 .take(program.effects.len())
-                .map(|it| Effects::new(&cx, it, variables))
+                .map(|effect| Effects::new(&cx, effect, variables))
                 .collect(),
             cx,
         }
     }
 
-    /// The variable of each safety property that is set if the last transition violated it.
+    /// For each safety property, the name of the flag that is set if the last transition violated the property.
     pub(crate) fn flags(&self) -> impl Iterator<Item = (&CheckId, &String)> {
         self.cx.flags.iter()
     }
 
+    /// Sets the violation flag of a property that the model states itself, if the property has a flag.
     pub(crate) fn violate_user_property(&self, check: CheckId) -> Block {
-        Vec::from_iter(self.cx.flags.get(&check).map(|it| set(it, 1)))
+        Vec::from_iter(self.cx.flags.get(&check).map(|flag| set(flag, 1)))
     }
 
     /// Advances time by one tick.
     pub(crate) fn tick(&self) -> Block {
-        self.locks.iter().flat_map(|it| it.leases.tick()).collect()
+        self.locks
+            .iter()
+            .flat_map(|lock| lock.leases.tick())
+            .collect()
     }
 
-    /// Restores the canonical form. Runs after counters and ids are normalised.
+    /// Brings the ghost variables into their canonical form, so that equivalent states are equal. This code runs after
+    /// the model's counters and ids are normalised.
     pub(crate) fn normalise(&self) -> Block {
-        let grants = self.locks.iter().flat_map(|it| it.grants.normalise());
+        let grants = self.locks.iter().flat_map(|lock| lock.grants.normalise());
         grants
             .chain(self.effects.iter().flat_map(Effects::sort))
             .collect()
     }
 
-    /// The length of `rank_` that [`Self::normalise`] needs.
+    /// The length of the Promela array `rank_` that [`Self::normalise`] needs.
     pub(crate) fn rank_length(&self) -> usize {
         self.locks
             .iter()
-            .map(|it| it.grants.rank_length())
+            .map(|lock| lock.grants.rank_length())
             .fold(1, usize::max)
     }
 
-    /// The code for an event. `print` translates its operands.
+    /// The code that updates the monitors for an event. `print` translates the event's operands to Promela.
     pub(crate) fn observe(&self, event: &Event, mut print: impl FnMut(&Expr) -> String) -> Block {
         let cx = &self.cx;
         match *event {
+            // The event does not have run-time operands. The checks that span monitors run first, and then each monitor is updated.
             Event::Fixed(ref seen) => {
                 let mut block = self.observe_fixed(seen);
                 for lock in &self.locks {
@@ -145,6 +168,7 @@ impl<'a> Monitors<'a> {
                 block.extend(self.reads.observe(cx, seen));
                 block
             }
+            // One server gives the client a lease, or extends a lease.
             Event::Granted {
                 lock,
                 server,
@@ -154,22 +178,29 @@ impl<'a> Monitors<'a> {
                 ref is_new,
             } => {
                 let leases = &self.lock(lock).leases;
+                // A new grant begins if this lease completes a quorum. It also begins if the model grants the lock anew
+                // while the client's earlier leases still form a quorum.
                 let is_regranted = all([print(is_new), leases.has_quorum(client)]);
                 let begins = any([leases.completes_quorum(server, client), is_regranted]);
                 let length = lease.as_ref().map(print);
                 let mut block = when(&begins, self.begin_grant(lock, client, thread));
-                let overlaps = self.is_full(lock, client, |it, other| {
-                    it.leases.is_live(Some(server), other)
+                let overlaps = self.is_full(lock, client, |monitors, other| {
+                    monitors.leases.is_live(Some(server), other)
                 });
                 block.extend(cx.violate(Property::GrantOverlap, &overlaps));
+                // If the client's previous lease still runs, the new lease is a renewal.
                 let runs = leases.is_live(leases.scope(Some(server)), client);
                 block.extend(self.reads.promise((lock, server, client), thread, runs));
                 block.extend(leases.grant(server, client, thread, length.as_deref()));
+                // A lease of length 0 grants nothing. The run-time test is left out if the length is a positive constant,
+                // or if the lease never expires.
                 match (lease, length) {
                     (Some(Expr::Const(1..)), _) | (_, None) => block,
                     (_, Some(length)) => when(&format!("({length} > 0)"), block),
                 }
             }
+            // The client executes `hold`. The token is negative if there is none, and `now` is false if the timer of a
+            // `hold while` has already expired.
             Event::Held {
                 client,
                 lock,
@@ -178,7 +209,7 @@ impl<'a> Monitors<'a> {
             } => {
                 let (token, now) = (print(token), print(now));
                 let check = self.check_belief(lock, client, &now);
-                let gets = self.get_by_hold(lock, client);
+                let end_attempts = self.end_attempts_on_hold(lock, client);
                 let lock = self.lock(lock);
                 let mut block = when(
                     &format!("({token} >= 0)"),
@@ -186,9 +217,10 @@ impl<'a> Monitors<'a> {
                 );
                 block.extend(check);
                 block.extend(lock.beliefs.believe(client, &now));
-                block.extend(when(&now, gets));
+                block.extend(when(&now, end_attempts));
                 block
             }
+            // A thread has an external effect for a job. Check for `stale-decision`, and then for `duplicate-effect`.
             Event::Effect {
                 thread,
                 effect,
@@ -208,6 +240,7 @@ impl<'a> Monitors<'a> {
                 let mut block = self.reads.signal(cx, signal, |client, lock| {
                     self.lock(lock).beliefs.holds(client)
                 });
+                // A thread or handler that begins to work can overlap with another holder, just as a `hold` can.
                 for (agent, client, lock) in self.reads.workers.begun_by(signal) {
                     block.extend(self.check_belief(
                         lock,
@@ -216,13 +249,16 @@ impl<'a> Monitors<'a> {
                     ));
                 }
                 block.extend(match *signal {
+                    // A call has succeeded, which may have acquired a lock.
                     Signal::Answered(agent, true) => {
-                        self.get_by_answer(agent.client(cx.program), agent.thread())
+                        self.end_attempts_on_response(agent.client(cx.program), agent.thread())
                     }
+                    // A thread with rivals acts as holder from now on.
                     Signal::Acts(thread, lock, true) => when(
-                        &self.gets_by_timer(lock, cx.program.client_of(thread)),
+                        &self.timer_restart_acquires(lock, cx.program.client_of(thread)),
                         self.lock(lock).attempts.end_own(thread),
                     ),
+                    // A thread has opened more nested holds than are counted, so the result is unknown.
                     Signal::NestsTooDeep => {
                         vec![crate::syntax::print("unknown", Cutoff::Nesting.reason())]
                     }
@@ -234,7 +270,7 @@ impl<'a> Monitors<'a> {
                 }
                 block
             }
-            // These number the parts of the checker's monitors. `tick` stands in for all of them.
+            // The checker has one tick event for each part of its monitors. Here, `tick` advances all parts together.
             Event::Tick(_) => Vec::new(),
         }
     }
@@ -243,6 +279,7 @@ impl<'a> Monitors<'a> {
     fn observe_fixed(&self, seen: &Observation) -> Block {
         let (cx, program) = (&self.cx, self.cx.program);
         match *seen {
+            // A server copies a live lease from another server, which can complete a quorum.
             Observation::Joined {
                 lock,
                 server,
@@ -259,6 +296,7 @@ impl<'a> Monitors<'a> {
                 ]
                 .concat()
             }
+            // The timer of a `hold while` runs again, so the client's belief resumes.
             Observation::Believes {
                 client,
                 lock,
@@ -266,12 +304,15 @@ impl<'a> Monitors<'a> {
             } => [
                 self.check_belief(lock, client, "1"),
                 when(
-                    &self.gets_by_timer(lock, client),
-                    self.get_by_hold(lock, client),
+                    &self.timer_restart_acquires(lock, client),
+                    self.end_attempts_on_hold(lock, client),
                 ),
             ]
             .concat(),
-            Observation::TookNotice(client, _) => self.get_by_answer(client, None),
+            // A notification can tell a client that it has the lock, just as a response can.
+            Observation::TookNotice(client, _) => self.end_attempts_on_response(client, None),
+            // A server's lock field is cleared, other than by expiry. That violates `foreign-release` if the lease is
+            // still live, and either belongs to a rival thread or is released while another thread of the client is at work.
             Observation::Cleared {
                 lock,
                 server,
@@ -285,12 +326,14 @@ impl<'a> Monitors<'a> {
                 ]);
                 cx.violate(Property::ForeignRelease, &all([is_foreign, is_live]))
             }
+            // The client asks for the lock again. Its old grant is forgotten, unless the client still has a quorum.
             Observation::Wanted(client, lock) if self.lock(lock).grants.forgets_at_want(client) => {
                 when(
                     &not(&self.has_quorum(lock, client)),
                     self.end_grant(lock, client),
                 )
             }
+            // The client can no longer write or release under its grant, so the grant may be forgotten.
             Observation::Idle(client, lock) => {
                 let is_dead = self
                     .lock(lock)
@@ -298,6 +341,8 @@ impl<'a> Monitors<'a> {
                     .is_dead(client, &self.has_quorum(lock, client));
                 when(&is_dead, self.end_grant(lock, client))
             }
+            // An accepted write violates `unlocked-write` if its client does not have a quorum. A rejected write violates
+            // `false-rejection` if it comes from the current holder. That is not checked for a lock with several permits.
             Observation::Wrote { thread, data, .. } | Observation::WriteRefused(thread, data) => {
                 let Some(guard) = program.data[data].guard else {
                     return Vec::new();
@@ -311,10 +356,11 @@ impl<'a> Monitors<'a> {
                     _ if program.sharing.permits(guard) > 1 => Vec::new(),
                     _ => cx.violate(
                         Property::FalseRejection,
-                        &grants.is_of_holder(cx, thread, |it| leases.has_quorum(it)),
+                        &grants.is_of_holder(cx, thread, |client| leases.has_quorum(client)),
                     ),
                 }
             }
+            // An effect without a job. `Event::Effect` covers the effects that have a job.
             Observation::Effect {
                 effect,
                 job: ObservedValue::None,
@@ -328,7 +374,8 @@ impl<'a> Monitors<'a> {
         &self.locks[lock]
     }
 
-    /// Whether other clients have all permits of a lock, or a lock that conflicts with it.
+    /// Whether clients other than `client` have all permits of the lock, or have a lock that conflicts with it.
+    /// `has` defines what it means for a client to have a lock, such as having a lease or having a quorum.
     fn is_full(
         &self,
         lock: LockId,
@@ -337,11 +384,12 @@ impl<'a> Monitors<'a> {
     ) -> String {
         let sharing = &self.cx.program.sharing;
         let others = |lock| -> Vec<String> {
-            let clients = self.cx.clients().filter(|it| it.0 != client);
-            clients.map(|it| has(self.lock(lock), it.0)).collect()
+            let clients = self.cx.clients().filter(|(id, _)| *id != client);
+            clients.map(|(id, _)| has(self.lock(lock), id)).collect()
         };
         let mut reasons = match sharing.permits(lock) {
             1 => others(lock),
+            // With a permit for every client, the other clients cannot use up the permits.
             permits if permits >= self.cx.program.clients.len() => Vec::new(),
             permits => vec![format!("({} >= {permits})", sum(others(lock)))],
         };
@@ -349,13 +397,14 @@ impl<'a> Monitors<'a> {
         any(reasons)
     }
 
-    /// Checks for an overlap if a client begins to hold, or to work.
+    /// Checks `belief-overlap` (mutual exclusion) when a client begins to hold the lock or to work under it. The check
+    /// applies only if the expression `acts` is true.
     fn check_belief(&self, lock: LockId, client: ClientId, acts: &str) -> Block {
         let overlaps = all([acts.to_owned(), self.overlaps(lock, client)]);
         self.cx.violate(Property::BeliefOverlap, &overlaps)
     }
 
-    /// Whether a client holds or has a thread at work.
+    /// Whether a client acts as holder: it believes that it holds the lock, or it has a thread at work.
     fn acts(&self, lock: LockId, client: ClientId) -> String {
         any([
             self.reads.any_at_work(client, lock),
@@ -363,34 +412,41 @@ impl<'a> Monitors<'a> {
         ])
     }
 
-    /// Whether a client that acts as holder is one too many.
+    /// Whether the lock has too many holders, given that `client` acts as holder.
     fn overlaps(&self, lock: LockId, client: ClientId) -> String {
         any([
-            self.is_full(lock, client, |it, other| self.acts(it.id, other)),
+            self.is_full(lock, client, |monitors, other| {
+                self.acts(monitors.id, other)
+            }),
             self.rivals_overlap(lock, client),
         ])
     }
 
-    /// Whether there are too many holders if each rival thread counts as one.
+    /// Whether there are too many holders when each rival thread counts as a separate holder.
     fn rivals_overlap(&self, lock: LockId, client: ClientId) -> String {
+        // For each rival thread of a client, the expression for whether the thread is a holder.
         let holders = |client, lock| self.reads.holders(client, lock);
         let (sharing, own) = (&self.cx.program.sharing, holders(client, lock));
         let mut reasons = Vec::new();
-        for (other, holds) in sharing.conflicts(lock).flat_map(|it| holders(client, it)) {
+        // One thread of the client holds this lock, while a different thread holds a conflicting lock.
+        for (other, holds) in sharing.conflicts(lock).flat_map(|id| holders(client, id)) {
             reasons.extend(
                 own.iter()
-                    .filter(|it| it.0 != other)
-                    .map(|it| all([it.1.clone(), holds.clone()])),
+                    .filter(|(thread, _)| *thread != other)
+                    .map(|(_, acts)| all([acts.clone(), holds.clone()])),
             );
         }
-        if self.cx.clients().any(|it| !holders(it.0, lock).is_empty()) {
-            let counts = self.cx.clients().map(|(it, _)| {
-                let threads = || holders(it, lock).into_iter().map(|it| it.1);
+        // The holders exceed the permits. A client that acts as holder counts once for each of its rival threads that
+        // is a holder, and at least once.
+        let has_rivals = |id: ClientId| !holders(id, lock).is_empty();
+        if self.cx.clients().any(|(id, _)| has_rivals(id)) {
+            let counts = self.cx.clients().map(|(id, _)| {
+                let threads = || holders(id, lock).into_iter().map(|(_, acts)| acts);
                 let count = ternary(&any(threads()), sum(threads()), 1);
-                if it == client {
+                if id == client {
                     count
                 } else {
-                    ternary(&self.acts(lock, it), count, 0)
+                    ternary(&self.acts(lock, id), count, 0)
                 }
             });
             let permits = sharing.permits(lock).min(self.cx.program.threads.len());
@@ -399,40 +455,49 @@ impl<'a> Monitors<'a> {
         any(reasons)
     }
 
-    /// Whether a client gets a lock if the timer of its `hold while` starts again.
-    fn gets_by_timer(&self, lock: LockId, client: ClientId) -> String {
+    /// Whether it counts as acquiring the lock when the timer of the client's `hold while` starts again. It counts if the
+    /// client has a quorum, and always in a model without `grant`.
+    fn timer_restart_acquires(&self, lock: LockId, client: ClientId) -> String {
         any([
             u8::from(self.cx.program.sharing.is_implicit()).to_string(),
             self.has_quorum(lock, client),
         ])
     }
 
-    fn get_by_hold(&self, lock: LockId, client: ClientId) -> Block {
+    /// Ends the attempts of a client that has begun to hold the lock. The attempts of its rival threads stay open while
+    /// any of those threads acts as holder.
+    fn end_attempts_on_hold(&self, lock: LockId, client: ClientId) -> Block {
         self.lock(lock).attempts.fulfil(&self.cx, client, |_| {
             not(&self.reads.any_rival_acts(client, lock))
         })
     }
 
-    /// Ends a client's attempts for the locks of which it has a quorum and no `hold`.
-    fn get_by_answer(&self, client: ClientId, thread: Option<ThreadId>) -> Block {
+    /// Ends a client's attempts when a successful response or a notification arrives. This applies to each lock for which
+    /// the client has a quorum, and for which its code does not have a `hold` that would end the attempts.
+    ///
+    /// If `thread` is given, that thread received the response, and the attempts of its rivals stay open.
+    fn end_attempts_on_response(&self, client: ClientId, thread: Option<ThreadId>) -> Block {
         let locks = self
             .locks
             .iter_enumerated()
-            .filter(|it| !self.cx.uses.can_hold(client, it.0));
+            .filter(|(id, _)| !self.cx.uses.can_hold(client, *id));
         locks
-            .flat_map(|(_, it)| {
+            .flat_map(|(_, lock)| {
                 when(
-                    &it.leases.has_quorum(client),
-                    it.attempts.fulfil(&self.cx, client, |rival| {
-                        u8::from(thread.is_none_or(|it| it == rival)).to_string()
+                    &lock.leases.has_quorum(client),
+                    lock.attempts.fulfil(&self.cx, client, |rival| {
+                        u8::from(thread.is_none_or(|caller| caller == rival)).to_string()
                     }),
                 )
             })
             .collect()
     }
 
+    /// Begins a new grant for a client. This violates `double-grant` if the quorums of other clients already fill the lock.
     fn begin_grant(&self, lock: LockId, client: ClientId, caller: Option<ThreadId>) -> Block {
-        let overlaps = self.is_full(lock, client, |it, other| it.leases.has_quorum(other));
+        let overlaps = self.is_full(lock, client, |monitors, other| {
+            monitors.leases.has_quorum(other)
+        });
         let lock = self.lock(lock);
         [
             self.cx.violate(Property::DoubleGrant, &overlaps),
@@ -443,12 +508,14 @@ impl<'a> Monitors<'a> {
         .concat()
     }
 
+    /// Forgets a client's grant, and what is known about the grant's fencing token.
     fn end_grant(&self, lock: LockId, client: ClientId) -> Block {
         let lock = self.lock(lock);
         [lock.grants.end(client), lock.tokens.end(client)].concat()
     }
 
-    /// Without a `grant`, a belief stands for a quorum.
+    /// Whether a client has live leases from a quorum of servers. A model without `grant` does not have leases, so the
+    /// client's belief that it holds the lock is used instead.
     fn has_quorum(&self, lock: LockId, client: ClientId) -> String {
         if self.cx.program.sharing.is_implicit() {
             self.lock(lock).beliefs.holds(client)
