@@ -1,4 +1,6 @@
-//! Everything that is known about one version of a document.
+//! The result of parsing and loading one version of a document that is open in the editor.
+//!
+//! A document is either a model file in TOML, or a code file that a model file refers to.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -14,14 +16,14 @@ use crate::outline::Outline;
 use crate::text::Lines;
 
 pub(crate) struct Analysis {
-    /// The document. Its origin is that of the locations in it.
+    /// The text of the document. Source locations in this document have the same origin as this text.
     pub(crate) text: Arc<SourceText>,
     /// The TOML, if the document is a model file.
     pub(crate) root: Option<Node>,
-    /// Of the whole model, also if the document is one of its code files.
+    /// The code blocks and declared names of the whole model, even if the document is only one of the model's code files.
     pub(crate) outline: Outline,
     pub(crate) errors: Vec<SpecError>,
-    /// Absent if there are errors, or no model uses the code.
+    /// The loaded model file. `None` if there are errors, or if the document is a code file that no model uses.
     pub(crate) file: Option<ModelFile>,
     /// The model as written, or else its first variant. A file of jobs has no model.
     pub(crate) model: Option<Model>,

@@ -1,4 +1,4 @@
-//! [`Design`]: jobs with their workers and faults.
+//! [`Design`]: the jobs to check, the number of workers that run them, and the faults that can happen.
 
 use std::collections::BTreeSet;
 
@@ -16,9 +16,9 @@ use crate::{omissions, workers};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Design {
     pub jobs: Vec<Job>,
-    /// Each runs any one of the jobs, for one unit of work.
+    /// The number of workers. Each worker runs any one of the jobs for one unit of work: a request, a message or a scheduled run.
     pub workers: usize,
-    /// They can happen together, any number of times.
+    /// The enabled faults. They can happen together, and any number of times.
     pub faults: Vec<Fault>,
 }
 
@@ -40,7 +40,7 @@ impl Fault {
         Fault::Redelivery,
     ];
 
-    /// Its value of `only-fault`.
+    /// The value of the key `only-fault` that selects this fault.
     pub fn word(self) -> &'static str {
         match self {
             Fault::LostLock => "lost-lock",
@@ -51,7 +51,7 @@ impl Fault {
         }
     }
 
-    /// Its row in the table, in lower case.
+    /// The label of this fault in the report's table of faults, in lower case.
     pub fn label(self) -> &'static str {
         match self {
             Fault::LostLock => "the lock is lost",
@@ -62,13 +62,16 @@ impl Fault {
         }
     }
 
-    /// Those of a check without `only-fault`. Jobs without a lock keep its row, since an edit can add one.
+    /// The faults that are checked if `only-fault` is not set.
+    ///
+    /// A lost lock is included even for jobs that do not take a lock, because a suggested fix can add a lock.
     pub fn possible(jobs: &[Job]) -> Vec<Fault> {
         let is_possible = |fault: &Fault| *fault != Fault::Redelivery || fault.applies_to(jobs);
         Fault::ALL.into_iter().filter(is_possible).collect()
     }
 
-    /// Whether the jobs have what it affects.
+    /// Whether this fault can affect the jobs. A lost lock needs a job with a lock, and a redelivery needs a job that handles
+    /// messages.
     pub fn applies_to(self, jobs: &[Job]) -> bool {
         match self {
             Fault::LostLock => jobs.iter().any(Job::takes_lock),

@@ -1,4 +1,6 @@
-//! [`Operation`]: the smallest part of a job. `Display` prints the words that `parse` reads.
+//! [`Operation`]: the smallest part of a job, such as `lock`, `read balance` or `call mail`.
+//!
+//! `Display` prints an operation in the syntax that `parse` reads.
 
 use std::fmt;
 
@@ -93,7 +95,7 @@ impl Operation {
         }
     }
 
-    /// Those of a `write` alone.
+    /// The rows that this operation writes if it is a `write`. Empty for every other operation, including `set` and `insert`.
     pub fn written_rows(&self) -> &[String] {
         match self {
             Operation::Write { rows, .. } => rows,
@@ -101,7 +103,7 @@ impl Operation {
         }
     }
 
-    /// Those of any change, including a `write`.
+    /// The rows that this operation changes, whether by `write` or by another verb such as `set` or `insert`.
     pub fn changed_rows(&self) -> &[String] {
         match self {
             Operation::Write { rows, .. } | Operation::Change { rows, .. } => rows,

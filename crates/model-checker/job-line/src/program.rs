@@ -1,4 +1,9 @@
-//! [`Program`]: jobs with numbers in place of names, and with everything that follows from the order of their steps.
+//! [`Program`]: the compiled form of jobs, which the search executes.
+//!
+//! Names are replaced by numbers, and everything that follows from the order of the steps is computed in advance.
+//!
+//! An *attempt* is one try of a worker to run its job. A *clock* is a sequence of events whose order matters: the fencing tokens,
+//! the grants of one lock, or the versions of one row. A *stamp* is a position in that sequence.
 
 use crate::job::Job;
 use crate::trigger::Trigger;
@@ -164,7 +169,7 @@ pub enum Instruction {
 /// The change of one row.
 #[derive(Clone, Copy, Debug)]
 pub struct Change {
-    /// It differs from the id of every other change and call, and is never 0.
+    /// The id of this change. It differs from the id of every other change and call, and is never 0.
     pub id: u16,
     pub row: usize,
     pub kind: ChangeKind,
@@ -174,7 +179,8 @@ pub struct Change {
 
 #[derive(Clone, Copy, Debug)]
 pub enum ChangeKind {
-    /// It stores the attempt's stamps of the clocks `stored`, and must not be older than the row by the clocks `compared`.
+    /// A `write`. It stores in the row the attempt's stamps for the clocks in `stored`. For the clocks in `compared`, the
+    /// attempt's stamps must not be older than the row's stamps.
     Write {
         stored: Clocks,
         compared: Clocks,

@@ -1,4 +1,7 @@
-//! The [`Place`] of each row, which a line has to state only once.
+//! Finds the [`Place`] of each row: which store has the row (`in STORE`), and whether each message has its own row
+//! (`per message`).
+//!
+//! A job's line has to state these phrases only once for a row, and they then apply to every use of the row.
 
 use std::collections::HashMap;
 
@@ -18,7 +21,8 @@ pub(crate) fn places_of_rows(jobs: &[Job]) -> HashMap<&String, Place> {
     places
 }
 
-/// The same jobs, in which every operation names the store of its rows, if any operation names that store.
+/// Returns a copy of the jobs in which every operation names the store of its rows, provided that some operation names that
+/// store.
 pub(crate) fn with_stores(jobs: &[Job]) -> Vec<Job> {
     let (places, mut completed) = (places_of_rows(jobs), jobs.to_vec());
     let steps = completed.iter_mut().flat_map(|job| &mut job.steps);

@@ -1,4 +1,4 @@
-//! How many workers the harms of some jobs can take.
+//! Computes how many concurrent workers a search needs to find the violations that can involve more than two workers.
 
 use std::collections::BTreeMap;
 
@@ -7,11 +7,14 @@ use petgraph::graph::DiGraph;
 
 use crate::job::Job;
 
-/// Two that copy a row, and one that changes it between their reads.
+/// The number of workers needed to overwrite a copy with stale data: two workers copy a row, and a third changes it between their
+/// reads.
 const FOR_OLD_COPY: usize = 3;
 
-/// One for each key of the largest group of keys that can wait for each other. A shorter cycle in that group is not enough,
-/// since an outer lock may keep it from closing.
+/// The number of workers needed to find a deadlock.
+///
+/// This is one worker for each lock key in the largest group of keys that can wait for each other. A shorter cycle in that group
+/// is not enough, because an outer lock may prevent the shorter cycle.
 pub(crate) fn for_deadlock(jobs: &[Job]) -> usize {
     let mut waits = Vec::new();
     for job in jobs {
@@ -23,8 +26,11 @@ pub(crate) fn for_deadlock(jobs: &[Job]) -> usize {
     largest_group(waits)
 }
 
-/// Those for an old copy, or one for each job of the largest group of jobs that can miss each other. Both count only the rows
-/// that a job reads and leaves to others: if it changes a row itself, two of its workers compete for that.
+/// The number of workers needed to find a violation in which a job acts on a stale read.
+///
+/// This is one worker for each job in the largest group of jobs that can miss each other's changes, and at least `FOR_OLD_COPY`
+/// if a job can overwrite a row with stale data. Both cases count only the rows that a job reads but does not change. If the job
+/// changes the row itself, two of its own workers already compete for the row.
 pub(crate) fn for_decision(jobs: &[Job]) -> usize {
     let (mut misses, mut for_copy) = (Vec::new(), 0);
     for (index, job) in jobs.iter().enumerate() {

@@ -1,4 +1,7 @@
 //! [`Action`]: what a worker or a fault can do next, and how an attempt ends.
+//!
+//! An *attempt* is one try of a worker to run its job. A *late request* is a request that is still in flight after the worker has
+//! received an error for it.
 
 use fencepost_job_line::program::{Keys, Step, members};
 use fencepost_job_line::{Fault, Trigger};
@@ -8,26 +11,28 @@ use crate::state::{Attempt, State, Worker};
 use crate::team::Team;
 use crate::value::{OTHER, Values};
 
-/// The first number is the index of a worker.
+/// One transition of the model. In every variant, the first number is the index of the worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     /// The worker takes its next step, or reports its success after the last step.
     Step(usize),
-    /// Its step is a read from a replica, which returns the earlier values with this index.
+    /// The worker's next step reads from a replica and gets stale values. The second number is their index in the worker's
+    /// `past`.
     ReadOld(usize, usize),
-    /// Its late request arrives.
+    /// The worker's late request arrives.
     Deliver(usize),
-    /// The key with this index, which has outlived one of its attempts, expires.
+    /// A lock that one of the worker's earlier attempts left behind expires. The second number is the index of the lock's key.
     Expire(usize, usize),
     /// All workers have ended, and the next run of a job that polls starts as this new worker.
     NextRun(usize),
     LoseLock(usize, usize),
     Crash(usize),
-    /// The worker gets an error. Either its last answer or its next request was lost.
+    /// The worker gets an error. Either the response to its last request was lost, or its next request was lost.
     LoseAnswer(usize),
     /// The worker gets an error, but its request is still in flight.
     Delay(usize),
-    /// Likewise, but the request arrives before the worker has released its lock in the database, which would refuse it.
+    /// The worker gets an error, but its request is executed before the worker releases its lock in the database. After that
+    /// release, the database would reject the request.
     TimeOut(usize),
 }
 

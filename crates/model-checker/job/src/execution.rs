@@ -1,4 +1,7 @@
-//! [`Execution`]: one path with full symbolic values. Counterexamples, timelines and schedules are all executions.
+//! [`Execution`]: one sequence of actions, replayed with full symbolic values.
+//!
+//! Counterexamples, timelines and schedules are all executions. The search merges all values that no serial order (running the
+//! units of work one after another) produces into the single value `OTHER`. An execution keeps these values distinct.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -24,7 +27,8 @@ pub struct Execution {
     pub events: Vec<Event>,
     /// The initial state, and then the state after each event.
     pub states: Vec<State>,
-    /// It starts with the values of the serial orders. No value is replaced by *other*.
+    /// The symbolic values that have been created. The table starts with the values of the serial orders, and never replaces a
+    /// new value with `OTHER`.
     table: Table,
 }
 
@@ -32,9 +36,9 @@ pub struct Execution {
 pub struct Event {
     pub action: Action,
     pub effects: Effects,
-    /// For an old read from a replica, the index of a state in which the rows had the values that it returns.
+    /// For a stale read from a replica, the index of a state in which the rows had the values that the read returns.
     pub read_from: Option<usize>,
-    /// What the state after it violates.
+    /// The properties that the state after this event violates.
     pub violated: Harms,
 }
 

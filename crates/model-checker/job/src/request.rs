@@ -1,4 +1,7 @@
-//! What one step does: first its conditions decide the [`Answer`], and then a [`Request`] executes its instructions.
+//! Executes one step of a job.
+//!
+//! First the step's conditions, such as "the lock is free", decide the [`Answer`]. If they hold, a [`Request`] executes the
+//! step's instructions. An *attempt* is one try of a worker to run its job.
 
 use fencepost_job_line::program::{
     Change, ChangeKind, Clock, Clocks, Condition, Instruction, Keys, MAX_ROWS, Rows, members,
@@ -21,9 +24,10 @@ const TWICE: Value = Value::MAX - 2;
 pub enum Answer {
     #[default]
     Executed,
-    /// The attempt succeeds without its other steps, because of a record or a key that is taken.
+    /// The attempt succeeds without running its remaining steps, because a deduplication record exists or `try lock` found the
+    /// lock taken.
     Skipped,
-    /// Likewise, because `read pending` has found a finished row.
+    /// The attempt succeeds without running its remaining steps, because `read pending` has found a finished row.
     Finished,
     /// The attempt fails.
     Refused,
@@ -156,7 +160,7 @@ impl Team {
 /// One step of one attempt, whose conditions hold.
 pub(crate) struct Request<'a, 'v> {
     team: &'a Team,
-    /// It does not contain the attempt.
+    /// The state that the step changes. The attempt is not part of this state while the step runs, but is in the field `attempt`.
     state: &'a mut State,
     worker: usize,
     member: Member,

@@ -1,4 +1,7 @@
-//! [`State`]: the workers, the rows and the receivers at one moment.
+//! [`State`]: the workers, the database rows and the receivers of calls at one moment of an execution.
+//!
+//! A *unit of work* is one request, message or scheduled run. A *team* says which job and which unit of work each worker has. A
+//! *stamp* is the position of a fencing token, a lock grant or a row version in the order of its kind.
 
 use fencepost_job_line::Harms;
 use fencepost_job_line::program::{Clock, Keys, MAX_CLOCKS, MAX_ROWS, Program, Rows};
@@ -19,7 +22,7 @@ pub struct Member {
 }
 
 impl Member {
-    /// Its unit of work, as a part of a value. It is never 0.
+    /// The number that identifies this member's unit of work inside a symbolic value. It is never 0.
     pub(crate) fn number(self) -> Value {
         Value::try_from(self.unit + 1).expect("a team has few units")
     }
@@ -90,16 +93,17 @@ pub(crate) struct Row {
     pub ensured: Value,
     /// Whether an `ensure` has added an item since the last `delete`.
     pub exists: bool,
-    /// The id of the `set` or `delete` that last replaced it, or 0 after a `write`.
+    /// The id of the `set` or `delete` that last replaced the row's value, or 0 after a `write`.
     pub last_set: u16,
     pub is_finished: bool,
     pub highest_token: Stamp,
     pub version: Stamp,
-    /// The stamps of its last `write`.
+    /// The stamps that the last `write` stored in the row.
     pub stamps: [Stamp; MAX_CLOCKS],
-    /// The unit of work of that `write`, if the row has stamps that only the same unit can compare.
+    /// The unit of work of the last `write`, if the row has stamps that only the same unit can compare.
     pub writer: Option<usize>,
-    /// These two flags only name a violation. They do not decide it.
+    /// Whether an update of this row was overwritten. This flag and `has_repeat` only determine what a violation is called. They
+    /// do not decide whether there is a violation.
     pub has_lost_update: bool,
     pub has_repeat: bool,
 }

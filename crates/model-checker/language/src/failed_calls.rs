@@ -1,8 +1,8 @@
-//! When a call without an answer fails, and which refusals show that a holder does no work.
+//! Decides when a call that gets no response fails, and which rejections show that a lock holder does not get any work done.
 //!
-//! A call is *lost* once it cannot be decided by the answers that may still come. It then fails at
-//! any time up to its `within`. Without one, it fails at once on the instant network, and at any
-//! time or never on a network with a delay.
+//! A call is *lost* once the responses that may still arrive cannot decide it. A lost call fails at any time up to its `within`
+//! timeout. Without a timeout, it fails immediately on a network without delay, and at any time or never on a network with a
+//! delay.
 
 use std::collections::BTreeMap;
 
@@ -29,14 +29,15 @@ pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> 
     [values].into_iter().chain(groups.into_values()).collect()
 }
 
-/// How to tell that the calls of an operation fail, while none of some values is written.
+/// How to recognise that the calls of an operation fail, during a period in which none of the given protected values is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailedWrite {
-    /// Every positive answer follows a write, so each call has failed.
+    /// The operation always writes before it responds positively, so every call in that period has failed.
     AnyCall,
-    /// The operation can find nothing to write. Its calls fail if none gets a positive answer.
+    /// The operation can succeed without writing. Its calls count as failed if none of them gets a positive response.
     Unacknowledged,
-    /// Likewise, but a `send` takes no answer, so only a refusal tells.
+    /// The operation can succeed without writing, and a client uses it with `send`. A `send` does not receive a response, so only
+    /// a rejection shows a failure.
     Refused,
 }
 

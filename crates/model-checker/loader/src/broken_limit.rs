@@ -1,10 +1,12 @@
-//! [`BrokenLimit`]: a `[[limit]]` that the values of a configuration break.
+//! [`BrokenLimit`]: a `[[limit]]` that the values of a configuration violate.
+//!
+//! A `[[limit]]` in a model file is a comparison that the model's parameters are expected to satisfy.
 
 use std::fmt;
 
 use crate::warning::Warning;
 
-/// A limit that a configuration does not meet. It changes no verdict and no exit code.
+/// A limit that a configuration does not meet. It does not change any verdict or the exit code.
 #[derive(Clone, Debug)]
 pub struct BrokenLimit {
     /// The comparison, as written.
@@ -13,7 +15,7 @@ pub struct BrokenLimit {
     pub reason: Option<String>,
     /// The parameters that the limit depends on.
     pub parameters: Vec<String>,
-    /// Its entry in [`Model::warnings`](crate::Model::warnings).
+    /// The warning about this limit, as it appears in [`Model::warnings`](crate::Model::warnings).
     pub warning: Warning,
 }
 

@@ -1,4 +1,4 @@
-//! Maps spans in embedded code to locations in the enclosing file, and caches parse results.
+//! Maps positions in the code that a model file embeds to locations in that file, and caches the results of parsing the code.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -79,12 +79,13 @@ impl Source {
         }
     }
 
-    /// Whether it has a file of its own.
+    /// Whether the code is a whole file, instead of a string inside a TOML file.
     pub(super) fn is_whole(&self) -> bool {
         self.span.len() == self.text.content.len()
     }
 
-    /// The same code in a text that has additional lines before it, and none after it.
+    /// Returns this code with its position in `text`. `text` must differ from the current text only by lines added before the
+    /// code.
     pub(super) fn moved_to(&self, text: &Arc<SourceText>) -> Source {
         let added = text.content.len() - self.text.content.len();
         Source {

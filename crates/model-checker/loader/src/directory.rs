@@ -11,9 +11,10 @@ use fencepost_document::{SpecError, read};
 pub struct Directory {
     /// The directory of the model file.
     pub path: PathBuf,
-    /// The same directory. A check reads the code files again for each changed model, and `explore` has then left the working directory.
+    /// The absolute form of `path`. A check reads the code files again for each changed model, and by then `explore` has left the
+    /// original working directory.
     absolute: PathBuf,
-    /// Texts that replace those on disk, by the value of `file`.
+    /// The editor's unsaved texts, which replace the files on disk. The key is the value of `file` in the model.
     pub unsaved: BTreeMap<String, String>,
 }
 

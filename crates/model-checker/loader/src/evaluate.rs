@@ -93,7 +93,7 @@ impl<'a> Relation<'a> {
                 ),
             });
         }
-        // A comparison alone is no use of a parameter.
+        // A comparison alone does not count as a use of a parameter.
         let mut parameters = parameters.to_vec();
         for side in &sides {
             evaluate(side, &mut parameters, |left, _, _| Ok(left))?;

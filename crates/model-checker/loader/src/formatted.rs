@@ -46,7 +46,7 @@ pub struct Formatted {
 /// The first line that formatting changes, with trailing spaces shown as dots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// Its number, from 1.
+    /// The line number, counted from 1.
     pub line: usize,
     /// The original line; `None` past the end.
     pub before: Option<String>,

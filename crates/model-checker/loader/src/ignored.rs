@@ -1,4 +1,7 @@
-//! Finds the options that have no effect, because another key wins or nothing reads them.
+//! Finds the options that have no effect, because another key takes precedence or because nothing reads them.
+//!
+//! An *option* is a setting from the command line, such as `--set ttl=30s`. A key that takes precedence over it is a *winner*. An
+//! *omission* is an error that lets the model be searched, but keeps its check from passing.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::{Node, Value};
@@ -11,21 +14,21 @@ use crate::{Model, ModelFile, Override, Settings, SingleFault, Variant, Warning,
 /// An option that does not change the model, although it does not just repeat a value.
 #[derive(Clone, Debug)]
 pub struct IgnoredOption {
-    /// Its key, as the user wrote it.
+    /// The key of the option, as the user wrote it.
     pub key: String,
-    /// The keys that win. Without any, nothing reads it.
+    /// The keys that take precedence over the option. If the list is empty, nothing reads the option.
     pub winners: Vec<String>,
 }
 
 impl IgnoredOption {
-    /// Those among the options of a valid configuration.
+    /// Finds all `options` that have no effect. The configuration must be valid.
     #[must_use]
     pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
         let ignored = |index| IgnoredOption::at(file, variant, options, index, None, false);
         (0..options.len()).filter_map(ignored).collect()
     }
 
-    /// Those among them that [cannot be obeyed](IgnoredOption::is_overruled).
+    /// Finds the `options` that [cannot be obeyed](IgnoredOption::is_overruled), because a different key takes precedence.
     #[must_use]
     pub fn overruled(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
         let ignored = |index| IgnoredOption::at(file, variant, options, index, None, true);
@@ -33,7 +36,7 @@ impl IgnoredOption {
         all.filter(IgnoredOption::is_overruled).collect()
     }
 
-    /// An omission for each fault that a variant sets in vain, because a narrower key wins.
+    /// An omission for each fault that a variant sets without effect, because a more specific key takes precedence.
     #[must_use]
     pub fn of_variant(file: &ModelFile, variant: &Variant) -> Vec<SpecError> {
         let find = || Self::overruled_faults(file, variant);
@@ -57,13 +60,14 @@ impl IgnoredOption {
         faults.filter_map(omission).collect()
     }
 
-    /// Whether it cannot be obeyed, because another key wins. It may be repeated, or be one that nothing reads.
+    /// Whether the option cannot be obeyed, because a different key takes precedence. This is false for an option that is only
+    /// repeated, or that nothing reads.
     #[must_use]
     pub fn is_overruled(&self) -> bool {
         self.winners.iter().any(|winner| *winner != self.key)
     }
 
-    /// The error for one that is overruled.
+    /// The error to report for an option that is overruled.
     #[must_use]
     pub fn error(&self) -> SpecError {
         SpecError::new(self.summary()).help([self.way_out()])

@@ -1,4 +1,6 @@
-//! A file that lists `jobs`. It has the variants and the options of a model file, but it gives a [`JobSet`] instead of a model.
+//! Loads a file that lists `jobs`, each in one line such as `on request: lock; read row; write row; unlock`.
+//!
+//! The file has variants and options as a model file does, but loading it gives a [`JobSet`] instead of a model.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
@@ -23,7 +25,7 @@ pub const JOBS: &str = "jobs";
 /// The built-in model that `--job` changes, unless a file of jobs is named.
 pub const IDEAL_LOCK: &str = "ideal-lock";
 
-/// Its text.
+/// The TOML text of the built-in model `ideal-lock`.
 pub const IDEAL_LOCK_TEXT: &str =
     "# Jobs under an ideal lock, whose holder can lose it at any time. `--job` replaces them.
 name = \"ideal-lock\"
@@ -208,9 +210,9 @@ fn located(lines: &[Node], error: LineError) -> SpecError {
 pub struct NamedLock<'a> {
     /// A name of the catalogue, or a path.
     pub model: Field<'a>,
-    /// The variant of that model.
+    /// The variant of the lock's model.
     pub variant: Option<&'a str>,
-    /// Its settings.
+    /// The settings to apply to the lock's model, from the key `lock.set`.
     pub set: Vec<Override>,
 }
 

@@ -69,7 +69,7 @@ pub(super) fn with_unit() -> Value {
     json!({ "type": "string", "pattern": r"^([0-9]+(\.[0-9]+)? *[A-Za-zµ]+ *)+$" })
 }
 
-/// Also allows a duration, for timed models.
+/// The schema of a value that either matches `ticks` or, for timed models, is a duration with a unit.
 pub(super) fn or_duration(ticks: Value) -> Value {
     json!({ "anyOf": [ticks, with_unit()] })
 }

@@ -15,7 +15,7 @@ pub(super) struct Component {
     pub name: &'static str,
     pub code: &'static str,
     pub parameters: &'static [ComponentParameter],
-    /// Its fencing rule, if fixed instead of set by a parameter.
+    /// The component's fencing rule, if the rule is fixed instead of being set by a parameter.
     pub fencing: Option<Fencing>,
 }
 

@@ -1,4 +1,4 @@
-//! [`Model`], one resolved configuration of a model file.
+//! [`Model`]: one configuration of a model file, after its variant and overrides are applied and its code is resolved.
 
 use std::sync::{Arc, OnceLock};
 
@@ -51,18 +51,18 @@ pub struct Model {
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
-    /// What the file must still say. A model with any is searched, but cannot pass.
+    /// What the file must still state. A model with an omission is searched, but its check cannot pass.
     pub omissions: Vec<SpecError>,
 }
 
-/// The library's work on a storage, in a model that calls it.
+/// The settings of the built-in procedure `work-on-storage`, in a model that calls it.
 #[derive(Clone, Debug)]
 pub struct StorageWork {
     /// The value of `--fencing`.
     pub rule: String,
-    /// That of a write, as the model would write it.
+    /// The timeout of a write, in the notation of the model file.
     pub timeout: String,
-    /// Each has the values of `--set` that may repair a lock which fails without a fault.
+    /// Candidate fixes for a lock that fails even without a fault. Each candidate is a list of values for `--set`.
     pub repairs: Vec<Vec<String>>,
     /// The value of `work`, if the model has that parameter.
     pub longest: Option<String>,

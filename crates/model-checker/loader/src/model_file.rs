@@ -197,7 +197,7 @@ impl ModelFile {
         )
     }
 
-    /// The same model, changed for a part of the proof of the rule `reads`.
+    /// Builds the model for one of the two parts of the proof that `--fencing reads` is safe.
     ///
     /// # Errors
     /// As [`ModelFile::program`].
@@ -285,7 +285,7 @@ impl ModelFile {
         last.is_some_and(client_count::is_any)
     }
 
-    /// Attributes errors to the first override that breaks the model, unless it only lacks `time.step`.
+    /// Attributes errors to the first override that breaks the model, unless the only problem is a missing `time.step`.
     fn attribute_errors(
         &self,
         errors: Vec<SpecError>,

@@ -1,4 +1,7 @@
-//! Finds the clients and services for which a narrower key replaces an option.
+//! Finds the clients and services that an option does not apply to, because a narrower (more specific) key replaces it.
+//!
+//! For example, `adversary.worker.pauses` replaces `adversary.pauses` for the client `worker`. The narrower key is then a
+//! *winner*.
 
 use std::collections::BTreeMap;
 
@@ -23,20 +26,22 @@ const REPLACED: [&str; 10] = [
     "jump",
 ];
 
-/// The faults whose rules add up. A narrower one wins only if the general rule turns the fault off.
+/// The faults whose rules add up. A narrower rule takes precedence only if the general rule turns the fault off.
 const ADDED: [&str; 3] = ["loss", "lost-answers", "duplicates"];
 
 /// An option that does not reach all of its targets.
 #[derive(Clone, Debug)]
 pub struct PartialOption {
-    /// Its key, as the user wrote it.
+    /// The key of the option, as the user wrote it.
     pub key: String,
     /// Each narrower key, with the client, thread or service that it is for.
     winners: BTreeMap<String, String>,
 }
 
 impl PartialOption {
-    /// Those among the options of a valid configuration. A narrower key with the same value does not count.
+    /// Finds all `options` that do not reach all of their targets. The configuration must be valid.
+    ///
+    /// A narrower key that has the same value as the option does not count.
     #[must_use]
     pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
         // That key is meant to replace the others.
@@ -86,7 +91,7 @@ impl PartialOption {
         (!winners.is_empty()).then_some(PartialOption { key, winners })
     }
 
-    /// "NOT for worker, where `adversary.worker.pauses` wins".
+    /// Describes where the option does not apply, such as "NOT for worker, where `adversary.worker.pauses` wins".
     #[must_use]
     pub fn exception(&self) -> String {
         format!(
@@ -101,7 +106,7 @@ impl PartialOption {
         )
     }
 
-    /// The same, after the key.
+    /// A sentence with the option's key, followed by the text of `exception`.
     #[must_use]
     pub fn summary(&self) -> String {
         format!("`{}` is {}", self.key, self.exception())

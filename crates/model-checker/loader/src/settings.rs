@@ -38,7 +38,7 @@ impl PartialEq for Setting {
 /// A difference in one setting.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Change {
-    /// Its key.
+    /// The key of the setting that differs.
     pub key: String,
     /// The new value as TOML; `None` if the key is removed.
     pub value: Option<String>,

@@ -1,4 +1,6 @@
-//! Requires that each thread of a holder says whether it works under the lock.
+//! Requires each thread of a client that holds a lock to state whether the thread works under the lock.
+//!
+//! A thread that does not work under the lock is declared `background`.
 
 use fencepost_document::SpecError;
 use fencepost_document::collections::OrderBy;
@@ -15,18 +17,18 @@ const UNNAMED: &str = "thread NAME, background";
 /// The declaration of a thread.
 #[derive(Clone, Debug)]
 pub struct Declaration {
-    /// The name of the thread, or of its client if it has none.
+    /// The name of the thread, or the name of its client if the thread is unnamed.
     pub name: String,
-    /// The index of its source.
+    /// The index of the source text that declares the thread.
     pub source: usize,
-    /// Its first line, without a comment.
+    /// The span of the declaration's first line, without any comment.
     pub span: Span,
-    /// That line with `background`.
+    /// The declaration's first line with `background` added.
     pub as_background: String,
 }
 
 impl Declaration {
-    /// `None` if the code is no thread.
+    /// Finds the declaration of a routine. Returns `None` if the routine is not a thread.
     #[must_use]
     pub fn of(model: &Model, code: CodeId) -> Option<Declaration> {
         Declaration::in_sources(&model.program, &model.sources, code)

@@ -23,7 +23,7 @@ const MAX_NAME_LEN: usize = 60;
 /// A named variant of a model.
 #[derive(Clone, Debug)]
 pub struct Variant {
-    /// Its name, unique in the file.
+    /// The name of the variant, which is unique in the file.
     pub name: String,
     /// What is different, in one line.
     pub summary: Option<String>,
@@ -38,9 +38,9 @@ pub struct Variant {
     /// The column of its first character in that line, from 1.
     pub column: usize,
     pub(super) settings: Vec<Entry>,
-    /// Its model, from its validation or its first use; `None` if it has errors.
+    /// The variant's model, cached when the variant is validated or first used. `None` if the model has errors.
     pub(super) model: OnceLock<Option<Model>>,
-    /// An omission for each fault that it sets in vain, from its first use.
+    /// An omission for each fault that the variant sets without effect, cached on first use.
     pub(super) overruled: OnceLock<Vec<SpecError>>,
 }
 
@@ -74,9 +74,10 @@ impl Variant {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Validation {
     Complete,
-    /// Likewise, and an omission is an error. For a file that is being edited.
+    /// The models are built as for `Complete`, and an incomplete model (an omission) is an error too. For a file that is being
+    /// edited.
     Strict,
-    /// For a file that is known to be valid.
+    /// The models are not built. For a file that is known to be valid.
     Skipped,
 }
 
@@ -118,7 +119,7 @@ pub(super) fn take_all(
     variants
 }
 
-/// Also returns the node of the variant's name.
+/// Reads one `[[variant]]` table. Returns the variant and the TOML node of its name.
 fn read<'a>(
     node: &'a Node,
     root: &Node,

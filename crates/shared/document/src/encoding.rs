@@ -1,4 +1,4 @@
-//! Turns the bytes of a file into text, and a changed text into bytes like those of its file.
+//! Decodes the bytes of a file into text, and encodes a changed text with the file's original encoding and line endings.
 
 use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE};
 
@@ -8,9 +8,9 @@ use crate::text::{Location, SourceText};
 /// How a text is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Encoding {
-    /// What the byte order mark says. A file without one is UTF-8.
+    /// The encoding that the byte order mark specifies. A file without a byte order mark is UTF-8.
     marked: Option<&'static encoding_rs::Encoding>,
-    /// That of the first line.
+    /// The line ending that the first line of the file uses.
     line_end: &'static str,
 }
 

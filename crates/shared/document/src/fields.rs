@@ -16,7 +16,7 @@ const MAX_TITLE_LEN: usize = 64;
 
 /// The keys and values of one table.
 pub struct Fields<'a> {
-    /// Its dotted name, as in an override; empty for the file as a whole.
+    /// The dotted name of the table, as it is written in an override. Empty for the top level of the file.
     path: String,
     /// The file's name in messages.
     file: &'static str,
@@ -81,7 +81,7 @@ impl<'a> Fields<'a> {
             .help(did_you_mean(&entry.key, names(&self.allowed)))
     }
 
-    /// The same fields under another name, once it is known.
+    /// Changes the table's name in messages. This is for a table whose full name is known only after one of its keys is read.
     pub fn renamed(self, path: String) -> Fields<'a> {
         Fields { path, ..self }
     }

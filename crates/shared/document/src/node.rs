@@ -11,7 +11,7 @@ use crate::wording::quoted;
 pub struct Node {
     /// The parsed value.
     pub value: Value,
-    /// Its source location.
+    /// The location of the value in its source text.
     pub place: Location,
 }
 

@@ -1,4 +1,5 @@
-//! Stops work that has no partial result, such as a report, before it outgrows a limit or the system.
+//! Stops work that has no partial result, such as rendering a report, before it exceeds a memory limit or exhausts the system's
+//! memory.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -26,9 +27,9 @@ struct Scope {
 /// Why work was stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exhausted {
-    /// It would exceed this limit, in bytes.
+    /// The process would exceed this limit, in bytes.
     Limit(usize),
-    /// The machine, a cgroup or `ulimit -v` leaves too little.
+    /// The machine, a cgroup or `ulimit -v` leaves too little memory.
     System,
 }
 

@@ -1,7 +1,7 @@
-//! What the system reports: the resident size, the limits of the allocator, and the free memory of the machine and
+//! Reads memory figures from the system: the resident size, the limits of the allocator, and the free memory of the machine and
 //! of the process's cgroups.
 //!
-//! `sysinfo` does not serve here, because it counts the page cache as used.
+//! The crate `sysinfo` is not suitable here, because it counts the page cache as used memory.
 
 use std::fs;
 use std::hint::black_box;
@@ -45,7 +45,7 @@ pub fn can_allocate(bytes: usize) -> bool {
 
 /// Allocates and frees `bytes` without touching them, which detects limits such as `ulimit -v`.
 fn is_granted(bytes: usize) -> bool {
-    // There a probe would count as used for good.
+    // In WebAssembly, the memory of a probe would permanently count as used.
     if cfg!(target_arch = "wasm32") {
         return isize::try_from(bytes).is_ok();
     }
@@ -66,13 +66,14 @@ pub fn available() -> Option<usize> {
 
 /// Where one version of cgroups keeps its numbers.
 struct Hierarchy {
-    /// Its name in `/proc/self/cgroup`, and its directory in `/sys/fs/cgroup`.
+    /// The name of the controller in `/proc/self/cgroup`, which is also the name of its directory in `/sys/fs/cgroup`.
     controller: &'static str,
     limit: &'static str,
     usage: &'static str,
     /// The line of `memory.stat` with the page cache.
     cache: &'static str,
-    /// The line with its part for tmpfs and shared memory. Only the rest can be reclaimed without swap.
+    /// The line of `memory.stat` with the part of the page cache that is tmpfs and shared memory. Only the rest of the cache can
+    /// be reclaimed without swap.
     shared: &'static str,
 }
 

@@ -1,4 +1,5 @@
-//! The data routes of stateright's page, in the JSON of its own server.
+//! The HTTP routes from which the page of stateright's Explorer loads its data. They return the same JSON as stateright's own
+//! server.
 
 use std::any::type_name;
 use std::fmt::{self, Debug};
@@ -69,7 +70,7 @@ where
         Routes::with_visitor(model, || {})
     }
 
-    /// Likewise, and the search calls `visit` for each state that it visits.
+    /// Starts the threads of the search, as `new` does. The search calls `visit` for each state that it visits.
     pub fn with_visitor(model: M, visit: impl Fn() + Send + Sync + 'static) -> Routes<M> {
         let recent_path = Arc::new(Mutex::new(None));
         let recent = Arc::clone(&recent_path);

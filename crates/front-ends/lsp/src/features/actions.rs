@@ -1,4 +1,6 @@
-//! Quick fixes. An edit is offered only after a trial has shown that it removes its error.
+//! The quick fixes that the editor offers for errors.
+//!
+//! Each candidate edit is first tried on a copy of the document, and is offered only if it removes its error.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -107,14 +109,14 @@ fn repairs(before: &Analysis, after: &Analysis, error: &SpecError) -> bool {
     count(after) < count(before) && syntax_errors(after) <= syntax_errors(before)
 }
 
-/// Whether a replacement has an error of its own, as has an example with names that the model lacks.
+/// Whether the replacement text contains an error of its own. For example, it may use names that the model does not declare.
 fn is_wrong(edit: &Edit, after: &Analysis) -> bool {
     let (start, end) = (edit.span.start, edit.span.start + edit.text.len());
     let mut spans = after.errors.iter().map(|it| diagnostics::span(after, it));
     !edit.span.is_empty() && spans.any(|it| start <= it.start && it.end <= end)
 }
 
-/// Those in the TOML, and those in code.
+/// Returns whether the TOML has a syntax error, and the number of syntax errors in the blocks of code.
 fn syntax_errors(analysis: &Analysis) -> (bool, usize) {
     let blocks = analysis.outline.blocks.iter();
     let in_code = blocks.map(|block| match (block.role, block.source.code()) {

@@ -1,4 +1,4 @@
-//! The lines that a variant's `expect` table lacks.
+//! Finds the lines that are missing from a variant's `expect` table, which lists the verdicts that the variant should have.
 
 use std::ops::Range;
 

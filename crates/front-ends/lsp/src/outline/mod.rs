@@ -1,4 +1,6 @@
-//! The code of a model and the names that it declares. It is read from tokens, so syntax errors do not affect it.
+//! The outline of a model: its blocks of code and the names (*symbols*) that they declare.
+//!
+//! The outline is read from tokens instead of a syntax tree, so it is available even while the code has syntax errors.
 
 mod code;
 mod lookup;
@@ -51,16 +53,16 @@ pub(crate) struct Symbol {
     pub(crate) name: String,
     pub(crate) kind: Kind,
     pub(crate) place: Location,
-    /// The block that declares it; for a table, that which it contains.
+    /// The index of the block that declares the symbol. If a TOML table declares the symbol, this is the block in that table.
     pub(crate) block: Option<usize>,
-    /// The part of the block's code that declares it, such as an operation.
+    /// The part of the block's code that declares the symbol, such as an operation.
     pub(crate) item: Range<usize>,
 }
 
-/// Of two visible symbols with one name, the earlier kind hides the later.
+/// The kind of a symbol. If two visible symbols have the same name, the symbol whose kind is listed first hides the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
-    /// Also a loop variable, or any other that a construct binds.
+    /// An argument, a loop variable, or any other variable that a construct binds.
     Argument,
     Variable,
     Local,

@@ -1,4 +1,6 @@
-//! Reads the editor's messages. `lsp_server` would allocate whatever length a header announces.
+//! Reads the editor's JSON-RPC messages, with a limit on their length.
+//!
+//! The reader of `lsp_server` is not used, because it would allocate whatever length a header announces.
 
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -16,14 +18,15 @@ pub(super) enum Input {
     Malformed,
     /// A header has announced a message that is too long.
     TooLong,
-    /// That message has been skipped. It was this request, or had the text of this document.
+    /// The message that was too long has been skipped. The fields give its request id and the document that it was about, if
+    /// known.
     Skipped {
         request: Option<RequestId>,
         document: Option<Uri>,
     },
 }
 
-/// What is read of a message that is too long.
+/// The only fields that are read from a message that is too long.
 #[derive(Default, Deserialize)]
 struct Envelope {
     id: Option<RequestId>,

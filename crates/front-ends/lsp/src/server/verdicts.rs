@@ -1,4 +1,4 @@
-//! The command that checks a variant in the background and adds its verdicts to `expect`.
+//! The editor command that checks a variant of a model in the background, and adds the verdicts to the variant's `expect` table.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -10,11 +10,12 @@ use super::{DEFECT, Event, Server};
 use crate::Verdicts;
 use crate::features::{actions, expectations};
 
-/// The end of a check.
+/// The result of a finished background check.
 pub(super) struct Checked {
     uri: Uri,
     variant: String,
-    /// Of the model and its code files, when the check began.
+    /// The texts of the model and its code files when the check began. The verdicts are inserted only if these texts are
+    /// unchanged.
     texts: Vec<String>,
     verdicts: Result<Verdicts, String>,
 }

@@ -1,6 +1,6 @@
-//! [`Edit`]: the small changes of a job's line that the search for a fix tries. Only that search says whether an edit helps.
+//! [`Edit`]: the small changes to a job's line that the search for a fix tries. That search decides whether an edit helps.
 //!
-//! A [`Revision`] applies edits one place at a time, so that the search can take each of them back.
+//! A [`Revision`] applies edits in one place at a time, so that the search can undo each edit separately.
 
 mod clauses;
 mod locks;
@@ -173,7 +173,7 @@ impl Edit {
     }
 }
 
-/// Also tidies the jobs.
+/// Cleans up the edited jobs with `tidy`, and then returns whether they obey all the rules for a job's line.
 pub(crate) fn is_valid(jobs: &mut [Job]) -> bool {
     tidy(jobs);
     rules::first_violation(jobs).is_none()

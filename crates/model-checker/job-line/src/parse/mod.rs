@@ -1,4 +1,6 @@
-//! Reads the lines of jobs. Letter case and spaces make no difference, and a line break can stand for `;`.
+//! Parses jobs from their one-line form, such as `on request: lock; read row; write row; unlock`.
+//!
+//! The parser ignores letter case and extra spaces, and accepts a line break in place of `;`.
 
 pub(crate) mod help;
 
@@ -15,15 +17,15 @@ use help::{FORMS, Form};
 
 const MAX_NAME_LEN: usize = 40;
 
-/// They would make a line ambiguous as names.
+/// The words that cannot be used as names, because they would make a line ambiguous.
 const RESERVED: [&str; 4] = ["and", "from", "if", "with"];
 
-/// A mistake in the lines.
+/// An error in the line of a job.
 #[derive(Debug)]
 pub struct LineError {
     /// The index of the line.
     pub line: usize,
-    /// The bytes in it.
+    /// The position of the error in that line, as a range of bytes.
     pub span: Range<usize>,
     pub title: String,
     pub help: String,
@@ -61,7 +63,7 @@ fn located(lines: &[&str], find: fn(&[Job]) -> Vec<Violation>) -> Vec<LineError>
 
 struct Lines {
     jobs: Vec<Job>,
-    /// Those of the operations of each job.
+    /// For each job, the byte range of each of its operations in the job's line.
     spans: Vec<Vec<Range<usize>>>,
 }
 
@@ -141,7 +143,7 @@ struct Parser {
     line: usize,
     tokens: Vec<Token>,
     next: usize,
-    /// Those of the operations so far.
+    /// The byte range of each operation that has been parsed so far.
     spans: Vec<Range<usize>>,
     /// The number of operations in the lines before this line.
     earlier_operations: usize,
@@ -313,7 +315,7 @@ impl Parser {
         })
     }
 
-    /// Its clauses can come in any order.
+    /// Parses the rest of a `call` or `publish`: the receiver, and then clauses such as `with key`, in any order.
     fn call(&mut self, form: &Form) -> Parsed<Operation> {
         let receiver = self.name(form.usage)?;
         let (mut with_key, mut at_least_once, mut at_most_once) = (false, false, false);

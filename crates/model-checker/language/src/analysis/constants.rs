@@ -1,7 +1,7 @@
 //! Constant propagation: which lines each client can reach with the parameters of this configuration.
 //!
-//! A parameter is followed through locals, arguments, and variables that keep their initial value. Every other
-//! condition may go either way, so [`accesses`] contains every one that runs.
+//! The analysis follows a parameter through locals, arguments, and variables that keep their initial value. It assumes that every
+//! other condition can be true or false, so [`accesses`] contains every access that can run.
 
 use std::collections::{BTreeSet, HashSet};
 use std::mem::discriminant;
@@ -47,18 +47,18 @@ pub struct Access {
     pub(super) key: Known,
     /// Whether the same call can reach a `refuse` or `no answer`.
     pub can_be_refused: bool,
-    /// Whether the client may act as holder when it asks for it.
+    /// Whether the client may believe that it holds the lock when it requests this access.
     pub is_by_holder: bool,
 }
 
 impl Access {
-    /// Its instruction.
+    /// The instruction that performs this access.
     #[must_use]
     pub fn line<'a>(&self, program: &'a Program) -> &'a Instruction {
         &program.codes[self.code].lines[usize::from(self.pc)]
     }
 
-    /// The protected values that it may refer to.
+    /// The protected values that this access may refer to.
     #[must_use]
     pub fn values(&self, program: &Program) -> Vec<DataId> {
         match self.line(program) {

@@ -1,4 +1,6 @@
-//! Follows instants from `now` through additions, variables, arguments, results and notices.
+//! A data-flow analysis that follows instants from `now` through additions, variables, arguments, results and notifications.
+//!
+//! An *instant* is a reading of a clock plus a constant. Each user of the analysis implements `Facts` to say what it tracks.
 
 use std::collections::BTreeMap;
 
@@ -29,12 +31,13 @@ enum Owner {
 
 /// What an analysis knows of the instants in a value. The default describes no instant.
 pub(crate) trait Facts: Clone + Default + PartialEq {
-    /// Those of a `now` in this code.
+    /// The facts about an instant that `now` returns in the routine `code`.
     fn read(code: CodeId) -> Self;
-    /// After one of these amounts is added.
+    /// The facts after one of the `addends` is added to the instant.
     fn moved(self, addends: &[i64]) -> Self;
-    /// After an assignment, which `lasts` beyond the step or not. Repeated assignments must reach a fixed point.
-    /// Only a cycle moves an instant by more than `total`.
+    /// The facts after the instant is assigned to a variable. `lasts` says whether the variable outlives the step.
+    ///
+    /// Repeated assignments must reach a fixed point. Only a cycle moves an instant by more than `total`.
     fn stored(self, lasts: bool, total: u64) -> Self;
     fn join(self, other: Self) -> Self;
 }

@@ -1,4 +1,6 @@
-//! Finds the lines at which a model may lack `want` or `under`: for the guards that make a proof *unknown*, and their advice.
+//! Finds the lines at which a `want` or `under` annotation may be missing from a model.
+//!
+//! The safeguards that turn a proof into *unknown* use these lines, and so does their advice.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,7 @@
-//! What a step tests: which labels must be yield points, and which tests are atomic with the action that they guard.
+//! Decides which labels must be yield points, and which tests are atomic with the action that they guard.
+//!
+//! A *yield point* is a place where a thread is suspended so that other threads can run. A *step* is the code that a thread runs
+//! atomically from one yield point to the next.
 
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
@@ -7,11 +10,12 @@ use crate::program::{Base, CodeId, Expr, Instruction, Pc, Program, Type};
 /// What a thread has done since it resumed, which decides what happens at the next label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// Nothing that depends on when it runs. A pause at the label equals one before the step, so the thread passes it.
+    /// The thread has done nothing that depends on when it runs. A pause at the label is equivalent to a pause before the step,
+    /// so the thread passes the label without yielding.
     Idle,
-    /// It has only read, but something that can change. It yields, and continues in the same tick or instant.
+    /// The thread has only read, but it has read something that can change. It yields, and continues in the same tick or instant.
     Tested,
-    /// It has had an effect, made a choice or passed a label. It yields, and has used its step.
+    /// The thread has had an effect, made a choice or passed a label. It yields, and has used up its step.
     Effective,
 }
 

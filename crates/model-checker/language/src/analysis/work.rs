@@ -1,5 +1,9 @@
 //! Finds the threads that can be *at work* under a lock, and the lines at which that changes.
 //!
+//! Being at work means being in the lock's critical section. The rules refer to annotations in a client's code: `want` asks for a
+//! lock, `hold` and `drop` begin and end acting as its holder, and `under` relies on the client's grant. A *contender* is a
+//! thread with its own `want`.
+//!
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
 //! `drop` or next `want`, the end of its own `while` timer, or its end. After an inner section, the outer work goes on.
 //! A `background` thread is never at work. A handler is at work from its `under` to its end.
@@ -59,13 +63,14 @@ use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program,
 /// A thread that can be at work, or the handlers of a client.
 #[derive(Clone, Copy, Debug)]
 pub struct Worker {
-    /// Its client.
+    /// The client that the thread or the handlers belong to.
     pub client: ClientId,
     /// The thread; `None` for the handlers.
     pub thread: Option<ThreadId>,
     /// The lock.
     pub lock: LockId,
-    /// The client that acts as holder meanwhile: its own or, if that has no `hold`, the one on its node that has.
+    /// The client that counts as the lock's holder during the work. This is `client` itself or, if `client` does not have a
+    /// `hold`, the client on the same node that has a `hold`.
     pub holder: ClientId,
 }
 

@@ -1,4 +1,7 @@
 //! Decides what each `want`, `under` and `drop` does to the [work](super::work) of its routine.
+//!
+//! A thread is *at work* while it is in the critical section of a lock. In a model's code, `want` asks for a lock, `under` relies
+//! on the client's grant, and `drop` stops acting as holder.
 
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::work::Change;
@@ -171,7 +174,7 @@ impl Code {
         next.map(|it| &self.spans[it]).collect()
     }
 
-    /// Those that can directly precede the statement of a line.
+    /// The statements that can directly precede the statement to which the line `at` belongs.
     fn statements_before(&self, at: usize) -> Vec<&Span> {
         let own = &self.spans[at];
         let others =

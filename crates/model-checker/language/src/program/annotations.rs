@@ -1,4 +1,11 @@
 //! The annotations for the built-in properties that have no [`Instruction`] of their own.
+//!
+//! An *annotation* tells the checker what a client intends, and does not change what the code does. `want` asks for a lock,
+//! `hold` and `drop` begin and end acting as its holder, `under` relies on the client's grant, and `indefinitely` *marks* a place
+//! where a holder may stay forever.
+//!
+//! A *contender* is a thread with its own `want`. It has *rivals* if other threads of its client want the same lock or a
+//! conflicting lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,10 +25,11 @@ pub struct Annotations {
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
     /// Which threads can be at work under a lock.
     pub work: Work,
-    /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
-    /// a write that repeats no other, and for a line that changes the arguments of one.
+    /// For a thread whose writes can be repeated, a number for each write. Equal calls have the same number. The number is 0 for
+    /// a write that does not repeat another write, and for a line that changes the arguments of a write.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
-    /// Where a thread takes its client's newest grant.  That is at each [`Instruction::Under`], and where advice tries one.
+    /// Where a thread takes its client's newest grant: at each [`Instruction::Under`], and wherever the advice tries adding an
+    /// `under`.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
     /// Where the requests begin that a `serve` answers.
     pub requests: Requests,
@@ -30,16 +38,16 @@ pub struct Annotations {
 /// What a contender's next `hold` and `drop` mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
-    /// They are its own. This is the initial mode.
+    /// The `hold` and `drop` begin and end the contender's own hold. This is the initial mode.
     Own,
-    /// It has said `want` as holder, so `hold` opens an inner section.
+    /// The contender has executed `want` while it was a holder, so `hold` opens a nested critical section.
     Nesting,
-    /// It has said `under`, so it acts for its client.
+    /// The contender has executed `under`, so it acts on behalf of its client.
     Sharing,
 }
 
 impl Mode {
-    /// Its value in the variable [`Contender::mode`].
+    /// The number that represents this mode in the variable [`Contender::mode`].
     pub const fn number(self) -> i32 {
         self as i32
     }
@@ -48,15 +56,16 @@ impl Mode {
 /// Where a contender keeps its hold of one lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contender {
-    /// Whether it has rivals.
+    /// Whether other threads of the contender's client want the same lock or a conflicting lock.
     pub has_rivals: bool,
-    /// Whether it can say `want` as holder, and has a `drop`.
+    /// Whether the contender can execute `want` while it is a holder, and has a `drop`.
     pub can_nest: bool,
-    /// The generated variable of its client that counts its open holds.
+    /// The generated client variable that counts the contender's open holds.
     pub depth: usize,
-    /// The one for its [`Mode`].
+    /// The generated client variable that stores the contender's [`Mode`].
     pub mode: usize,
-    /// The number of its `hold while` among those of its client. The client's own have the numbers of their locks.
+    /// The index of the contender's `hold while` among the `hold while` timers of its client. The timers that belong to the
+    /// client as a whole use the numbers of their locks.
     pub belief: usize,
 }
 

@@ -7,7 +7,7 @@ use crate::program::{Call, Place, ReplyMode, Type};
 pub enum Failure {
     /// The call has its answers, and some are negative.
     Refused,
-    /// The call still lacks answers that it waits for.
+    /// The call has not yet received all the responses that it waits for.
     TimedOut,
 }
 

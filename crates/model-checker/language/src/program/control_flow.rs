@@ -1,11 +1,11 @@
-//! The control-flow graph of a routine.
+//! Queries on the control-flow graph of a routine, which is the list of instructions of one thread, handler or operation.
 
 use crate::program::{Code, Expr, Instruction, Literal, Pc, Ticks};
 
 /// A `wait a..b` with constant bounds at which a thread starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FirstWait {
-    /// Its instruction.
+    /// The position of the `wait` instruction.
     pub pc: Pc,
     /// The lower bound.
     pub least: Ticks,

@@ -1,4 +1,5 @@
-//! Lists the faults of a program: each kind, the parts that it could affect, and whether it is on for them.
+//! Lists the faults of a program: each kind of fault, the parts of the model that it could affect, and whether it is enabled for
+//! them.
 
 use FaultKind::*;
 
@@ -26,7 +27,7 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// Its name in reports.
+    /// The name of this kind of fault in reports.
     #[must_use]
     pub fn label(self) -> &'static str {
         match self {

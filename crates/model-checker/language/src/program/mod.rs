@@ -1,8 +1,12 @@
 //! The resolved program: the common input of the interpreter and the compiler.
 //!
-//! Names are indexes, types and bounds are checked, and parameters are folded. Control flow is a
-//! flat list of [`Instruction`]s with jumps. A thread runs atomically from one [`YieldPoint`] to
-//! the next; that is one step.
+//! Names have been replaced by indexes, types and bounds have been checked, and parameters have been replaced by their values.
+//! Control flow is a flat list of [`Instruction`]s with jumps. A *step* is the code that a thread runs atomically from one
+//! [`YieldPoint`] to the next.
+//!
+//! A *tick* is the unit of time in a model without real durations. A *protected value* is data whose reads and writes the
+//! built-in properties track. A *binder* is a variable that a construct such as `for any client c` introduces. A value is *dead*
+//! where the code can no longer use it.
 
 pub mod annotations;
 pub mod call_failure;
@@ -217,9 +221,9 @@ impl Program {
 /// One service: servers with the same state and operations.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Service {
-    /// Its name.
+    /// The name of the service.
     pub name: String,
-    /// How many servers it has, at least 1.
+    /// The number of servers, which is at least 1.
     pub servers: u8,
     /// The variables that each server has.
     pub state: Vec<Variable>,
@@ -255,13 +259,13 @@ impl Service {
 /// A variable: of a server, of a service, of a client, of a node, or local to code.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Variable {
-    /// Its name, as the author wrote it.
+    /// The name of the variable, as the model's author wrote it.
     pub name: String,
-    /// Its type.
+    /// The type of the variable.
     pub ty: Type,
     /// The initial value.
     pub initial: Literal,
-    /// Whether it survives a restart.
+    /// Whether the variable keeps its value across a restart.
     pub survives: bool,
 }
 
@@ -379,16 +383,16 @@ pub enum Literal {
     Any,
     /// A record.
     Record(Vec<Literal>),
-    /// The same for every index of a table.
+    /// A table that has this value at every index.
     Each(Box<Literal>),
 }
 
 /// An operation of a service.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Operation {
-    /// Its name.
+    /// The name of the operation.
     pub name: String,
-    /// How many arguments it takes: the first locals of its code.
+    /// The number of arguments. The arguments are the first locals of the operation's code.
     pub arguments: u8,
     /// The types of a positive reply's values; empty for a plain yes.
     pub answers: Vec<Type>,
@@ -407,7 +411,7 @@ pub struct Operation {
 /// A guarded action that a server takes by itself: a `when` rule or an `action`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InternalAction {
-    /// Its header text, such as `when silent[c] is over`.
+    /// The text of the action's header, such as `when silent[c] is over`.
     pub name: String,
     /// The domains of its bound variables, which are its first locals.
     pub binders: Vec<Domain>,
@@ -450,7 +454,7 @@ impl InternalAction {
 /// A declared fault.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Fault {
-    /// Its name.
+    /// The name of the fault.
     pub name: String,
     /// The domains of its bound variables, which are its first locals.
     pub binders: Vec<Domain>,
@@ -469,20 +473,20 @@ pub struct Fault {
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Client {
-    /// Its name.
+    /// The name of the client.
     pub name: String,
-    /// The kind that it is a copy of.
+    /// The index of the kind of client that this client is a copy of.
     pub kind: u8,
-    /// The node that it lives on.
+    /// The index of the node that the client runs on.
     pub node: u8,
-    /// Its threads, as a range of [`Program::threads`].
+    /// The client's threads, as a range of [`Program::threads`].
     pub threads: IdRange<ThreadId>,
 }
 
 /// The code and declarations shared by copies of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClientKind {
-    /// Its name in the file.
+    /// The name of this kind of client in the model file.
     pub name: String,
     /// The variables that each copy has.
     pub state: Vec<Variable>,
@@ -515,7 +519,7 @@ impl ClientKind {
 /// A thread declaration of a client kind.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ThreadKind {
-    /// Its name; the client's for the only thread.
+    /// The name of the thread. If the client's only thread is unnamed, this is the name of the client.
     pub name: String,
     /// The body.
     pub code: CodeId,
@@ -537,7 +541,7 @@ pub struct Handler {
 /// A node: clients that share a clock, a pause and some variables.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Node {
-    /// Its name.
+    /// The name of the node.
     pub name: String,
     /// The variables that its clients share.
     pub state: Vec<Variable>,
@@ -546,11 +550,11 @@ pub struct Node {
 /// A thread of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Thread {
-    /// Its name.
+    /// The name of the thread.
     pub name: String,
-    /// Its client.
+    /// The client that the thread belongs to.
     pub client: ClientId,
-    /// Which of its client's threads it is.
+    /// The index of the thread among the threads of its client.
     pub number: u8,
     /// The body.
     pub code: CodeId,
@@ -559,7 +563,7 @@ pub struct Thread {
 /// A lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lock {
-    /// Its name: `service.field`, with the index if it has one.
+    /// The name of the lock: `service.field`, followed by the index if there is an index.
     pub name: String,
     /// The service that grants it.
     pub service: ServiceId,
@@ -574,20 +578,21 @@ pub struct Lock {
 /// A protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataField {
-    /// Its name: `service.field`, with the index if it has one.
+    /// The name of the protected value: `service.field`, followed by the index if there is an index.
     pub name: String,
     /// The service that keeps it.
     pub service: ServiceId,
     /// The server that stores it; `None` if it is shared.
     pub server: Option<ServerId>,
-    /// The lock that guards it; the only lock if the file has one; `None` without locks.
+    /// The lock that guards the value. If the model has only one lock, this is that lock. `None` if the model does not have
+    /// locks.
     pub guard: Option<LockId>,
 }
 
 /// A notification (`notice` in models).
 #[derive(Clone, Debug, PartialEq)]
 pub struct Notification {
-    /// Its name.
+    /// The name of the notification.
     pub name: String,
     /// The payload type, if any.
     pub value: Option<Type>,
@@ -607,15 +612,15 @@ pub struct CounterClass {
 /// A routine: instructions and their local variables.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Code {
-    /// Its name in messages and coverage, such as `lock.acquire`.
+    /// The name of the routine in messages and coverage reports, such as `lock.acquire`.
     pub name: String,
     /// The instructions. Execution starts at the first.
     pub lines: Vec<Instruction>,
-    /// The span of each instruction; empty for generated ones.
+    /// The source span of each instruction. The span of a generated instruction is empty.
     pub spans: Vec<Span>,
     /// The index of the source text that the spans refer to.
     pub source: u16,
-    /// Its locals: arguments and binders first.
+    /// The routine's local variables, starting with its arguments and binders.
     pub locals: Vec<Variable>,
     /// The yield points, in instruction order.
     pub rests: Vec<YieldPoint>,
@@ -635,7 +640,7 @@ pub struct YieldPoint {
 /// The values that are dead at a yield point.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeadVariables {
-    /// Its own locals.
+    /// The dead local variables of the routine that yields.
     pub locals: Vec<u16>,
     /// Client variables; reset only when dead for all threads of the client.
     pub state: Vec<u16>,
@@ -851,15 +856,16 @@ impl Call {
 /// The servers that are called.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CallTarget {
-    /// One, by its number.
+    /// The one server whose number the expression gives.
     One(Expr),
-    /// One, chosen nondeterministically.
+    /// One server, chosen nondeterministically.
     AnyOne,
-    /// All.
+    /// All servers.
     All,
-    /// All but the one that sends.
+    /// All servers except the sender.
     Others,
-    /// Those that satisfy the condition, with the server bound to this local.
+    /// The servers that satisfy the condition. The number is the local variable that holds the server while the condition is
+    /// evaluated.
     Those(u16, Expr),
 }
 
@@ -870,9 +876,9 @@ pub enum ReplyMode {
     YesNo,
     /// The value (or values) of the one positive answer; `none` if there were not enough.
     Value,
-    /// The highest value among positive answers, if they were enough.
+    /// The highest value among the positive responses, if there were enough of them.
     Highest,
-    /// The lowest value, likewise.
+    /// The lowest value among the positive responses, if there were enough of them.
     Lowest,
     /// How many positive answers there were, enough or not.
     Count,
@@ -890,7 +896,7 @@ pub struct Place {
     pub base: Base,
     /// Table indexes and record fields, applied in order.
     pub path: Vec<PathStep>,
-    /// Its type.
+    /// The type of the value at this location.
     pub ty: Type,
 }
 
@@ -907,15 +913,15 @@ pub enum PathStep {
 /// A variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Base {
-    /// Of the server that executes the code.
+    /// A variable of the server that executes the code.
     Server(u16),
-    /// Shared by all servers of the service.
+    /// A variable that all servers of the service share.
     Shared(u16),
-    /// Of the client that executes the code.
+    /// A variable of the client that executes the code.
     Client(u16),
-    /// Of the node that the client lives on.
+    /// A variable of the node that the client runs on.
     Node(u16),
-    /// Of the code itself: an argument, a binder, a local.
+    /// A variable of the routine itself: an argument, a binder or a local variable.
     Local(u16),
 }
 
@@ -1180,9 +1186,9 @@ pub enum PauseTarget {
 /// fault, however many servers it involves; with a delay, each message does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LossRule {
-    /// Of which service.
+    /// The service whose messages the rule affects.
     pub service: ServiceId,
-    /// The operation; all if absent.
+    /// The operation whose messages the rule affects, or `None` for all operations.
     pub operation: Option<u8>,
     /// The kind of message fault.
     pub what: LossKind,

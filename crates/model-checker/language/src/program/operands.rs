@@ -1,7 +1,7 @@
-//! The one traversal of instructions and expressions, from which every analysis of operands is derived.
+//! The only traversal of the operands of instructions and expressions. Every analysis of operands is built on it.
 //!
-//! Its patterns name every variant and every field, so a new one does not compile until it is classified here.
-//! Never use `..` or a wildcard arm in them: an operand that is left out can make a proof false.
+//! The patterns in this file name every variant and every field, so a new variant or field does not compile until it is
+//! classified here. Never use `..` or a wildcard arm in these patterns: an operand that is left out can make a proof false.
 
 use crate::program::{
     Basis, Call, CallTarget, DataPlace, Expr, Instruction, PathStep, Pc, Place, Snapshot,
@@ -217,7 +217,7 @@ impl<'a> Operand<'a> {
 }
 
 impl Expr {
-    /// Its direct operands.
+    /// The direct operands of this expression.
     pub fn operands(&self) -> Vec<Operand<'_>> {
         Operand::of_expr(self)
     }
@@ -227,7 +227,7 @@ impl Expr {
         Operand::Expr(self).subtree().filter_map(Operand::as_expr)
     }
 
-    /// The places that it reads, at any depth.
+    /// The places that this expression reads, at any depth.
     pub fn places(&self) -> impl Iterator<Item = &Place> {
         Operand::Expr(self).subtree().filter_map(|it| match it {
             Operand::Place(place, _) => Some(place),

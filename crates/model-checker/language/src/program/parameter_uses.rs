@@ -1,4 +1,7 @@
-//! Where the text names parameters. The instructions have only their values, and lack the code that they turn off.
+//! Records where the source text uses each parameter.
+//!
+//! The instructions cannot show this, because they contain only the parameters' values, and omit the code that those values turn
+//! off.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! The properties that a model states itself: `[property.NAME]` tables and `assert` statements.
 //!
-//! Each is checked in a search of its own, on the program that [`Program::select`] returns. So the variables that it reads
-//! weaken no other search's reductions.
+//! Each property is checked in a separate search, on the program that [`Program::select`] returns. The variables that one
+//! property reads therefore do not weaken the state-space reductions of the other searches.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,11 +41,11 @@ pub enum Selection {
 /// A `[property.NAME]` table.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NamedProperty {
-    /// Its name.
+    /// The name of the property: the `NAME` in `[property.NAME]`.
     pub name: String,
     /// The author's description.
     pub summary: Option<String>,
-    /// Its temporal operator.
+    /// The temporal operator of the property.
     pub kind: PropertyKind,
     /// The formula on one line, such as ``whenever `P`, `Q` within 5 ticks``.
     pub formula: String,
@@ -54,9 +54,9 @@ pub struct NamedProperty {
     /// The condition of `whenever`, or the premise of an invariant that is an implication. A proof is
     /// vacuous if it is never true.
     pub trigger: Option<Condition>,
-    /// One instance per value of `for-each`, or a single one.
+    /// One instance for each value of `for-each`, or a single instance if the property does not have `for-each`.
     pub instances: Vec<Instance>,
-    /// The clients that it tells apart from their copies.
+    /// The clients that the property distinguishes from their copies.
     pub named_clients: BTreeSet<ClientId>,
     /// The services whose servers it tells apart.
     pub named_servers: BTreeSet<ServiceId>,
@@ -74,7 +74,7 @@ pub struct Instance {
 /// A predicate over the global state, with its quantifiers unrolled.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Condition {
-    /// Its source text, on one line.
+    /// The source text of the condition, on one line.
     pub text: String,
     /// A routine of one instruction, which has the condition's locals and source location.
     pub code: CodeId,

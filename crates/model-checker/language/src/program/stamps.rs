@@ -54,14 +54,14 @@ pub enum Precision {
     /// Clocks have their listed offsets, and jump the whole distance.
     #[default]
     Listed,
-    /// The same, but by the instants' values instead of thresholds.
+    /// Clocks behave as in `Listed`, but comparisons use the values of the instants instead of thresholds.
     Concrete,
     /// An over-approximation: each reading has any offset and any part of each jump.
     Ranges,
 }
 
 impl Program {
-    /// `None` in ticks.
+    /// The data for comparing instants. `None` if the model counts time in ticks instead of real durations.
     #[inline]
     pub fn stamps(&self) -> Option<&Stamps> {
         self.timing.as_ref().map(|it| &it.stamps)

@@ -1,4 +1,4 @@
-//! The resolver's input: parameters, services, clients, nodes and the adversary, with parsed code.
+//! The resolver's input: parameters, services, clients, nodes and the enabled faults (the *adversary*), with their parsed code.
 //!
 //! The loader builds a [`ModelDecl`] after applying variants and overrides. Names are still
 //! strings; [`crate::resolve()`] checks them.
@@ -81,7 +81,7 @@ impl Constant {
         Constant::Word(format!("{nanos}ns"))
     }
 
-    /// Its value, if it is a duration.
+    /// The value in nanoseconds, if this constant is a duration.
     #[must_use]
     pub fn duration(&self) -> Option<Nanos> {
         match self {
@@ -90,7 +90,7 @@ impl Constant {
         }
     }
 
-    /// Its value, if it is a whole number, a duration, or a fraction such as `1%`.
+    /// The numeric value, if this constant is a whole number, a duration, or a fraction such as `1%`.
     #[must_use]
     pub fn amount(&self) -> Option<Amount> {
         match self {
@@ -107,15 +107,15 @@ impl Constant {
 /// A parameter: a constant of this check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parameter {
-    /// Its name.
+    /// The name of the parameter.
     pub name: String,
-    /// Its value.
+    /// The value of the parameter.
     pub value: Constant,
     /// The allowed words, if it is a choice.
     pub one_of: Option<Vec<String>>,
     /// The location key, returned in [`LocatedDiagnostic::parameter`].
     pub place: u32,
-    /// Whether the TOML uses it (`servers = "servers"`), so that code need not.
+    /// Whether the TOML uses the parameter (`servers = "servers"`), in which case the code does not have to use it.
     pub used: bool,
 }
 
@@ -131,13 +131,13 @@ pub struct SourceCode {
 /// `[service.lock]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceDecl {
-    /// Its name.
+    /// The name of the service.
     pub name: String,
-    /// How many servers it has, at least 1.
+    /// The number of servers, which is at least 1.
     pub servers: u8,
     /// The number of servers that must grant a lock; a majority by default.
     pub quorum: Option<u8>,
-    /// Its code: a position in [`ModelDecl::sources`].
+    /// The service's code, as an index into [`ModelDecl::sources`].
     pub source: u16,
     /// Whether calls may omit trailing arguments that can be `none`. Library components need this
     /// to serve different callers.
@@ -151,17 +151,17 @@ pub struct ServiceDecl {
 /// `[client.worker]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientDecl {
-    /// Its name: the kind.
+    /// The name of this kind of client, such as `worker`.
     pub name: String,
-    /// Its copies, at least one. Copies without parameters of their own are interchangeable.
+    /// The copies of the client, of which there is at least one. Copies without parameters of their own are interchangeable.
     pub copies: Vec<CopyDecl>,
-    /// The default node of its copies; without one, each copy has its own.
+    /// The default node of the copies. If it is `None`, each copy has its own node by default.
     pub on: Option<String>,
     /// `pace = "any"`.
     pub any_pace: bool,
     /// `pace = "lockstep"`.
     pub is_lockstep: bool,
-    /// Its code: a position in [`ModelDecl::sources`].
+    /// The client's code, as an index into [`ModelDecl::sources`].
     pub source: u16,
 }
 
@@ -176,31 +176,31 @@ impl ClientDecl {
 /// One copy of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CopyDecl {
-    /// Its unique name.
+    /// The unique name of the copy.
     pub name: String,
     /// Overrides [`ClientDecl::on`].
     pub on: Option<String>,
-    /// Its own parameters (`length = 30`), which shadow those of the file.
+    /// The copy's own parameters (`length = 30`), which shadow the parameters of the file.
     pub parameters: Vec<Parameter>,
 }
 
 /// `[node.host-a]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeDecl {
-    /// Its name.
+    /// The name of the node.
     pub name: String,
-    /// Its code, which has only `state`: a position in [`ModelDecl::sources`].
+    /// The node's code, which contains only `state`, as an index into [`ModelDecl::sources`].
     pub source: u16,
 }
 
 /// `[property.NAME]`. Each `u16` is a position in [`ModelDecl::sources`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PropertyDecl {
-    /// Its name.
+    /// The name of the property.
     pub name: String,
     /// The author's description.
     pub summary: Option<String>,
-    /// Its temporal operator.
+    /// The temporal operator of the property.
     pub kind: PropertyKind,
     /// `always`, `reachable` or `eventually`.
     pub condition: (u16, ast::SpannedExpr),

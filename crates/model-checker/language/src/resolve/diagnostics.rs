@@ -23,7 +23,7 @@ pub(super) struct Diagnostics {
     exceeded: Option<LocatedDiagnostic>,
     /// Whether the current pass has met an error, even a discarded one or one that the parser or the loader reports.
     pub has_failed: bool,
-    /// The sources that lack a statement because of a syntax error.
+    /// The source texts from which a statement is missing because of a syntax error.
     pub incomplete: HashSet<Option<u16>>,
     /// The first reachable code that the current pass could not lower.
     omitted: Option<(Option<u16>, Span)>,
@@ -212,7 +212,7 @@ impl DiagnosticBuilder<'_> {
         }
     }
 
-    /// Also points to a declaration in the TOML, by location key.
+    /// Makes the diagnostic also point to a declaration in the TOML. `place` is the key by which the loader finds that location.
     pub(super) fn declared_at(self, place: Option<u32>) -> Self {
         self.change(|located| located.parameter = place)
     }

@@ -1,7 +1,7 @@
-//! Builds the sorted duration table of a timed program.
+//! Builds the sorted table of all durations in a timed program. Instructions refer to a duration by its index in this table.
 //!
-//! Lowering needs final indexes, but only lowering finds the durations. So the model is resolved repeatedly, each time
-//! with the durations that the previous attempt lacked.
+//! Lowering the syntax tree to instructions needs the final indexes, but the durations are only discovered during lowering. The
+//! model is therefore resolved repeatedly. Each *attempt* adds the durations that were missing in the previous attempt.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashSet};
@@ -23,29 +23,29 @@ use crate::syntax::ast::Span;
 pub(super) struct DurationTable {
     pub timing: Timing,
     missing: RefCell<BTreeSet<Nanos>>,
-    /// Those that a variable may hold. The others are only operands of waits, timers and leases.
+    /// The durations that a variable may hold. All other durations are only operands of waits, timers and leases.
     storable: RefCell<BTreeSet<Nanos>>,
     remarks: RefCell<BTreeSet<Remark>>,
     longest_stated: Cell<Nanos>,
 }
 
-/// A place in code whose duration is not what it says.
+/// An expression in the code whose duration differs from what is written, because it was rounded or has no unit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Remark {
     /// A position in [`ModelDecl::sources`].
     pub source: u16,
     /// The start and the end of the expression.
     pub span: (usize, usize),
-    /// What became of it.
+    /// How the expression was interpreted.
     pub kind: RemarkKind,
 }
 
-/// What became of an expression.
+/// How an expression was converted to a duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RemarkKind {
-    /// It is rounded to this duration; `None` if it depends on a variable.
+    /// The expression is rounded to this duration. `None` if the result depends on a variable.
     Rounded(Option<Nanos>),
-    /// It has no unit, so it counts steps, which take this long.
+    /// The expression does not have a unit, so it counts steps. The value is the total duration of those steps.
     Steps(Nanos),
 }
 
@@ -54,7 +54,8 @@ impl DurationTable {
         !self.missing.borrow().is_empty()
     }
 
-    /// The index of a duration that no variable will hold. `None` causes another attempt.
+    /// The index of a duration that no variable will hold. If the duration is not in the table, returns `None` and causes another
+    /// attempt.
     pub(super) fn index(&self, nanos: Nanos) -> Option<Ticks> {
         let found = self.timing.durations.binary_search(&nanos).ok();
         if found.is_none() {
@@ -63,13 +64,13 @@ impl DurationTable {
         found.map(to_id)
     }
 
-    /// Likewise, for one that a variable may hold.
+    /// Records that a variable may hold this duration, and returns its index as `index` does.
     pub(super) fn storable(&self, nanos: Nanos) -> Option<Ticks> {
         self.storable.borrow_mut().insert(nanos);
         self.index(nanos)
     }
 
-    /// The durations that a variable may hold. If more turn up, there is another attempt.
+    /// The durations that a variable may hold. If this attempt finds more of them, another attempt follows.
     pub(super) fn all_storable(&self) -> BTreeSet<Nanos> {
         self.storable.borrow().clone()
     }
@@ -191,7 +192,7 @@ fn reindexed(
     (decl, properties)
 }
 
-/// Reports a parameter that lacks a unit only at its first use.
+/// Reports a parameter without a unit only at its first use.
 fn once_per_parameter(mut errors: Vec<LocatedDiagnostic>) -> Vec<LocatedDiagnostic> {
     let mut seen = HashSet::new();
     errors.retain(|it| {

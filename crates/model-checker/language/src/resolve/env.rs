@@ -1,4 +1,6 @@
-//! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
+//! The resolver's symbol table and inferred types.
+//!
+//! Counters that are compared with one another form a *counter class*. The classes are tracked with a union-find structure.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -54,9 +56,9 @@ pub(super) struct Env<'p> {
     pub tokens: BTreeMap<LockId, Type>,
     /// The line to report if inference does not converge.
     pub growing: Option<Growth>,
-    /// Per lock: the longest lease, and whether any never expires.
+    /// For each lock, the longest lease, and whether some lease never expires.
     pub lengths: Vec<(Ticks, bool)>,
-    /// Likewise for the guaranteed length.
+    /// For each lock, the longest time for which a lease is guaranteed, and whether some guarantee never expires.
     pub promises: Vec<(Ticks, bool)>,
     /// The most ticks by which an instant is moved.
     pub shift: Ticks,

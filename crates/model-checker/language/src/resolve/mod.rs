@@ -3,7 +3,7 @@
 //!
 //! Declarations are collected first. Ranges of locals, reply types and counter classes are then
 //! inferred by fixed-point iteration: all code is lowered with diagnostics suppressed until nothing
-//! changes. If reachable code then lacks a type, inference resumes with the rule that a value without a
+//! changes. If reachable code still has no type, inference resumes with the rule that a value without a
 //! type is `none`. A final pass reports errors and produces the program.
 
 mod adversary;

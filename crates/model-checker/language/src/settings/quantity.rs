@@ -1,4 +1,4 @@
-//! The numeric keys that a sweep can vary, with their aliases, units and ranges.
+//! The numeric settings that the command `sweep` can vary, with their aliases, units and ranges.
 
 use std::ops::RangeInclusive;
 
@@ -23,11 +23,11 @@ const OTHER_TABLES: [&str; 5] = ["lock", "resource", "adversary", "client", "var
 pub struct Quantity {
     /// The whole dotted key.
     pub key: String,
-    /// Its alias: `ttl`, `pause`, `B.arrives`.
+    /// The short alias of the key, such as `ttl`, `pause` or `B.arrives`.
     pub short: String,
-    /// Its description.
+    /// A description of what the key sets.
     pub what: String,
-    /// Its unit; empty for a count.
+    /// The unit of the key's values. Empty for a count.
     pub unit: &'static str,
     /// The numbers that the key takes.
     pub range: RangeInclusive<u16>,

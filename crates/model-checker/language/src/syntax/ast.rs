@@ -48,25 +48,25 @@ pub enum Item {
     },
     /// `record job` with one field a line.
     Record {
-        /// Its name.
+        /// The name of the record type.
         name: Name,
-        /// Its fields.
+        /// The fields of the record.
         fields: Vec<Declaration>,
     },
     /// `operation set(v: id)`: one atomic step of one server.
     Operation {
-        /// Its name.
+        /// The name of the operation.
         name: Name,
-        /// Its arguments.
+        /// The arguments that the operation takes.
         params: Vec<Param>,
         /// The body.
         body: Block,
     },
     /// `procedure settle`: inlined at each call.
     Procedure {
-        /// Its name.
+        /// The name of the procedure.
         name: Name,
-        /// Its arguments.
+        /// The arguments that the procedure takes.
         params: Vec<Param>,
         /// The body.
         body: Block,
@@ -84,7 +84,7 @@ pub enum Item {
     },
     /// `fault evict [for any client c,] [when C]`: an action taken by the adversary.
     Fault {
-        /// Its name.
+        /// The name of the fault.
         name: Name,
         /// `for any client c`, …
         binders: Vec<Binder>,
@@ -95,11 +95,11 @@ pub enum Item {
     },
     /// `thread heart[, stopped][, background]`.
     Thread {
-        /// Its name; `None` for the only thread of a client that names none.
+        /// The name of the thread. `None` for the only thread of a client that does not name its thread.
         name: Option<Name>,
-        /// Whether it is initially stopped.
+        /// Whether the thread is initially stopped.
         stopped: bool,
-        /// Whether it does no work under a lock.
+        /// Whether the thread is declared `background`, which means that it does not work under a lock.
         background: bool,
         /// The body.
         body: Block,
@@ -122,7 +122,7 @@ pub enum Item {
 /// `action collect [for any n in 0..3,] [when C]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Action {
-    /// Its name.
+    /// The name of the action.
     pub name: Name,
     /// `for any client c`, …
     pub binders: Vec<Binder>,
@@ -407,9 +407,9 @@ pub enum Stmt {
     Serve(SpannedExpr),
     /// `effect pay for j`.
     Effect {
-        /// Its name.
+        /// The name of the effect, such as `pay`.
         name: Name,
-        /// The job that it belongs to.
+        /// The job that the effect belongs to.
         job: Option<SpannedExpr>,
     },
     /// `indefinitely [LOCKS]`. It precedes the statement that it marks, and its span is the marked line.
@@ -458,7 +458,7 @@ pub struct Call {
     pub service: Option<Name>,
     /// The operation.
     pub operation: Name,
-    /// Its arguments.
+    /// The arguments that are passed to the operation.
     pub args: Vec<SpannedExpr>,
     /// The servers that are called.
     pub to: CallTarget,

@@ -1,11 +1,13 @@
-//! A program with the abstractions of its values switched off, for the interpreter's concrete mode.
+//! Turns off the abstractions of a program's values, for the interpreter's concrete mode.
+//!
+//! A search abstracts from version numbers, counters and clock readings to keep the number of states finite.
 
 use crate::program::stamps::Precision;
 use crate::program::{Program, Ticks, Type};
 use crate::transform::rewrite::Part;
 
 impl Program {
-    /// The same program with real version numbers, unbounded counters and instants of any age.
+    /// Returns a copy of this program with real version numbers, unbounded counters and instants of any age.
     ///
     /// # Panics
     /// If its code is longer than the resolver allows.

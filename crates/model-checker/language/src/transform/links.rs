@@ -1,4 +1,6 @@
 //! Applies the network settings to a resolved program: delays its notifications and allocates its links.
+//!
+//! A *link* is the connection from one sender to one server. It has a *slot* for each message that can be in flight on it.
 
 use crate::analysis::capacity::{self, CAPACITIES};
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
@@ -30,7 +32,7 @@ impl Program {
             .map_err(|_| limits::IN_FLIGHT.error(&(0..0)).title)
     }
 
-    /// Likewise, but fails with the service whose link does not fit.
+    /// Allocates the message slots for `make_links`. The error is the service whose link does not fit.
     pub(crate) fn allocate_links(&mut self) -> Result<(), ServiceId> {
         let own = self.all_threads().map(Sender::of);
         let mut senders: Vec<Sender> = own.collect();

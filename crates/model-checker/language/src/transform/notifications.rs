@@ -1,4 +1,4 @@
-//! The queue in which the notices of one name wait at a client.
+//! The queue in which the notifications of one name wait at a client. The modelling language calls a notification a `notice`.
 //!
 //! Each place in the queue is an entry of [`Program::notices`] with the same name. Code refers to the head.
 //!
@@ -13,9 +13,9 @@ const CAPACITY: usize = 4;
 /// The queue of one notice at one client.
 #[derive(Debug)]
 pub struct NotificationQueue {
-    /// Its places, the head first.
+    /// The places in the queue, starting with the head. Each place is an index into the program's `notices`.
     pub places: Vec<u8>,
-    /// Whether a further notice replaces the last of a full queue. Otherwise it cuts the search off.
+    /// Whether a new notification replaces the last entry of a full queue. Otherwise the search stops following that execution.
     pub merges: bool,
     /// A variable of the client that only takes fresh ids, if the handler ignores every notice that brings another id.
     /// Such a notice can never matter again, so its place counts as free.

@@ -55,7 +55,7 @@ impl Program {
         is_accepted.then(|| self.in_real_time_unchecked())?
     }
 
-    /// The conversion without its conditions. The result may lack executions, so it cannot support a proof. The tests
+    /// The conversion without its conditions. The result may miss executions, so it cannot support a proof. The tests
     /// use it to show that they would notice a missing condition.
     #[must_use]
     pub fn in_real_time_unchecked(&self) -> Option<Program> {

@@ -1,7 +1,9 @@
-//! The slice of a program without its timers. Only leases, messages, constant timeouts and operations keep time.
+//! Builds the *slice* of a program: a simplified copy without its timers, in which safety is cheaper to prove.
 //!
-//! It has every execution of the program, less the pauses and the threads that only serve timers, and far fewer states.
-//! `docs/internals/soundness.md` has the argument. Each line keeps its position, so the annotations and the dead
+//! In the slice, only leases, messages, constant timeouts and operations keep time.
+//!
+//! The slice has every execution of the program, apart from the pauses and the threads that only serve timers, but has far fewer
+//! states. `docs/internals/soundness.md` has the argument. Each line keeps its position, so the annotations and the dead
 //! variables of the program stay valid.
 
 use std::collections::BTreeSet;
@@ -14,11 +16,11 @@ use crate::program::{
 /// The result of [`Program::without_timing`].
 #[derive(Debug)]
 pub struct Untimed {
-    /// Its threads and handlers run at any pace.
+    /// The program without timers. Its threads and handlers run at any pace.
     pub program: Program,
-    /// The threads that never run in it, and the operations that they call.
+    /// The threads that never run in the slice, and the operations that they call.
     pub omitted: BTreeSet<CodeId>,
-    /// Whether some `hold` has lost its `while`.
+    /// Whether the slice has removed the `while` timer of some `hold`.
     pub has_longer_holds: bool,
 }
 
@@ -45,7 +47,7 @@ pub fn accepts(construct: Construct, used: &Constructs) -> bool {
         Timer | TimerCopy | TimeLeft | WaitUntil | Action => true,
         // Either all rules keep their priority, or all rules become actions.
         UrgentRule | RuleWithDeadline | RuleCycle => true,
-        // Rules that have become actions cannot stop time, so the slice would lack that error.
+        // Rules that have become actions cannot stop time, so the slice would miss that error.
         TimerInRule => !used.contains(&RuleCycle),
         // The hold lasts until its `drop`. But whether a contender's `want` nests depends on the timer.
         TimedHold => !used.contains(&Contenders),
@@ -57,7 +59,7 @@ pub fn accepts(construct: Construct, used: &Constructs) -> bool {
 }
 
 impl Program {
-    /// The slice, unless it could lack an execution or an error of this program.
+    /// Builds the slice. Returns `None` if the slice could miss an execution or an error of this program.
     #[must_use]
     pub fn without_timing(&self) -> Option<Untimed> {
         let used = self.constructs();

@@ -1,4 +1,6 @@
 //! The keys of the short form, shared by the reader, overrides and the schema.
+//!
+//! The *short form* of a model file has no code. It lists a lock, a resource, and clients that are given as lists of steps.
 
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_language::settings::range;
@@ -174,7 +176,7 @@ fn pauses() -> Value {
     json!({ "anyOf": [one_of(["any", "none"]), table(PAUSES, &["count", "length"])] })
 }
 
-/// It begins with `acquire` and has no other.
+/// The schema of a client's list of steps. The list must begin with `acquire`, and cannot contain a second `acquire`.
 fn program_schema() -> Value {
     let first = Step::Acquire.name();
     let others = Step::ALL.into_iter().map(Step::name);

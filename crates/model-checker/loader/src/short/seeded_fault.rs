@@ -3,7 +3,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SeededFault {
     pub name: &'static str,
-    /// Text of the expanded model and its replacement. A model without that text lacks the mechanism,
+    /// Text of the expanded model and its replacement. A model without that text does not have the mechanism,
     /// such as a store that compares no tokens, and is unaffected.
     patches: &'static [(&'static str, &'static str)],
 }

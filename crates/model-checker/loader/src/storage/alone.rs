@@ -1,4 +1,6 @@
-//! The work on a storage without any lock: anyone may start or abandon it at any time.
+//! Generates a model of the work on a storage without any lock: any client may start or abandon the work at any time.
+//!
+//! The *work* is the built-in procedure `work-on-storage`, and a *rule* is a value of `--fencing`.
 //!
 //! Suppose that only `work-on-storage` calls the store, in one thread of each client, and that
 //! nothing else writes data or has an effect. A rule that ignores the token then sees only a
@@ -18,15 +20,17 @@ use crate::Model;
 use crate::code::names;
 
 impl Model {
-    /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
-    /// `is_late`, each message can take any time, so that a write can outlast its timeout. That
-    /// covers lost messages too.
+    /// The text of the model without a lock, if its proofs of safety also hold for this model. It has the same clients.
+    ///
+    /// With `is_late`, each message can take any time, so that a write can outlast its timeout. That covers lost messages too.
     #[must_use]
     pub fn work_alone(&self, is_late: bool) -> Option<String> {
         (!needs_token(&self.work.as_ref()?.rule)).then(|| self.without_lock(is_late))?
     }
 
-    /// Likewise with late messages, for the rule `reads`. It is to be built for [`TokenProof::OfRule`](crate::TokenProof).
+    /// The text of the model without a lock and with late messages, for the rule `reads`.
+    ///
+    /// The caller must build this text for [`TokenProof::OfRule`](crate::TokenProof).
     #[must_use]
     pub fn work_with_unique_tokens(&self) -> Option<String> {
         let work = self.work.as_ref()?;

@@ -1,6 +1,8 @@
-//! Decides `if storage is …` before names are resolved, because each storage has other operations.
-//! Likewise `if work is unbounded`, since such work has no parameter.
-//! The library has further tests, for its [`Answers`], for the keys `unlock` and `only-fault`, and for the proof for unique tokens.
+//! Evaluates the conditions `if storage is …` and `if work is unbounded` before names are resolved.
+//!
+//! That is necessary because each storage has different operations, and unbounded work does not have a parameter. The library has
+//! further conditions of this kind: for its [`Answers`], for the keys `unlock` and `only-fault`, and for the proof for unique
+//! tokens.
 
 use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Name, Stmt};
 

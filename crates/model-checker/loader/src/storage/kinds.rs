@@ -1,4 +1,6 @@
-//! The storages of the library.
+//! The kinds of storage that `--storage` can select. Each is a component of the built-in library.
+//!
+//! A *rule* is a value of `--fencing`, and says how the storage protects its data.
 
 use fencepost_document::node::Node;
 use fencepost_semantics::property::Property;
@@ -20,13 +22,13 @@ impl Storage {
     /// In the order of help texts.
     pub const ALL: [Storage; 3] = [Storage::Sql, Storage::S3, Storage::Api];
 
-    /// Its word on the command line.
+    /// The value of `--storage` that selects this storage.
     #[must_use]
     pub fn name(self) -> &'static str {
         self.component().name.trim_start_matches("library/")
     }
 
-    /// Its values for `--fencing`: `off`, and then the rules in the order in which to suggest them.
+    /// The values that `--fencing` accepts for this storage: `off`, and then the rules in the order in which to suggest them.
     #[must_use]
     pub fn rules(self) -> &'static [&'static str] {
         self.component().parameters[0].one_of
@@ -50,7 +52,9 @@ impl Storage {
         }
     }
 
-    /// Its harm, and progress: a store that refuses everything comes to no harm either.
+    /// The properties that a check with this storage requires: one for safety and one for progress.
+    ///
+    /// Progress is needed because a store that rejects every request would also be safe.
     pub(crate) fn required(self) -> [Property; 2] {
         match self {
             Storage::Sql | Storage::S3 => [Property::LostUpdate, Property::WorkDone],

@@ -1,5 +1,6 @@
-//! `work-on-storage`: the client's side of a storage, which the loader appends to the code that
-//! calls it.
+//! Generates the procedure `work-on-storage`, which is the client's side of the storage that `--storage` selects.
+//!
+//! The loader appends the procedure to the code that calls it. The comments here call this procedure *the work*.
 
 use fencepost_document::node::Node;
 use fencepost_document::{SourceText, duration};
@@ -144,14 +145,14 @@ pub(crate) fn drop_unused_hook(code: &mut Code, source: &Source) {
     }
 }
 
-/// What can happen to the calls of the work, from the mildest.
+/// What can happen to the calls that the work makes to the store. The variants are ordered from the mildest to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Delivery {
-    /// Each is executed once, and answered in time. No job then needs an id.
+    /// Each call is executed once, and gets its response in time. A job then does not need an id.
     Reliable,
-    /// They can be lost, or late with at most [`LATE_MESSAGES`] in flight.
+    /// Calls can be lost, or can be late with at most [`LATE_MESSAGES`] in flight.
     Late,
-    /// They can also be repeated or pile up, or the store can fail.
+    /// Calls can also be duplicated or pile up in flight, or the store can fail.
     Worse,
 }
 

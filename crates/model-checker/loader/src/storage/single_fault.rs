@@ -1,6 +1,7 @@
-//! The key `only-fault`, which replaces the faults of a lock by one that every lock can have.
+//! The key `only-fault`, which replaces the faults of a lock's model with a single standard fault that every lock can have.
 //!
-//! With a list of rows, the model gets the first, and the table of `check` decides the others.
+//! With `--storage`, `check` prints a table that has one *row* for each standard fault. If `only-fault` lists several faults, the
+//! model gets the first fault, and the table decides the others.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,8 @@ pub(crate) const LATE_MESSAGES: u8 = 2;
 /// The longest delay of a client that is cut off. Linux resends for about this long, and then the message is lost.
 const LONGEST_RESEND: &str = "15m";
 
-/// The same in ticks, for a service that sends notices and therefore needs a bound.
+/// The longest delay of a client that is cut off, in ticks. It is used for a service that sends notifications and therefore needs
+/// a bound.
 const LONGEST_RESEND_TICKS: i64 = 8;
 
 /// What a model with a storage says about the rows of its table.
@@ -83,7 +85,7 @@ impl SingleFault {
     /// The key of `--set`.
     pub const KEY: &str = "only-fault";
 
-    /// Those of the table, with their values of that key.
+    /// The faults that have a row in the table, each with its value of `only-fault`.
     pub const ROWS: [(&str, SingleFault); 7] = [
         ("none", SingleFault::None),
         ("pause", SingleFault::Pause),
@@ -94,14 +96,14 @@ impl SingleFault {
         ("lost-answer", SingleFault::LostAnswer),
     ];
 
-    /// The parts of `CutOff`, from the smallest search.
+    /// The parts of `CutOff`, starting with the part that needs the smallest search.
     pub const PARTS_OF_CUT_OFF: [(&str, SingleFault); 3] = [
         ("lost-renewals", SingleFault::LostRenewals),
         ("lost-messages", SingleFault::LostMessages),
         ("late-messages", SingleFault::LateMessages),
     ];
 
-    /// Its value of the key.
+    /// The value of `only-fault` that selects this fault.
     #[must_use]
     pub fn word(self) -> &'static str {
         let mut all = Self::ROWS.into_iter().chain(Self::PARTS_OF_CUT_OFF);
@@ -109,7 +111,7 @@ impl SingleFault {
             .unwrap_or_default()
     }
 
-    /// Whether the option is this key with several rows.
+    /// Whether the option sets `only-fault` to a list of several faults.
     #[must_use]
     pub fn is_list(option: &Override) -> bool {
         option.key() == Self::KEY && Self::all_in(option.entry()).is_ok_and(|all| all.len() > 1)
@@ -152,7 +154,7 @@ fn chosen(root: &Node) -> Vec<SingleFault> {
     (entry.and_then(|entry| SingleFault::all_in(entry).ok())).unwrap_or_default()
 }
 
-/// The key in `[adversary]` for the restart of the lock service, or what the model lacks for that.
+/// The key in `[adversary]` for the restart of the lock service, or what the model still needs for a restart.
 fn restart(root: &Node) -> Result<&str, String> {
     let is_off = |flag: &&str| {
         table::parameter(root, flag).is_none_or(|value| !matches!(value.value, Value::Flag(true)))

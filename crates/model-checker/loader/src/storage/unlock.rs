@@ -1,4 +1,4 @@
-//! The key `unlock`: whether the work unlocks before or after its commit.
+//! The key `unlock` of a model with a storage: whether the client releases the lock before or after it commits its work.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
@@ -28,7 +28,7 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// Its value, if it is `before-commit`.
+/// The value of the key `unlock` if it is `before-commit`, and otherwise `None`.
 pub(crate) fn early(root: &Node) -> Option<&Node> {
     let value = root.get("storage")?.get(KEY)?;
     (value.text() == Some(BEFORE)).then_some(value)

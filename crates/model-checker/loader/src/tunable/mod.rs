@@ -1,4 +1,5 @@
-//! One number or duration of a configuration, for `margin`: its current value, and the overrides that change it.
+//! A number or duration of a configuration that the command `margin` can vary: its current value, and the overrides that change
+//! it.
 
 mod configuration;
 
@@ -21,13 +22,13 @@ use configuration::Configuration;
 pub struct Tunable {
     /// The whole dotted key.
     pub key: String,
-    /// Whether its values have a unit.
+    /// Whether the key's values have a unit.
     pub is_duration: bool,
-    /// Whether its values are fractions, such as a drift.
+    /// Whether the key's values are fractions, such as a clock drift.
     pub is_fraction: bool,
     /// The default precision of a search.
     pub resolution: i64,
-    /// Its value; `None` if it is unbounded or absent.
+    /// The key's value in the configuration. `None` if the value is unbounded or absent.
     pub configured: Option<i64>,
     /// The values that the key accepts. The model's code may reject some of them.
     pub range: RangeInclusive<i64>,
@@ -51,7 +52,7 @@ enum Kind {
     },
     /// The largest offset of clocks.
     Offset,
-    /// Their largest drift.
+    /// The largest drift of clocks.
     Drift {
         /// In ticks, a drift is two rates and not the range between them.
         is_range: bool,

@@ -112,7 +112,7 @@ impl Leases {
         format!("({} >= {})", self.live_count(client), self.quorum)
     }
 
-    /// Whether the client lacks exactly this server's lease for a quorum.
+    /// Whether this server's lease is the only lease that the client still needs for a quorum.
     pub(super) fn completes_quorum(&self, server: ServerId, client: ClientId) -> String {
         all([
             not(&self.is_live(Some(server), client)),

@@ -1,4 +1,7 @@
 //! Backward live-variable data flow over one routine, iterated to a fixed point.
+//!
+//! A value is *live* at a line if the code can still use it from there, and *dead* otherwise. Besides variables, the analysis
+//! tracks whether the thread can still use its grant of a lock.
 
 use std::collections::BTreeSet;
 
@@ -92,9 +95,9 @@ struct Flow<'c> {
     restart_entry: Option<usize>,
     /// For each thread of the client, what is live at its beginning.
     inherited: &'c [Live],
-    /// The locks of which the thread can miss a grant.
+    /// The locks that can be granted to the client without this thread noticing, so that the thread goes on using an older grant.
     missable: BTreeSet<LockId>,
-    /// Those whose grant is assumed to be dead before `want`.
+    /// The locks whose current grant is assumed not to be used after a `want`, and is therefore dead before the `want`.
     ended_by_want: BTreeSet<LockId>,
 }
 
