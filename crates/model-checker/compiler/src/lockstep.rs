@@ -180,7 +180,7 @@ fn fired(rules: &dyn NextState, state: &Slots) -> Vec<(String, usize)> {
     fired
 }
 
-/// Options without the reductions that the interpreter lacks.
+/// Compiler options without the reductions that the interpreter does not have.
 pub fn whole() -> Options {
     Options {
         derives_promises: false,

@@ -304,7 +304,7 @@ pub enum Expr {
     Select(Arc<Expr>, Arc<[Expr]>),
     /// The value of an expression over slots and timers in the transition's source state.
     Old(Arc<Expr>),
-    /// Whether such an expression differs from its [`Expr::Old`] value.
+    /// Whether an expression over slots and timers differs from its [`Expr::Old`] value.
     Changed(Arc<Expr>),
 }
 

@@ -21,7 +21,7 @@ pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
         .or_else(|| divergences(history).next().map(|it| it.1))
 }
 
-/// The steps that acknowledge a write which lacks the previous acknowledged one.
+/// The steps that acknowledge a write which does not include the previous acknowledged write.
 pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = (usize, Witness)> {
     let program = history.program;
     let values = program.data.keys();
@@ -43,7 +43,7 @@ pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
         .map(|(_, it)| Witness::StaleRead(it))
 }
 
-/// The writes and `serve`s whose basis lacks a current version.
+/// The writes and `serve`s whose basis does not include a current version.
 pub(super) fn outdated_uses<'a>(
     history: &'a History<'a>,
 ) -> impl Iterator<Item = (&'a Observation, OutdatedUse)> {
@@ -350,7 +350,7 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// What a `serve` lacks, unless it was up to date within its window.
+    /// The writes that a `serve` has missed, unless it was up to date within its window.
     fn serve(
         &self,
         at: Position,
@@ -516,7 +516,8 @@ impl<'a> Versions<'a> {
         current.is_some_and(|(version, _)| !basis.versions.contains(version))
     }
 
-    /// The newer of two answers. If each lacks a current version that the other has, their common ancestors.
+    /// The newer of two answers. If each answer is missing a current version that the other has, the result is their common
+    /// ancestors.
     fn newer(&self, a: Basis, b: Basis) -> Basis {
         let is_behind =
             |a, b| (0..self.replicas.len()).any(|it| self.lacks(a, it) && !self.lacks(b, it));
@@ -546,7 +547,8 @@ impl<'a> Versions<'a> {
         Some(basis)
     }
 
-    /// An outdated snapshot is only known to lack the current version of its own replica.
+    /// The basis of a snapshot. All that is known about an outdated snapshot is that it does not include the current version of
+    /// its own replica.
     fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
         let mut basis = self.basis(Holder::Replica(replica));
         if !is_current {
@@ -704,7 +706,7 @@ impl<'a> Versions<'a> {
     }
 }
 
-/// The latest versions of a replica that a basis lacks.
+/// The latest versions of a replica that a basis does not include.
 struct Missed {
     basis: Basis,
     replica: usize,

@@ -49,9 +49,9 @@ pub struct OutdatedUse {
     pub basis: Option<Action>,
     /// Whether it is the initial value, because nothing was read, written or received.
     pub has_no_basis: bool,
-    /// The writes that the version lacks. For a copy, only the latest is known.
+    /// The writes that the version does not include. For a copy, only the latest of these writes is known.
     pub missed: Vec<Action>,
-    /// Whether the calls of all those writes have ended without enough positive answers.
+    /// Whether the calls of all the missed writes have ended without enough positive answers.
     pub misses_only_failed_calls: bool,
     /// The write, effect or `serve`.
     pub used: Action,

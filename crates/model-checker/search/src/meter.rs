@@ -119,7 +119,7 @@ pub enum End {
 pub struct Entry {
     /// Why it was needed.
     pub reason: &'static str,
-    /// How its model derives from that of the check, outermost first.
+    /// How the searched model derives from the check's own model, outermost change first.
     pub purposes: Vec<Purpose>,
     /// The properties that took part.
     pub asked: Vec<PropertyId>,

@@ -302,7 +302,7 @@ pub(crate) mod mailbox {
 pub(crate) enum Believer {
     /// The hold of the client.
     Client,
-    /// The hold of a contender, which is a thread that competes for the lock with other threads of its client.
+    /// The hold of a contender, which is a thread with a `want` for the lock.
     Contender(ThreadId),
     /// The work of a thread.
     Worker(ThreadId),

@@ -53,8 +53,8 @@ impl Builder<'_> {
         });
     }
 
-    /// Fills in the checks, once all code is lowered. None is needed if only one counter of each key is
-    /// raised and nothing else writes those: all others are then copies of them.
+    /// Fills in the checks, once all code is lowered. No check is needed if only one counter of each key is raised and nothing
+    /// else writes the raised counters, because all other counters are then copies of them.
     pub(super) fn define_rank_checks(&mut self) {
         for (class, counters) in std::mem::take(&mut self.out.raised) {
             let is_assigned =

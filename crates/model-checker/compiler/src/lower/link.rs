@@ -236,8 +236,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Takes the replies that have arrived, and stops waiting for the others. Only a caller that tests why it failed
-    /// gets a status for those that are not positive.
+    /// Takes the replies that have arrived, and stops waiting for the others. The replies that are not positive get a status
+    /// only if the caller tests why its call failed.
     pub(super) fn collect_replies(&mut self, thread: ThreadId, call: &Call) -> Vec<Reply> {
         let timed_out = self.save(&self.is_decided(thread, call).not());
         let links = self.call_messages(thread, call);

@@ -59,7 +59,7 @@ impl Steps {
     }
 }
 
-/// Each has every execution of those before it.
+/// A version of a model. Each version has every execution of the versions that are listed before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Width {
     Lockstep,
@@ -196,7 +196,8 @@ impl Approximations {
         }
     }
 
-    /// The coverage of a wider program in terms of the model, whose handlers lack the lines that repeat them.
+    /// Translates the coverage of a wider program into terms of the model, whose handlers do not have the lines that repeat
+    /// them.
     pub(super) fn translate(&self, width: Width, mut coverage: Coverage) -> Coverage {
         if width.can_refute() {
             return coverage;

@@ -311,8 +311,8 @@ impl<'a> Board<'a> {
             })
     }
 
-    /// In ticks, the size of the first search if that is complete, and otherwise that of the
-    /// proofs or of the last search.
+    /// The statistics to report. In ticks, they are the size of the first search if that search is complete, and otherwise the
+    /// size of the proofs or of the last search.
     fn statistics(&self, proofs: &[usize]) -> Statistics {
         let is_small = self
             .searches

@@ -13,7 +13,7 @@ pub(crate) struct Resumable {
     exploration: Exploration,
     /// The lassos that were found before the end of the exploration.
     loops: Findings,
-    /// The number of states at the last look for those.
+    /// The number of states when the search last looked for lassos.
     examined: u64,
     /// The part of the exploration that earlier runs have reported as their work.
     counted: Summary,

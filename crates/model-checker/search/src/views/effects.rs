@@ -159,7 +159,7 @@ impl Effects {
         }
     }
 
-    /// The pairs of effects that one move has on two singles. Unless `is_new`, only those that the last round lacked.
+    /// The pairs of effects that one move has on two singles. Unless `is_new`, only the pairs that the last round did not have.
     pub(super) fn on_both(&self, singles: [Id; 2], is_new: bool) -> Vec<[Id; 2]> {
         let mut pairs = Vec::new();
         let [Some(first), Some(second)] = singles.map(|it| self.observers.get(it as usize)) else {

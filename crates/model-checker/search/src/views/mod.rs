@@ -253,8 +253,8 @@ impl Family {
     }
 }
 
-/// Computes closures until one proves all properties that are left. Each starts again without the monitors of those
-/// that the last one could not prove, or with a weaker assumption.
+/// Computes closures until one closure proves all the properties that are left. Each closure starts again, either without the
+/// monitors of the properties that the previous closure could not prove, or with a weaker assumption.
 fn search(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
     mut asked: CheckSet,
@@ -320,7 +320,8 @@ fn search(
     Ok(())
 }
 
-/// Advances a closure until it is complete, or some properties cannot be proved. Returns those.
+/// Advances a closure until it is complete, or until some properties cannot be proved. Returns the properties that cannot be
+/// proved.
 fn close(
     closure: &mut Closure,
     findings: &mut Findings,

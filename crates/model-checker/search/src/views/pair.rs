@@ -180,7 +180,7 @@ impl Pair {
         })
     }
 
-    /// The steps of the second client and, unless `only_own`, those without an actor and the tick.
+    /// The steps of the second client. Unless `only_own`, the result also has the steps without an acting client, and the tick.
     pub(super) fn steps(&self, state: &[u16], only_own: bool) -> Result<Vec<Step>, Unsupported> {
         let (mut steps, mut longer) = (Vec::new(), None);
         for group in self.groups.iter().filter(|it| it.has_actor || !only_own) {

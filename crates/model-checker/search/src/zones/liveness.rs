@@ -136,7 +136,7 @@ fn attempt(
             Answer::Undecided
         };
     }
-    // A cycle of a reduced automaton is no cycle of the program.
+    // A cycle of a reduced automaton is not necessarily a cycle of the program.
     let only_proves = automaton.is_reduced();
     let attempts = attempts
         .iter()

@@ -103,7 +103,7 @@ impl Signal {
     }
 }
 
-/// A call or `send` of a thread. Those of a handler name the first thread of its client.
+/// A call or `send` of a thread. A handler's call or `send` names the first thread of the handler's client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invocation {
     /// The caller.

@@ -104,7 +104,8 @@ impl SignalOutput {
     }
 }
 
-/// Whether the monitors fit in a state. Those that do not watch nothing, so no search may take a step with them.
+/// Checks that the monitors fit in a state. Monitors that do not fit do not watch anything, so no search may take a step with
+/// them.
 ///
 /// # Errors
 /// With a message for the author of the model.

@@ -1,6 +1,6 @@
 //! Records whether the subject of a property ever occurs in a search. If it does not, a proof is vacuous.
 //!
-//! This is no part of the state. Bits are only ever set, so the result does not depend on the order of the search.
+//! This record is not part of the state. Bits are only ever set, so the result does not depend on the order of the search.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 

@@ -53,7 +53,8 @@ impl Hash for Timer {
 pub enum Site {
     /// A `grant` field, by its position among the state's timer variables and grants.
     Lease(u16),
-    /// A `timer` variable, likewise, or a thread's wait or timeout that ends with one.
+    /// A `timer` variable, by its position among the state's timer variables and grants, or a thread's wait or timeout that
+    /// ends with that variable.
     Variable(u16),
     /// The wait or timeout of a thread.
     Wait(ThreadId),

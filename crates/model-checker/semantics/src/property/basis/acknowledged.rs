@@ -40,7 +40,7 @@ impl Table {
         }
     }
 
-    /// Whether `write` has been applied, which makes it its own ancestor, and is no ancestor of `other`.
+    /// Whether `write` has been applied, which makes it its own ancestor, and is not an ancestor of `other`.
     fn is_missing_from<S: Store + ?Sized>(
         &self,
         store: &S,

@@ -124,7 +124,8 @@ impl Bases {
         }
     }
 
-    /// Whether a signal acknowledges a write that lacks an acknowledged one, wherever that was applied.
+    /// Whether a signal acknowledges a write that does not include an earlier acknowledged write, wherever that earlier write
+    /// was applied.
     pub fn diverges<S: Store + ?Sized>(&self, store: &S, signal: &Signal) -> S::Term {
         let Signal::Acknowledged(call) = signal else {
             return Term::number(0);

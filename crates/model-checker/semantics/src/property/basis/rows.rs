@@ -427,8 +427,8 @@ impl Table {
         }
     }
 
-    /// Adds an answer to those that a thread is taking, if `counts`. The newer of two includes the other. If each
-    /// lacks a current version that the other has, only their common ancestors count.
+    /// Adds an answer to the answers that a thread is taking, if `counts`. The newer of two answers includes the other. If each
+    /// answer is missing a current version that the other has, only their common ancestors count.
     pub(super) fn take_answer<S: Store + ?Sized>(
         &self,
         store: &mut S,

@@ -33,9 +33,9 @@ pub struct TrackedClient {
     pub is_granted: bool,
     /// The agents that use their grant, or pass it on to a thread.
     pub agents: Vec<TrackedAgent>,
-    /// Whether one of those can get a grant other than by its own call, or miss one.
+    /// Whether one of the `agents` can get a grant other than by its own call, or miss a grant.
     pub can_miss_grants: bool,
-    /// Whether those must be told apart from a handler.
+    /// Whether the `agents` must be distinguished from a handler.
     pub has_handlers: bool,
     /// See [`Program::can_release_missed_grant`].
     pub can_be_late: bool,

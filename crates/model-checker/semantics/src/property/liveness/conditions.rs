@@ -11,7 +11,7 @@
 //!   ask.
 //! - A **healthy** holder has a quorum and acts as holder, while an unpaused thread stays at a mark or keeps
 //!   returning to it. A holder that keeps asking in vain for another lock is not healthy.
-//! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock for good. Any other
+//! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock permanently. Any other
 //!   client that keeps a quorum must be healthy too, or keep asking.
 //! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
 //!   It ignores the requests of a client that cannot write that data. A writer that keeps losing to one only starves.
