@@ -68,7 +68,7 @@ enum Verb<O: Args> {
         options: O,
         #[command(flatten)]
         search: SearchOptions,
-        /// Also write the verdicts to this file, as JUnit XML
+        /// Write the verdicts to this file too, as JUnit XML
         #[arg(long, value_name = "FILE")]
         junit: Option<PathBuf>,
     },

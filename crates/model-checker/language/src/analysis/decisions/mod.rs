@@ -1,5 +1,5 @@
 //! The static part of `stale-decision`: which threads read a value as holders, which of their calls rely on that read,
-//! and where the read ends. `docs/internals/model-rules.md` has the rules.
+//! and where the read ends. `docs/internals/data-rules.md` has the rules.
 //!
 //! The monitor and the oracle share this analysis. A handler counts as the first thread of its client.
 
