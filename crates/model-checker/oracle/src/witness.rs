@@ -49,9 +49,9 @@ pub struct OutdatedUse {
     pub basis: Option<Action>,
     /// Whether it is the initial value, because nothing was read, written or received.
     pub has_no_basis: bool,
-    /// The writes that the version lacks. For a copy, only the latest is known.
+    /// The writes that the version does not include. For a copy, only the latest of these writes is known.
     pub missed: Vec<Action>,
-    /// Whether the calls of all those writes have ended without enough positive answers.
+    /// Whether the calls of all the missed writes have ended without enough positive answers.
     pub misses_only_failed_calls: bool,
     /// The write, effect or `serve`.
     pub used: Action,
@@ -78,9 +78,9 @@ pub struct Contention {
 pub struct Starvation {
     /// The client.
     pub client: ClientId,
-    /// Its thread, if that competes with others of the client.
+    /// The thread that is passed over, if it competes for the lock with other threads of the client.
     pub rival: Option<ThreadId>,
-    /// The lock that it requests.
+    /// The lock that the client requests.
     pub lock: LockId,
     /// The other clients that get that lock, or a conflicting one, in the loop.
     pub winners: std::collections::BTreeSet<(ClientId, LockId)>,

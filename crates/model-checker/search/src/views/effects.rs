@@ -24,7 +24,7 @@ struct Effect {
     changes_nothing: bool,
     /// The moves that have this effect. Sorted during a round of joins.
     moves: Vec<Id>,
-    /// Those that were known in the last round.
+    /// The moves with this effect that were already known in the last round of joins.
     joined: Vec<Id>,
 }
 
@@ -159,7 +159,7 @@ impl Effects {
         }
     }
 
-    /// The pairs of effects that one move has on two singles. Unless `is_new`, only those that the last round lacked.
+    /// The pairs of effects that one move has on two singles. Unless `is_new`, only the pairs that the last round did not have.
     pub(super) fn on_both(&self, singles: [Id; 2], is_new: bool) -> Vec<[Id; 2]> {
         let mut pairs = Vec::new();
         let [Some(first), Some(second)] = singles.map(|it| self.observers.get(it as usize)) else {

@@ -94,7 +94,8 @@ pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
     /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
     pub proved: CheckSet,
-    /// Those that hold, unless some number of clients keeps time from passing. It includes [`ViewFindings::proved`].
+    /// The properties that hold unless some number of clients keeps time from passing. This set includes
+    /// [`ViewFindings::proved`].
     pub proved_if_time_passes: CheckSet,
     /// The number of clients in a view. Fewer clients need an ordinary search.
     pub from: usize,
@@ -252,8 +253,8 @@ impl Family {
     }
 }
 
-/// Computes closures until one proves all properties that are left. Each starts again without the monitors of those
-/// that the last one could not prove, or with a weaker assumption.
+/// Computes closures until one closure proves all the properties that are left. Each closure starts again, either without the
+/// monitors of the properties that the previous closure could not prove, or with a weaker assumption.
 fn search(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
     mut asked: CheckSet,
@@ -319,7 +320,8 @@ fn search(
     Ok(())
 }
 
-/// Advances a closure until it is complete, or some properties cannot be proved. Returns those.
+/// Advances a closure until it is complete, or until some properties cannot be proved. Returns the properties that cannot be
+/// proved.
 fn close(
     closure: &mut Closure,
     findings: &mut Findings,

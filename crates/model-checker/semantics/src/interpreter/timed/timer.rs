@@ -14,11 +14,11 @@ use smallvec::SmallVec;
 /// A running timer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timer {
-    /// What it measures. If it is shared, the first of its uses.
+    /// What the timer measures. If the timer is shared, this is the first of its uses.
     pub site: Site,
-    /// Its shortest duration, on its own clock.
+    /// The timer's shortest duration, measured on its own clock.
     pub least: Nanos,
-    /// Its longest duration, on its own clock.
+    /// The timer's longest duration, measured on its own clock.
     pub most: Nanos,
     /// The drifting or jumping clock that drives it; `None` for true time.
     pub clock: Option<u8>,
@@ -53,7 +53,8 @@ impl Hash for Timer {
 pub enum Site {
     /// A `grant` field, by its position among the state's timer variables and grants.
     Lease(u16),
-    /// A `timer` variable, likewise, or a thread's wait or timeout that ends with one.
+    /// A `timer` variable, by its position among the state's timer variables and grants, or a thread's wait or timeout that
+    /// ends with that variable.
     Variable(u16),
     /// The wait or timeout of a thread.
     Wait(ThreadId),

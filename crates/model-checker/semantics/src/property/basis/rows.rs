@@ -29,14 +29,14 @@ pub(super) fn any<T: Term>(conditions: impl Iterator<Item = T>) -> T {
 /// A version to be stored in a row.
 #[derive(Clone, Copy)]
 pub(super) enum Version {
-    /// That of another row.
+    /// The version that another row holds.
     Of(RowId),
-    /// What a replica stores.
+    /// The version that a replica currently stores.
     Current(usize),
-    /// One that a replica has stored earlier. With several replicas, its other ancestors are unknown, and it is taken
-    /// to include their versions and the latest acknowledged write.
+    /// A version that a replica has stored earlier. With several replicas, the version's other ancestors are unknown, so it is
+    /// assumed to include the versions of the replicas and the latest acknowledged write.
     Outdated(usize),
-    /// An outdated one that was replaced during the current request of a reader.
+    /// An outdated version that was replaced during the current request of a reader.
     Recent { replica: usize, reader: usize },
 }
 
@@ -427,8 +427,8 @@ impl Table {
         }
     }
 
-    /// Adds an answer to those that a thread is taking, if `counts`. The newer of two includes the other. If each
-    /// lacks a current version that the other has, only their common ancestors count.
+    /// Adds an answer to the answers that a thread is taking, if `counts`. The newer of two answers includes the other. If each
+    /// answer is missing a current version that the other has, only their common ancestors count.
     pub(super) fn take_answer<S: Store + ?Sized>(
         &self,
         store: &mut S,

@@ -33,9 +33,9 @@ pub struct TrackedClient {
     pub is_granted: bool,
     /// The agents that use their grant, or pass it on to a thread.
     pub agents: Vec<TrackedAgent>,
-    /// Whether one of those can get a grant other than by its own call, or miss one.
+    /// Whether one of the `agents` can get a grant other than by its own call, or miss a grant.
     pub can_miss_grants: bool,
-    /// Whether those must be told apart from a handler.
+    /// Whether the `agents` must be distinguished from a handler.
     pub has_handlers: bool,
     /// See [`Program::can_release_missed_grant`].
     pub can_be_late: bool,
@@ -52,11 +52,12 @@ pub struct TrackedClient {
 /// The condition under which [`Observation::Idle`](crate::interpreter::Observation::Idle) ends a client's grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeadGrant {
-    /// A new grant precedes its next use.
+    /// The grant always ends, because a new grant precedes its next use.
     Always,
-    /// A call precedes its next use that renews it if the client still has a quorum, or else a `want` that is assumed to end it.
+    /// The grant ends only if the client does not have a quorum. Before the grant's next use, there is either a call that
+    /// renews it if the client still has a quorum, or a `want` that is assumed to end it.
     WithoutQuorum,
-    /// That assumption has failed.
+    /// The grant is kept, because the assumption that a `want` ends it has turned out to be false.
     Never,
 }
 
