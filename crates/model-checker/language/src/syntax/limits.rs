@@ -1,4 +1,4 @@
-//! Size limits of programs, documented in `docs/reference/limits.md` and `docs/internals/model-rules.md`.
+//! Size limits of programs, documented in `docs/reference/limits.md`.
 //!
 //! They bound the recursion depth of later passes, and keep counts within the 8- and 16-bit indexes of
 //! a resolved program.
