@@ -49,8 +49,7 @@ fn exceeds(text: &str, limit: &str) {
     let title = only_error(text);
     assert!(title.contains(limit), "{title}");
     let row = title.replace("more than ", "").replacen(' ', " | ", 1);
-    let pages = ["docs/reference/limits.md", "docs/internals/model-rules.md"];
-    let documented = pages.map(manual::page).concat();
+    let documented = manual::page("docs/reference/limits.md");
     assert!(documented.contains(&format!("| {row} |")), "{row}");
 }
 
