@@ -47,7 +47,7 @@ pageTest("an edited lock takes a storage as a setting, and the values that this 
   await open(page, builtIn("redis-single", "as-documented"));
   await page.waitForSelector("[name=ttl][placeholder='8']");
   assert.ok(await page.isHidden("#replaced"));
-  await replaceLine(page, "PX of SET", "ttl = 9");
+  await replaceLine(page, "the key's expiry (SET PX)", "ttl = 9");
   await page.selectOption("#variant", "");
   await page.fill("[name='resource.storage']", "sql");
   await page.click("#check");

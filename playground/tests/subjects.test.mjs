@@ -286,7 +286,7 @@ flowTest("menus choose the lock, the storage and the rule, and keep what is type
   assert.equal(await assertReportOfCommand(page), "fencepost check redis-single --storage api --set 'work=4s' --fencing idempotency-key");
   assert.ok(await page.isHidden("#dropped"));
   await page.focus("[name=ttl][placeholder='30s']");
-  await sees(page, "PX of SET");
+  await sees(page, "the key's expiry (SET PX)");
 });
 
 pageTest("the fix of a file of jobs changes its text", async (page) => {

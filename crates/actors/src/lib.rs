@@ -75,7 +75,7 @@
 //! | `double-grant` | Two clients have a quorum at the same instant | `grant` |
 //! | `token-order` | A later grant's token is not higher than an earlier one's | `grant`, `token` |
 //! | `belief-overlap` | Two clients are at work at the same instant | `start_work`, `end_work` |
-//! | `stale-overwrite` | A write is accepted under an older grant than an earlier write | `grant`, and `write` or `blind_write` |
+//! | `stale-overwrite` | A write is accepted under an older lease than an earlier write | `grant`, and `write` or `blind_write` |
 //! | `lost-update` | A write replaces a value that its client has not seen | `read`, `write` |
 //!
 //! A property whose events no step has is listed as not checked. If the data is checked, a violation of

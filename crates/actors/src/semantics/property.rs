@@ -49,7 +49,7 @@ impl BuiltIn {
             Self::TokenOrder => "a later grant's token is not higher than an earlier one's",
             Self::BeliefOverlap => "two clients are at work at the same instant",
             Self::StaleOverwrite => {
-                "a write is accepted under an older grant than an earlier write"
+                "a write is accepted under an older lease than an earlier write"
             }
             Self::LostUpdate => "a write replaces a value that its client has not seen",
         }

@@ -50,8 +50,8 @@ impl Harm {
     pub fn promise(self) -> &'static str {
         match self {
             Harm::LostUpdate => "no update is lost",
-            Harm::StaleOverwrite => "no blind write replaces one under a newer grant",
-            Harm::StaleDecision => "nothing is decided on old data",
+            Harm::StaleOverwrite => "an earlier holder never overwrites newer data",
+            Harm::StaleDecision => "no decision is based on old data",
             Harm::InterleavedWrites => "the changes of different units of work are never mixed",
             Harm::DuplicateEffect => "nothing is called or updated twice for one unit of work",
             Harm::LostWork => "no work is lost or left half done",
@@ -104,11 +104,11 @@ impl Harm {
     pub(crate) fn why_inapplicable(self, jobs: &[Job]) -> Option<&'static str> {
         let applies = |job: &Job| job.positions().any(|position| self.concerns(job, position));
         (!jobs.iter().any(applies)).then_some(match self {
-            Harm::LostUpdate => "no write or delete builds on a read",
+            Harm::LostUpdate => "no write or delete is based on a read",
             Harm::StaleOverwrite => "no blind write follows a `lock`",
             Harm::StaleDecision => "no call or change follows a read",
             Harm::InterleavedWrites => "no change comes before its job's first read",
-            Harm::DuplicateEffect => "there is no call or insert, and no write builds on a read",
+            Harm::DuplicateEffect => "there is no call or insert, and no write is based on a read",
             Harm::LostWork => "there is no change and no call",
             Harm::StaleCache => "no job fills the cache",
             Harm::StuckLock => "no job waits for a key while it holds another",

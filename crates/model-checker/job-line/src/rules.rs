@@ -65,8 +65,8 @@ impl<'a> Size<'a> {
 }
 
 pub(crate) fn beyond(count: usize, limit: usize, noun: &str) -> Option<Problem> {
-    let title = (count > limit).then(|| format!("one check takes at most {limit} {noun}"))?;
-    problem(title, "check separately the parts that share nothing")
+    let title = (count > limit).then(|| format!("a check can have at most {limit} {noun}"))?;
+    problem(title, "run a separate check for each independent part")
 }
 
 /// Everything that the jobs say about the place of a row must agree.
@@ -97,7 +97,7 @@ fn of_rows(places: &HashMap<&String, Place>, job: &Job, operation: &Operation) -
         let title = format!("`{row}` is in `{store}`, but this step is in `{own_store}`");
         problem(
             title,
-            "a row has one store, and so does a step. Give the rows of each store their own step",
+            "each row is in one store, and each step uses one store. Write a separate step for each store",
         )
         .filter(|_| store != own_store)
     })
@@ -151,7 +151,7 @@ fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
         .find(|other| other.is_advisory_lock() != operation.is_advisory_lock())?;
     problem(
         format!("`{operation}` and `{other}` are two locks with one key"),
-        "they do not exclude each other, so name another key for one. If they are one lock, write both alike",
+        "they do not exclude each other, so give them different keys. If they are the same lock, write them the same way",
     )
 }
 
@@ -213,7 +213,7 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
             "write `read row` before it",
         ),
         _ if operation.uses_record() && job.trigger == Trigger::Request => problem(
-            format!("`{operation}` needs a record of the work, and a request has none"),
+            format!("`{operation}` needs a record of the work, which a request does not have"),
             "if the same work can be attempted again, begin with `on message:` or `on schedule:`",
         ),
         _ => None,

@@ -157,7 +157,7 @@ fn verdict(
     field.choice(&words).map_err(|error| {
         error.help(match entry.node.text() {
             Some("reached") => Some(Help::replace(
-                "this property is no goal, so write `{}`",
+                "this property is not a goal, so write `{}`",
                 &["violated"],
             )),
             _ => None,

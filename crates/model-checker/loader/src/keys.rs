@@ -131,7 +131,9 @@ pub(super) const CHOICE: &[Key] = &[
         .about("The allowed words.")
         .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 })),
     key("configurable", "false")
-        .about("`false` if it is no setting of the real system. `margin` says so beside a remedy.")
+        .about(
+            "`false` if it is not a setting of the real system. `margin` says so beside a remedy.",
+        )
         .takes(boolean),
 ];
 

@@ -454,7 +454,7 @@ impl Parser {
         while rows.is_empty() || self.take(",") {
             if self.peek().text == "cache" {
                 let help = "its steps are `fill cache` and `delete cache`; its readers need none";
-                return Err(self.error("the cache is no row", help));
+                return Err(self.error("the cache is not a row", help));
             }
             rows.push(self.name(form.usage)?);
         }

@@ -416,7 +416,7 @@ mod tests {
                 "../../../../../tests/soundness/deduplicated-write-answered.toml"
             )),
             [
-                "a positive answer without a write is no rejection",
+                "a positive answer without a write is not a rejection",
                 "a repeated write builds on its first copy"
             ]
         );

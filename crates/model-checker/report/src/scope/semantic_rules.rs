@@ -150,7 +150,7 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
         ),
         (
             program.can_answer_without_writing() && is_asked(Property::FalseRejection),
-            "a positive answer without a write is no rejection",
+            "a positive answer without a write is not a rejection",
         ),
         (
             repeats && is_asked(Property::LostUpdate),

@@ -155,7 +155,7 @@ impl<'a> Run<'a> {
                 self.error(format!("a time of {ticks} ticks; it has to be 0 to 65535"))
             }),
             Value::Timer(left) => Ok(left),
-            _ => Err(self.error("a time that is no number of ticks")),
+            _ => Err(self.error("a time that is not a number of ticks")),
         }
     }
 

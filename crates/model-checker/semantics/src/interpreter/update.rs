@@ -231,7 +231,7 @@ impl Run<'_> {
     /// The lock and server of a field.
     pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Fallible<(LockId, u8)> {
         let Type::Grant(first) = place.ty else {
-            return Err(self.error("a promise of something that is no lock"));
+            return Err(self.error("a promise of something that is not a lock"));
         };
         let mut at = 0;
         for step in &place.path {

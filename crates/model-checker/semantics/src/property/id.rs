@@ -159,10 +159,10 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => sentences(*property, program).0.to_owned(),
             PropertyId::Starvation => {
-                "no running client asks for ever while only others get the lock".to_owned()
+                "no running client asks forever while only others get the lock".to_owned()
             }
             PropertyId::Assertions => "no `assert` ever fails".to_owned(),
-            _ if self.is_leak(program) => "no unhealthy holder keeps a lock".to_owned(),
+            _ if self.is_leak(program) => "no abandoned lock is held forever".to_owned(),
             PropertyId::Named(name) => self
                 .declaration(program)
                 .map_or(*name, |it| it.summary.as_ref().unwrap_or(&it.formula))
@@ -175,10 +175,10 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => sentences(*property, program).1.to_owned(),
             PropertyId::Starvation => {
-                "a running client asks for ever and never gets the lock, while others do".to_owned()
+                "a running client asks forever and never gets the lock, while others do".to_owned()
             }
             PropertyId::Assertions => "an `assert` fails".to_owned(),
-            _ if self.is_leak(program) => "a lock is never given back".to_owned(),
+            _ if self.is_leak(program) => "a lock is never released".to_owned(),
             PropertyId::Named(_) => format!("not true: {}", self.promise(program)),
         }
     }
@@ -194,24 +194,24 @@ fn sentences(property: Property, program: &Program) -> (&'static str, &'static s
             "more leases of one server overlap than their locks allow",
         ),
         Property::DoubleGrant if has_shared => (
-            "no more clients hold a live quorum at once than their locks allow",
-            "more clients hold a live quorum at once than their locks allow",
+            "no more clients have a quorum of valid leases than their locks allow",
+            "more clients have a quorum of valid leases than their locks allow",
         ),
         Property::BeliefOverlap if has_shared => (
-            "no more clients act as holders at once than their locks allow",
-            "more clients act as holders at once than their locks allow",
+            "no more clients believe that they hold a lock than the lock allows",
+            "more clients believe that they hold a lock than the lock allows",
         ),
         Property::GrantOverlap if program.locks.len() > 1 => (
             "no two leases of one lock on one server ever overlap",
             "two leases of one lock on one server overlap",
         ),
         Property::DoubleGrant if program.locks.len() > 1 => (
-            "no two clients ever hold a live quorum of one lock at the same instant",
-            "two clients hold a live quorum of one lock at the same instant",
+            "no two clients ever have a quorum of valid leases on one lock at once",
+            "two clients have a quorum of valid leases on one lock at once",
         ),
         Property::BeliefOverlap if program.locks.len() > 1 => (
-            "no two clients ever act as holders of one lock at the same instant",
-            "two clients act as holders of one lock at the same instant",
+            "no two clients ever believe that they are holders of one lock at once",
+            "two clients believe that they are holders of one lock at once",
         ),
         _ => (property.promise(), property.violation()),
     }

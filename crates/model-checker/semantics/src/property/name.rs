@@ -123,39 +123,35 @@ impl Property {
     pub fn violation(self) -> &'static str {
         match self {
             Property::GrantOverlap => "two leases of one server overlap",
-            Property::DoubleGrant => "two clients hold a live quorum at the same instant",
-            Property::TokenOrder => "a later grant carries a token that is not higher",
+            Property::DoubleGrant => "two clients have a quorum of valid leases at once",
+            Property::TokenOrder => "a later acquisition gets a token that is not higher",
             Property::ForeignRelease => {
-                "a live grant is ended by another client's or thread's call, or by a late one"
+                "a valid lease is ended by another client's or thread's call, or by a late call"
             }
-            Property::BeliefOverlap => "two clients act as holders at the same instant",
+            Property::BeliefOverlap => "two clients believe that they hold the lock at once",
             Property::StaleOverwrite => {
-                "a write is accepted under an older grant than one already applied"
+                "a write is accepted under an older lease than an earlier write"
             }
             Property::LostUpdate => {
                 "an accepted write was computed from a value that another write had replaced"
             }
-            Property::StaleRead => {
-                "a client shows a value to the world that an accepted write had replaced"
-            }
+            Property::StaleRead => "a client serves a value that an accepted write had replaced",
             Property::DuplicateEffect => "an effect happens twice for the same job",
             Property::StaleDecision => {
                 "a write or an effect relies on a read whose value another holder has replaced"
             }
             Property::FalseRejection => {
-                "the newest holder's write is refused while its lease is live"
+                "the newest holder's write is rejected while its lease is valid"
             }
             Property::UnlockedWrite => {
-                "a write is accepted from a client that holds no live quorum"
+                "a write is accepted from a client without a quorum of valid leases"
             }
-            Property::BeliefWithoutEnd => {
-                "a running client acts as holder for ever without a quorum"
-            }
+            Property::BeliefWithoutEnd => "a running client uses the lock forever without a quorum",
             Property::StuckLock => {
-                "a client asks for ever, nobody gets the lock again, and no healthy holder has it"
+                "a client asks forever, nobody gets the lock again, and no healthy holder has it"
             }
             Property::WorkDone => {
-                "a writer asks for ever, not just behind a healthy holder or a reader, and no write is accepted again"
+                "a writer asks forever, not just behind a healthy holder or a reader, and no write is accepted again"
             }
         }
     }
@@ -165,36 +161,38 @@ impl Property {
     pub fn promise(self) -> &'static str {
         match self {
             Property::GrantOverlap => "no two leases of one server ever overlap",
-            Property::DoubleGrant => "no two clients ever hold a live quorum at the same instant",
-            Property::TokenOrder => "every later grant carries a higher token",
+            Property::DoubleGrant => "no two clients ever have a quorum of valid leases at once",
+            Property::TokenOrder => "every later acquisition gets a higher token",
             Property::ForeignRelease => {
-                "no live grant is ever ended by another client's or thread's call, or by a late one"
+                "no valid lease is ever ended by another client's or thread's call, or by a late call"
             }
-            Property::BeliefOverlap => "no two clients ever act as holders at the same instant",
+            Property::BeliefOverlap => {
+                "no two clients ever believe that they hold the lock at once"
+            }
             Property::StaleOverwrite => {
-                "no write is ever accepted under an older grant than one already applied"
+                "no write is ever accepted under an older lease than an earlier write"
             }
             Property::LostUpdate => {
                 "no accepted write was computed from a value that another write had replaced"
             }
             Property::StaleRead => {
-                "no client ever shows a value to the world that an accepted write had replaced"
+                "no client ever serves a value that an accepted write had replaced"
             }
             Property::DuplicateEffect => "no effect ever happens twice for the same job",
             Property::StaleDecision => {
                 "no write or effect ever relies on a read whose value another holder has replaced"
             }
             Property::FalseRejection => {
-                "the newest holder's write is never refused under a live lease"
+                "the newest holder's write is never rejected under a valid lease"
             }
             Property::UnlockedWrite => {
-                "no write is ever accepted from a client without a live quorum"
+                "no write is accepted from a client without a quorum of valid leases"
             }
             Property::BeliefWithoutEnd => {
-                "no running client acts as holder for ever without a quorum"
+                "no running client uses the lock forever without a quorum"
             }
             Property::StuckLock => {
-                "no client asks for ever while nobody gets the lock and no healthy holder keeps it"
+                "no client asks forever while nobody gets the lock and no healthy holder keeps it"
             }
             Property::WorkDone => {
                 "whenever a writer keeps asking, a write is accepted again, or the lock stays with a healthy holder or with readers"

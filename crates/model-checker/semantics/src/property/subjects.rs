@@ -25,7 +25,7 @@ const PROPERTIES: [(Property, &str); 6] = [
     ),
     (
         Property::BeliefOverlap,
-        "too few clients ever act as holder of a lock to compete for it",
+        "too few clients ever use a lock to compete for it",
     ),
     (
         Property::BeliefWithoutEnd,
