@@ -425,7 +425,10 @@ fn a_released_history_gets_its_released_report() {
     // The text of a message is not part of the format.
     let old = old
         .replace("act as holder", "believe that they hold the lock")
-        .replace("which is under a later grant", "which was made under a later acquisition of the lock");
+        .replace(
+            "which is under a later grant",
+            "which was made under a later acquisition of the lock",
+        );
     let mut old: Value = serde_json::from_str(&old).unwrap();
     old["fencepost"] = env!("CARGO_PKG_VERSION").into();
     assert_extends(&json(&output), &old, "");
