@@ -1,4 +1,8 @@
-//! Collects, sorts and deduplicates the resolver's diagnostics.
+//! Collects, sorts and deduplicates the errors of the resolver, which type-checks a model's code and lowers it to instructions.
+//!
+//! The resolver lowers all code several times, and each time is a *pass*. A *source* is the index of one code text of the model,
+//! such as the code of one service. A *location key* is a number by which the loader finds a position in the model's TOML.
+//! An *omission* is reachable code for which the resolver has emitted no instructions.
 
 use std::collections::HashSet;
 
@@ -50,7 +54,7 @@ impl Diagnostics {
         self.omitted.is_some() && !self.has_failed && self.is_empty()
     }
 
-    /// Reports such an omission, because a proof about the remaining code would be false.
+    /// Reports an omission that no error explains, because a proof about the remaining code would be false.
     pub(super) fn reject_omission(&mut self) {
         if self.has_unexplained_omission()
             && let Some((source, span)) = self.omitted.take()
@@ -119,10 +123,12 @@ impl Diagnostics {
         self.begin(None, 0..0, Some(place), title.into())
     }
 
+    /// Begins an error that has no position in the model.
     pub(super) fn unlocated(&mut self, title: impl Into<String>) -> DiagnosticBuilder<'_> {
         self.begin(None, 0..0, None, title.into())
     }
 
+    /// Begins an error at a span of a source, or at the location key `parameter`.
     fn begin(
         &mut self,
         source: Option<u16>,
@@ -169,7 +175,7 @@ impl Diagnostics {
     }
 }
 
-/// The first words of a declaration, to be underlined.
+/// The first four bytes of a statement or declaration, which an error underlines in place of the whole span.
 pub(super) fn head(span: &Span) -> Span {
     span.start..span.end.min(span.start + 4)
 }

@@ -1,4 +1,10 @@
-//! The instruction emitter: backpatches jump targets, threads jumps and removes unreachable code.
+//! The instruction emitter, which collects the instructions of one routine, such as an operation or a thread.
+//!
+//! A jump first names a *mark*, which is a target whose position may not be known yet. `finish` replaces the marks by positions and
+//! removes unreachable code. It also *threads* jumps: a jump to another jump goes directly to the final target.
+//!
+//! A *label* is a name in the model's code that starts a step, which is a piece of a thread that runs atomically. A *yield point* is
+//! an instruction at which a thread is suspended between two steps.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -15,6 +21,7 @@ pub(super) type Mark = Pc;
 #[derive(Debug, Default)]
 pub(super) struct Emitter {
     lines: Vec<Emitted>,
+    /// For each mark, the position of its instruction. It is `None` until the mark is placed.
     marks: Vec<Option<usize>>,
     /// The current label.
     pub label: Option<Rc<str>>,
@@ -64,6 +71,7 @@ impl Emitter {
         self.marks[usize::from(mark)] = Some(self.lines.len());
     }
 
+    /// Binds `mark` to the instruction to which `other` is already bound.
     pub(super) fn place_at(&mut self, mark: Mark, other: Mark) {
         self.marks[usize::from(mark)] = self.marks[usize::from(other)];
     }
@@ -109,10 +117,13 @@ impl Emitter {
         });
     }
 
-    /// A thread suspended at a call, a timed await or a wait of variable length has already started
-    /// it. One that begins with any of these therefore needs a yield point in front. In a timed model, constant
-    /// bounds need no step to choose between them.
+    /// Inserts a yield point at the start of a thread if the thread's first instruction needs it.
+    ///
+    /// A thread that is suspended at a call, at an `await` with a timeout or at a wait of variable length has already started that
+    /// instruction. A thread that begins with any of these instructions therefore needs a yield point in front. In a timed model,
+    /// which has real durations instead of ticks, a wait with constant bounds needs no step to choose between the bounds.
     pub(super) fn yield_at_entry(&mut self, is_timed: bool) {
+        // Follow the leading jumps to the first instruction that does something. `take` ends a cycle of jumps.
         let next = |at: &usize| match self.lines.get(*at)?.line {
             Instruction::Jump(mark) => *self.marks.get(usize::from(mark))?,
             _ => None,
@@ -154,10 +165,11 @@ impl Emitter {
         self.lines.len()
     }
 
+    /// Appends `ending` as the last instruction, and returns the final code.
     pub(super) fn finish(mut self, ending: Instruction) -> Finished {
         self.label = None;
         if self.too_long {
-            // Already reported. The truncated code has dangling jumps.
+            // The exceeded limit is already reported. The truncated code has dangling jumps, so it is discarded.
             return Finished {
                 lines: vec![ending],
                 spans: std::iter::once(0..0).collect(),
@@ -223,6 +235,7 @@ impl Emitter {
             .collect()
     }
 
+    /// For each instruction, whether it is reachable from the first instruction. `targets` has the position of each mark.
     fn reached(&self, targets: &[usize]) -> Vec<bool> {
         let mut reached = vec![false; self.lines.len()];
         let mut open = vec![0];
@@ -250,7 +263,7 @@ impl Emitter {
                 _ => return at,
             }
         }
-        // A cycle of jumps, reported later by `paths`.
+        // The jumps form a cycle, which the module `paths` reports later.
         at
     }
 }

@@ -1,6 +1,16 @@
-//! The resolver's symbol table and inferred types.
+//! The symbol table and the inferred types of the resolver, which type-checks a model's code and lowers it to instructions.
 //!
-//! Counters that are compared with one another form a *counter class*. The classes are tracked with a union-find structure.
+//! The resolver lowers all code in repeated *passes* until the types here stop changing. These terms describe a model:
+//!
+//! - A *service* is a group of servers with the same code. A *kind* is a group of clients with the same code. A *node* is a machine
+//!   on which clients run.
+//! - A *routine* is one body of code, such as an operation or a thread. A *source* is the index of one code text.
+//! - An *implicit local* is a variable that a routine assigns without declaring it.
+//! - A *grant* variable stores which client has a lock. A *protected* field has the type `data`, and the checker follows its reads
+//!   and writes.
+//! - A *choice* is an enumeration of words. A *notice* is an asynchronous notification from a service to a client.
+//! - A *counter* is an unbounded number, such as a fencing token. Counters that are compared with one another form a *counter
+//!   class*. The classes are tracked with a union-find structure.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -38,7 +48,7 @@ pub(super) struct Env<'p> {
     /// The first assignment of each implicit local.
     pub assigned: BTreeMap<Variable, Assigned>,
     pub read: BTreeSet<Variable>,
-    /// The location keys of used parameters.
+    /// The parameters that the code uses. Each is identified by its location key, the number of its position in the TOML.
     pub used: BTreeSet<u32>,
     /// The variables whose initial value names a parameter.
     pub initialised_by_parameter: BTreeSet<String>,
@@ -46,11 +56,11 @@ pub(super) struct Env<'p> {
     pub changed: bool,
     /// Whether inference has converged once. A local or reply that still has no type can only be `none`.
     pub untyped_is_none: bool,
-    /// The types of record literals without an expected type.
+    /// The field types of record literals without an expected type, by the owner of the code and the name of the record.
     pub records: BTreeMap<(String, String), Vec<(String, Type)>>,
-    /// The types of the arguments of procedures: text, name, owner.
+    /// The types of the arguments of procedures, by the source, the procedure's name and the owner of the calling code.
     pub procedure_params: BTreeMap<(u16, String, String), Vec<VariableEnv>>,
-    /// The procedures that something uses: text, name.
+    /// The source and the name of each procedure that some code calls.
     pub used_procedures: BTreeSet<(u16, String)>,
     /// The token type of each lock.
     pub tokens: BTreeMap<LockId, Type>,
@@ -60,7 +70,7 @@ pub(super) struct Env<'p> {
     pub lengths: Vec<(Ticks, bool)>,
     /// For each lock, the longest time for which a lease is guaranteed, and whether some guarantee never expires.
     pub promises: Vec<(Ticks, bool)>,
-    /// The most ticks by which an instant is moved.
+    /// The most ticks that one expression adds to or subtracts from an instant, which is a clock reading.
     pub shift: Ticks,
     /// The statements and expression nodes lowered in this pass.
     pub code_size: usize,
@@ -75,7 +85,7 @@ pub(super) struct Env<'p> {
     pub assertions: Vec<(u16, Span)>,
     /// The lines with `indefinitely` or `under` in this pass.
     pub annotations: Sites,
-    /// By routine.
+    /// The names in each thread, by the index of the thread's routine.
     pub thread_names: BTreeMap<usize, ThreadNames>,
 }
 
@@ -136,14 +146,19 @@ pub(super) struct KindEnv<'p> {
     pub text: SourceScope<'p>,
     pub state: Vec<VariableEnv>,
     pub threads: Vec<ThreadEnv<'p>>,
+    /// The index of the node whose variables the code of this kind can use.
     pub node: Option<usize>,
+    /// Whether the kind has `pace = "any"`, so that its threads may be arbitrarily slow without counting as a fault.
     pub any_pace: bool,
+    /// Whether the kind has `pace = "lockstep"`, so that each of its ready threads takes exactly one step per tick.
     pub is_lockstep: bool,
 }
 
 pub(super) struct ThreadEnv<'p> {
     pub name: String,
+    /// Whether the thread waits for a `start` before it runs.
     pub stopped: bool,
+    /// Whether the thread is declared to do no work under a lock.
     pub background: bool,
     pub body: &'p ast::Block,
 }
@@ -164,6 +179,7 @@ pub(super) struct VariableEnv {
     pub name: String,
     pub ty: Type,
     pub initial: Literal,
+    /// Whether the variable keeps its value in a restart.
     pub survives: bool,
     pub span: Span,
     /// The words that it is indexed by, if it is declared `per` a choice.
@@ -175,6 +191,7 @@ pub(super) struct NotificationEnv {
     pub value: Option<Type>,
 }
 
+/// How many protected values a `data` field has: `count` in total, or `count` on each server if `of_each_server` is set.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
     pub count: u8,
@@ -188,13 +205,20 @@ impl Shape {
     }
 }
 
+/// Identifies a variable. A number is an index into the corresponding list of `Env`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Variable {
+    /// The service, and the index among the variables of each server.
     State(usize, usize),
+    /// The service, and the index among the variables that all of its servers share.
     Shared(usize, usize),
+    /// The client kind, and the index among its variables.
     Client(usize, usize),
+    /// The node, and the index among its variables.
     Node(usize, usize),
+    /// The service, the operation, and the index of the argument.
     Argument(usize, usize, usize),
+    /// The routine, and the name of the implicit local.
     Local(usize, String),
 }
 
@@ -221,6 +245,7 @@ pub(super) fn members(env: &Env<'_>, domain: &Domain) -> usize {
     }
 }
 
+/// All declared variables of services, client kinds and nodes, each with the source that declares it.
 pub(super) fn declared<'e>(env: &'e Env<'_>) -> Vec<(u16, Variable, &'e VariableEnv)> {
     let mut all = Vec::new();
     for (position, service) in env.services.iter().enumerate() {
@@ -264,6 +289,7 @@ impl Env<'_> {
             && services.any(|service| self.decl.actions(service.source).next().is_some())
     }
 
+    /// Whether the model lets any machine that satisfies `is_it` crash or restart.
     pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {
         let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
         rules.flat_map(|rule| &rule.of).any(is_it)
@@ -295,7 +321,8 @@ impl Env<'_> {
             })
     }
 
-    /// The number of locks in a grant variable, or in a row of one.
+    /// The number of locks in a grant variable, or in a row of a table of grants. A shared grant is one lock, although it is stored
+    /// as a table of its holders.
     pub(super) fn lock_count(&self, ty: &Type) -> usize {
         match ty {
             Type::Table(domain, row) if self.sharing.holders_of(ty).is_none() => {
@@ -440,7 +467,7 @@ pub(super) fn innermost(ty: &Type) -> &Type {
     }
 }
 
-/// The type of a value that is read from something of this type.
+/// The type of a value that is read from a variable of this type. A grant gives its holder, and `data` gives a snapshot.
 pub(super) fn value_of(ty: &Type) -> Type {
     match ty {
         Type::Grant(_) => Type::Client,
@@ -482,11 +509,12 @@ impl Counters {
         }
     }
 
+    /// Joins the counter classes that are at the same positions in two types.
     pub(super) fn join_types(&mut self, one: &Type, other: &Type) {
         self.merged(one, other, true);
     }
 
-    /// Renumbers the classes densely. Returns the mapping and each class's member names.
+    /// Renumbers the classes densely. Returns the new number of each old class, and the names of each new class's members.
     pub(super) fn close(&mut self) -> (Vec<ClassId>, Vec<Vec<String>>) {
         let mut members: Vec<Vec<String>> = Vec::new();
         let mut numbers: HashMap<ClassId, ClassId> = HashMap::new();
@@ -508,7 +536,8 @@ impl Counters {
         (map, members)
     }
 
-    /// The join of two types. Declared ranges do not widen.
+    /// The type that `target` needs to hold a value of `source`. It also joins the counter classes of the two types. If `declared`
+    /// is set, the user has written the target's type, so its range does not widen and it does not become optional.
     pub(super) fn merged(&mut self, target: &Type, source: &Type, declared: bool) -> Type {
         match (target, source) {
             (
@@ -527,6 +556,7 @@ impl Counters {
                 high: *high.max(high_too),
                 optional: *optional || *optional_too,
             },
+            // The number 0 is also a duration, so a local that is assigned both 0 and a duration is a duration.
             _ if !declared
                 && (is_zero(target) && source.is_duration()
                     || target.is_duration() && is_zero(source)) =>

@@ -1,4 +1,12 @@
-//! Type-checks and lowers expressions, folding constants and hoisting calls.
+//! Type-checks expressions and lowers them from the syntax tree to the program's own expressions.
+//!
+//! Constants are folded. A call is *hoisted*: it becomes an instruction before the expression that uses its result. Where that is
+//! not possible, `no_calls` has the error to report. `dead` is set in code that constants make unreachable. An expression has the
+//! type `Unknown` after an error, or while its type has not been inferred yet.
+//!
+//! A *timed* model has real durations instead of ticks, and represents a duration as an index into a sorted table. A *place* is a
+//! variable or a part of a variable. A *choice* is an enumeration of words. A *counter* is an unbounded number without arithmetic,
+//! such as a fencing token. An *instant* is a clock reading, and a *grant* is a variable that stores the holder of a lock.
 
 use fencepost_document::help::Help;
 use fencepost_document::wording::{listed, quoted};
@@ -16,6 +24,7 @@ use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{self, BinaryOp, Spanned, SpannedExpr};
 
 impl Lower<'_, '_> {
+    /// Lowers an expression. `expected` is only a hint, for example for a word of a choice, and is not enforced.
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
         self.env.code_size += 1;
         let typed = with_stack(|| match self.context {
@@ -65,7 +74,8 @@ impl Lower<'_, '_> {
                 if *not { negated(typed) } else { typed }
             }
             ast::Expr::LeftOf(of) if self.is_timed() => {
-                // In unreachable code this is no error, and counts as a read.
+                // A timed model does not allow `left of` in this position. In unreachable code it is not an error, and counts as a
+                // read.
                 self.left_of(of);
                 self.misplaced_remainder(span)
             }
@@ -122,6 +132,7 @@ impl Lower<'_, '_> {
         self.check(expr, &typed, expected).then_some(typed)
     }
 
+    /// Whether a lowered expression fits the expected type. A mismatch is reported, unless the expression's type is unknown.
     pub(super) fn check(&mut self, expr: &SpannedExpr, typed: &Typed, expected: &Type) -> bool {
         match &typed.ty {
             Ty::Unknown => false,
@@ -180,6 +191,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Lowers a number. Returns the expression, its lowest possible value and its highest possible value.
     pub(super) fn number(&mut self, expr: &SpannedExpr) -> Option<(Expr, i32, i32)> {
         let typed = self.expr(expr, None);
         self.as_number(expr, typed)
@@ -200,7 +212,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The constant `within` of a notice or rule; 0 if there is none, or after an error.
+    /// The constant `within` of a notification or a `when` rule. It is 0 if there is no such clause, or after an error.
     pub(super) fn max_delay(&mut self, within: Option<&SpannedExpr>) -> u16 {
         if self.is_timed() {
             return within.and_then(|it| self.fixed_duration(it)).unwrap_or(0);
@@ -218,6 +230,7 @@ impl Lower<'_, '_> {
         })
     }
 
+    /// Lowers a length of time. Returns the expression and its largest possible value.
     pub(super) fn ticks(&mut self, expr: &SpannedExpr) -> Option<(Expr, u16)> {
         if self.is_timed() {
             return self.duration(expr);
@@ -326,7 +339,8 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Short-circuit `and` or `or`.
+    /// Lowers a short-circuit `and` or `or`. `decided_by` is the value of the left operand that decides the result, which is `false`
+    /// for `and` and `true` for `or`.
     fn logical(&mut self, left: &SpannedExpr, right: &SpannedExpr, decided_by: bool) -> Typed {
         let one = self.yes_no(left);
         let decided = one.constant() == Some(decided_by);
@@ -353,7 +367,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Lowers both operands; a bare choice word takes its type from the other one.
+    /// Lowers both operands of a comparison. A bare word of a choice takes its type from the other operand.
     fn sides(&mut self, left: &SpannedExpr, right: &SpannedExpr) -> (Typed, Typed) {
         if self.lacks_words(left) || self.lacks_words(right) {
             return (self.reported_elsewhere(), Typed::unknown());
@@ -379,7 +393,7 @@ impl Lower<'_, '_> {
         )
     }
 
-    /// Whether it is a choice parameter with an invalid word list, which suppresses further errors.
+    /// Whether the expression names a choice parameter whose list of words is invalid. Further errors about it are suppressed.
     fn lacks_words(&self, expr: &SpannedExpr) -> bool {
         let lacks = |one: &&Parameter| {
             matches!(one.value, Constant::Word(_))
@@ -395,6 +409,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Whether the expression is a name that is not a variable or a parameter, so that it can only be a word of a choice.
     fn is_bare_word(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
             ast::Expr::Name(name) => self.lookup(name).is_none(),
@@ -460,6 +475,7 @@ impl Lower<'_, '_> {
         Typed::unknown()
     }
 
+    /// Lowers `left < right`, or `right < left` if `swapped` is set.
     fn less(&mut self, left: &SpannedExpr, right: &SpannedExpr, swapped: bool) -> Typed {
         let (one, other) = if self.is_timed() {
             self.sides(left, right)
@@ -476,7 +492,7 @@ impl Lower<'_, '_> {
                 }
                 Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
                 | Ty::Unknown => {}
-                // The table is sorted, so indexes compare as their durations do.
+                // The table of durations is sorted, so indexes compare as their durations do.
                 _ if typed.is_duration() => {}
                 Ty::Is(ty) => {
                     let words = type_name(ty);
@@ -508,6 +524,7 @@ impl Lower<'_, '_> {
         Typed::yes_no(Expr::Less(Box::new(one), Box::new(other)))
     }
 
+    /// Lowers `left + right`, or `left - right` if `plus` is false.
     fn sum(&mut self, left: &SpannedExpr, right: &SpannedExpr, plus: bool) -> Typed {
         let one = self.expr(left, None);
         if one.is_duration() {
@@ -562,6 +579,7 @@ impl Lower<'_, '_> {
                     return self
                         .constant_number(i64::from(if plus { a + b } else { a - b }), &span);
                 }
+                // The numbers of the language go from -30,000 to 30,000.
                 let within = |value: i64| i32::try_from(value.clamp(-30_000, 30_000)).unwrap_or(0);
                 Typed::new(
                     added(one.expr, other, plus),
@@ -639,6 +657,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Lowers `left of`, the remaining time of a timer or a lease. The result is optional if the lease may never expire.
     pub(super) fn left_of(&mut self, of: &SpannedExpr) -> Typed {
         let Some(found) = self.place_to_read(of) else {
             return Typed::unknown();
@@ -711,7 +730,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The bound variable and filter of `first` or `any`.
+    /// Lowers the `where` filter of `first` or `any`. Returns the local that stands for the member, and the condition.
     fn picked(&mut self, pick: &ast::Pick, member: &Type) -> Option<(u16, Box<Expr>)> {
         let condition = pick.condition.as_ref()?;
         let name = pick.binder.as_ref();
@@ -821,6 +840,7 @@ impl Lower<'_, '_> {
         Some(types)
     }
 
+    /// Lowers `yes if condition else no`.
     fn choose(
         &mut self,
         yes: &SpannedExpr,
@@ -853,6 +873,7 @@ impl Lower<'_, '_> {
             (Ty::None, Ty::None) => Ty::None,
             (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => Ty::Is(optional(ty)),
             (Ty::Is(ty), Ty::Is(given)) if is_assignable(ty, given) => {
+                // The result has no declared type (`false`), so its range widens to cover both branches.
                 Ty::Is(self.env.counters.merged(ty, given, false))
             }
             (Ty::Is(ty), Ty::Is(given)) => {

@@ -1,4 +1,11 @@
-//! The context for lowering one routine to instructions: scopes, locals, labels and name lookup.
+//! The context for lowering one routine from its syntax tree to instructions: scopes, locals, labels and name lookup.
+//!
+//! A *routine* is one body of code, such as an operation of a service or a thread of a client. A *kind* is a group of clients with
+//! the same code. A *binder* introduces a variable, as `for any client c` does. An *implicit local* is a variable that the routine
+//! assigns without declaring it. A *place* is a variable or a part of a variable. A *mark* is a jump target whose position may not
+//! be known yet.
+//!
+//! Every routine is lowered several times. Each pass can widen the types in `Env`, until the types stop changing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,18 +25,19 @@ use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{self, Span, SpannedExpr};
 use crate::syntax::limits;
 
-/// Runs one level of a recursion, on a new stack segment if little stack is left.
+/// Runs one level of a recursion. If less than 512 KiB of stack are left, it runs on a new stack segment of 4 MiB.
 pub(super) fn with_stack<T>(recurse: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(512 << 10, 4 << 20, recurse)
 }
 
+/// What kind of routine is being lowered. The numbers are indexes into the lists of `Env`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Context {
-    /// An operation of a service.
+    /// An operation, given by its service and its index in that service.
     Operation(usize, usize),
     /// An internal action, fault or restart handler of a service.
     Action(usize),
-    /// A thread of a kind of client.
+    /// A thread, given by its client kind and its index in that kind.
     Thread(usize, usize),
     /// A notification or restart handler of a client kind.
     Handler(usize),
@@ -61,6 +69,7 @@ impl Context {
     }
 }
 
+/// The jump targets of an enclosing loop: `end` for `break`, and `next` for `continue`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Loop {
     pub end: Mark,
@@ -71,6 +80,7 @@ pub(super) struct Loop {
 pub(super) struct Local {
     pub name: String,
     pub ty: Option<Type>,
+    /// The variable whose inferred type this local has. It is `None` for a temporary.
     pub variable: Option<Variable>,
 }
 
@@ -81,9 +91,11 @@ pub(super) struct Labels {
     pub known: BTreeMap<String, (Mark, Span)>,
 }
 
+/// A `go to` whose label is looked up when the routine is finished.
 #[derive(Debug)]
 pub(super) struct GoTo {
     pub name: ast::Name,
+    /// The label scope that contains the statement.
     pub from: usize,
     pub mark: Mark,
 }
@@ -107,7 +119,7 @@ pub(super) struct Lower<'a, 'p> {
     pub locals: Vec<Local>,
     /// Names of binders and arguments, the innermost last.
     pub scope: Vec<(String, Binding)>,
-    /// Implicit locals.
+    /// The index of each implicit local, by its name.
     pub named: BTreeMap<String, u16>,
     pub loops: Vec<Loop>,
     pub labels: Vec<Labels>,
@@ -123,8 +135,9 @@ pub(super) struct Lower<'a, 'p> {
     pub those: Option<(usize, u16)>,
     /// Assignments deferred until a `retry` succeeds.
     pub moved: Vec<(Place, Expr)>,
+    /// Whether the routine has a `return` statement.
     pub returns: bool,
-    /// The local that tells why the last call has failed, and its first test.
+    /// The local that records why the last call has failed, and the span of the first condition that tests it.
     pub call_failure: Option<(Place, Span)>,
     /// The number of inlined calls and unrolled iterations.
     pub copies: usize,
@@ -144,11 +157,12 @@ pub(super) struct Lower<'a, 'p> {
 /// What the condition of a property can see, and what it has used so far.
 pub(super) struct GlobalScope<'a> {
     pub program: &'a program::Program,
+    /// The locals of the condition that are aliases for a part of the global state, such as a variable of a server.
     pub probes: BTreeMap<u16, Probe>,
     pub named: &'a mut Named,
 }
 
-/// The clients, and the services with servers, that a property tells apart.
+/// The clients that a property distinguishes from the others, and the services whose servers it distinguishes.
 #[derive(Default)]
 pub(super) struct Named {
     pub clients: BTreeSet<program::ClientId>,
@@ -163,11 +177,14 @@ pub(super) enum Binding {
     Member(ResolvedPlace),
 }
 
+/// A place, with the information that type inference needs about it.
 #[derive(Clone, Debug)]
 pub(super) struct ResolvedPlace {
     pub place: Place,
     pub ty: Ty,
+    /// The variable that contains the place. It is `None` for a temporary.
     pub variable: Option<Variable>,
+    /// The path from the type of that variable to the type of the place.
     pub parts: Vec<Part>,
     /// Whether it is in a member of a collection, which is a copy and can only be read.
     pub is_copy: bool,
@@ -299,6 +316,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         number
     }
 
+    /// Finds what a name means. Binders and arguments come first, then declared variables, parameters and implicit locals.
     pub(super) fn lookup(&mut self, name: &str) -> Option<Symbol<'p>> {
         if let Some((_, bound)) = self.scope.iter().rev().find(|(known, _)| known == name) {
             return Some(match bound {
@@ -317,6 +335,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         if let Some(local) = self.named.get(name) {
             return Some(Symbol::Variable(Base::Local(*local)));
         }
+        // An earlier pass may have found an assignment further down in the routine.
         let assigned_later = self.env.locals.contains_key(&(self.code, name.to_string()));
         assigned_later.then(|| Symbol::Variable(Base::Local(self.assigned(name))))
     }
@@ -486,6 +505,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         type_exprs::constant_number(self.env, &owner, expr, self.report)
     }
 
+    /// Whether a new variable may have this name. If not, the reason is reported.
     pub(super) fn may_declare(&mut self, name: &ast::Name) -> bool {
         let parameters = self.text().parameters.clone();
         if !check_name(name, &parameters, self.report) {
@@ -503,6 +523,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         !taken
     }
 
+    /// All names that are in scope, for spelling suggestions.
     pub(super) fn visible(&self) -> Vec<String> {
         let mut names: Vec<String> = self.scope.iter().map(|(name, _)| name.clone()).collect();
         names.extend(self.named.keys().cloned());
@@ -537,6 +558,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         names
     }
 
+    /// Ends the routine with the instruction `ending`. Returns its code and its locals.
     pub(super) fn finish(
         mut self,
         ending: program::Instruction,
@@ -567,6 +589,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         (self.emit.finish(ending), locals)
     }
 
+    /// Binds each `go to` to its label, which is looked up from the innermost label scope outwards.
     fn resolve_gotos(&mut self) {
         for goto in std::mem::take(&mut self.gotos) {
             let mut scope = Some(goto.from);

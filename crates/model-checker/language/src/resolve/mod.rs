@@ -5,6 +5,9 @@
 //! inferred by fixed-point iteration: all code is lowered with diagnostics suppressed until nothing
 //! changes. If reachable code still has no type, inference resumes with the rule that a value without a
 //! type is `none`. A final pass reports errors and produces the program.
+//!
+//! A *counter* is an unbounded number, such as a fencing token, and counters that are compared with or assigned to one another form
+//! a *counter class*. A *timed* model has real durations instead of ticks, and is resolved with a `DurationTable`.
 
 mod adversary;
 mod annotation_sites;
@@ -63,10 +66,10 @@ use duration_table::DurationTable;
 pub use duration_table::{Remark, RemarkKind, resolve_timed};
 use env::Env;
 
-/// The inference passes after which a growing range counts as unbounded.
+/// The number of inference passes after which a range that still grows counts as unbounded.
 const MAX_PASSES: usize = 40;
 
-/// The highest counter value explored without rank normalisation.
+/// The highest counter value that is explored without rank normalisation, which replaces the values of counters by their order.
 const COUNTER_BOUND: u16 = 15;
 
 /// Resolves a model.
@@ -80,7 +83,7 @@ pub fn resolve(decl: &ModelDecl) -> Result<Program, Vec<LocatedDiagnostic>> {
 /// Resolves a model and its `[property]` tables.
 ///
 /// # Errors
-/// As [`resolve`].
+/// The same errors as for [`resolve`].
 pub fn resolve_with(
     decl: &ModelDecl,
     properties: &[PropertyDecl],
@@ -88,6 +91,7 @@ pub fn resolve_with(
     resolve_once(decl, properties, None)
 }
 
+/// Resolves a model with a fixed table of durations, which is `None` for a model in ticks.
 fn resolve_once(
     decl: &ModelDecl,
     properties: &[PropertyDecl],
@@ -158,6 +162,7 @@ fn resolve_once(
     Ok(program)
 }
 
+/// Runs one pass over all code and all properties.
 fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     report.begin_pass();
     let mut program = program::program(env, report);
@@ -166,6 +171,7 @@ fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     program
 }
 
+/// Repeats passes, with their errors discarded, until no type changes.
 fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
     report.quiet = true;
     for round in 0..=MAX_PASSES {
@@ -206,6 +212,7 @@ fn close(env: &mut Env<'_>) -> TiVec<ClassId, CounterClass> {
         .collect()
 }
 
+/// The model's locks, each with the longest time for which a lease is promised. That time is `None` if a promise never expires.
 fn locks(env: &Env<'_>) -> TiVec<LockId, Lock> {
     let mut locks = env.locks.clone();
     for service in 0..env.services.len() {

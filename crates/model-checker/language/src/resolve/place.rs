@@ -1,4 +1,8 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
+//!
+//! A *table* is a variable that is declared with `per`, such as `timer per client`. A *grant* is a variable that stores the holder
+//! of a lock. A *shared grant* can have several holders, and is stored as a table with one entry per client. A `data` variable is a
+//! value that the lock protects, and reading it gives a *snapshot*. A *choice* is an enumeration of words.
 
 use fencepost_document::wording::{listed, quoted};
 
@@ -14,7 +18,7 @@ use crate::syntax::ast::{self, Expr, SpannedExpr, at};
 use crate::syntax::hints;
 
 impl Lower<'_, '_> {
-    /// A variable or a part of one. `None` after a reported error.
+    /// Resolves a variable, or a part of a variable, that may be changed. Returns `None` after a reported error.
     pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         let found = self.place_to_read(expr)?;
         if found.is_copy {
@@ -26,7 +30,7 @@ impl Lower<'_, '_> {
         Some(found)
     }
 
-    /// As [`Lower::place`], or a field of a member of a collection.
+    /// Resolves a place that is only read. Unlike [`Lower::place`], it also accepts a field of a member of a collection.
     pub(super) fn place_to_read(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
         if let Some(field) = self.as_field_of_first(expr) {
             return self.place_to_read(&field);
@@ -59,7 +63,7 @@ impl Lower<'_, '_> {
         Some(found)
     }
 
-    /// Whether a place is a shared grant, a table of them, or one client's entry.
+    /// Whether a place is a shared grant, a table of shared grants, or one client's entry in a shared grant.
     fn is_in_shared_grant(&self, found: &ResolvedPlace) -> bool {
         matches!(innermost(&found.place.ty), Type::Grant(lock) if self.env.sharing.is_shared(*lock))
     }
@@ -130,6 +134,7 @@ impl Lower<'_, '_> {
         threads.map(|thread| thread.name.clone()).collect()
     }
 
+    /// The place of a whole variable.
     pub(super) fn found(&self, base: Base) -> ResolvedPlace {
         let ty = self.type_of(base);
         ResolvedPlace {
@@ -233,6 +238,7 @@ impl Lower<'_, '_> {
                 .help(format!("to call it, write `at {name}` after the call"));
             return None;
         }
+        // The table is indexed explicitly here, so the implicit index of `to those where …` must not apply to it.
         let saved = self.those.take();
         let found = self.place_to_read(base);
         self.those = saved;
@@ -257,7 +263,7 @@ impl Lower<'_, '_> {
         Some(found.narrowed(PathStep::Index(index, domain), Part::Member, *member))
     }
 
-    /// Hoists a nondeterministic index into a temporary, because locks and data evaluate theirs several times.
+    /// Stores a nondeterministic index in a temporary, because locks and `data` evaluate their indexes several times.
     fn chosen_once(&mut self, index: Typed, span: &ast::Span) -> program::Expr {
         let chooses = index.expr.chooses();
         // Where calls cannot be hoisted, the expression is evaluated conditionally or repeatedly.
@@ -271,6 +277,7 @@ impl Lower<'_, '_> {
         program::Expr::Load(place)
     }
 
+    /// The type that an index into a table over `domain` must have. `variable` is the variable that contains the table.
     pub(super) fn member_type(&self, domain: &Domain, variable: Option<&Variable>) -> Type {
         match domain {
             Domain::Client => Type::Client,
@@ -357,6 +364,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Resolves an access to a `data` variable. Its indexes are combined into one index that counts from 0.
     pub(super) fn data_place(&mut self, expr: &SpannedExpr) -> Option<DataPlace> {
         let found = self.place(expr)?;
         let Type::Data(first) = found.place.ty else {
@@ -400,6 +408,8 @@ impl Lower<'_, '_> {
             };
             let members = self.members(domain);
             stride /= members.max(1);
+            // Compare the index with each member of its domain in turn. If no member matches, the offset is `count`, which is out of
+            // range.
             Some(
                 (0..members.min(count.into())).fold(constant(count.into()), |otherwise, at| {
                     let member = member_at(domain, at);
@@ -415,6 +425,7 @@ impl Lower<'_, '_> {
         offsets.reduce(|a, b| Plus(Box::new(a), Box::new(b)))
     }
 
+    /// The expression that reads a resolved place.
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {
         if matches!(found.place.ty, Type::Table(..)) && self.is_in_shared_grant(&found) {
             self.report.error(&expr.span, "a shared grant has no single holder").help("test it as a set: `caller in readers`, `readers is empty`, `length of readers`");

@@ -1,5 +1,14 @@
-//! One lowering pass over all routines of a model, which assembles the program and its yield
-//! points.
+//! One lowering pass over all routines of a model, which assembles the program and its yield points.
+//!
+//! - A *routine* is one body of code: an operation, rule, action or fault of a service, a thread of a client, or a handler.
+//! - A *rule* (`when C`) must run when its guard holds, an *action* may run then, and a *fault* runs only if the model enables it.
+//!   A *binder*, such as `for any client c`, repeats any of the three for each value of a *domain*.
+//! - A *kind* is a group of clients with the same code. A *notice* is an asynchronous notification to a client.
+//! - A *yield point* is an instruction at which a routine is suspended between two atomic steps. `Code::rests` lists them.
+//! - A service without a message delay is on the *instant network*, where a call is executed without messages in flight.
+//!
+//! The resolver repeats this pass with `report.quiet` set until the inferred types stop changing, and then runs it once more to
+//! report errors.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +42,9 @@ struct ProgramBuilder<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
     report: &'r mut Diagnostics,
     codes: TiVec<CodeId, Code>,
+    /// For each routine in `codes`, what kind of routine it is.
     contexts: Vec<Context>,
+    /// For each routine in `codes`, the positions of the jumps that repeat a loop which is known to terminate.
     bounded: Vec<BTreeSet<usize>>,
     parameter_uses: ParameterUses,
 }
@@ -157,6 +168,7 @@ fn words(env: &Env<'_>, source: u16, from: usize, to: usize) -> String {
 }
 
 impl ProgramBuilder<'_, '_, '_> {
+    /// Adds a routine. `make` lowers its body, and `ending` becomes its last instruction.
     fn code(
         &mut self,
         context: Context,
@@ -165,6 +177,7 @@ impl ProgramBuilder<'_, '_, '_> {
         make: impl FnOnce(&mut Lower<'_, '_>),
     ) -> CodeId {
         let number = self.codes.len();
+        // Start with an empty set, to learn whether this routine itself uses a parameter.
         let mut used_before = std::mem::take(&mut self.env.used);
         let mut lower = Lower::new(self.env, self.report, context, number);
         make(&mut lower);
@@ -180,6 +193,7 @@ impl ProgramBuilder<'_, '_, '_> {
         self.env.used.append(&mut used_before);
         if let Context::Operation(service, operation) = context {
             let known = &mut self.env.services[service].operations[operation];
+            // An operation without any `return` answers without values.
             if known.answers.is_none() && !returns {
                 known.answers = Some(Vec::new());
                 self.env.changed = true;
@@ -278,6 +292,7 @@ impl ProgramBuilder<'_, '_, '_> {
         }
         let known = &self.env.services[service].operations[operation];
         let mut answers = known.answers.clone().unwrap_or_default();
+        // If a caller keeps the snapshot of the protected data that the operation reads, that snapshot is the answer.
         if known.kept
             && let Some(place) = summary.reads
         {
@@ -326,6 +341,7 @@ impl ProgramBuilder<'_, '_, '_> {
         }
     }
 
+    /// Adds a `when` rule to the service.
     fn internal_action(&mut self, service: usize, built: &mut Service, item: &Spanned<Item>) {
         let Item::When {
             binders,
@@ -366,6 +382,7 @@ impl ProgramBuilder<'_, '_, '_> {
         self.codes[code].name = format!("{}: action {}", built.name, action.name.node);
     }
 
+    /// Adds a rule, or an `action` if `is_optional` is set. `span` is its first line, which `header` lowers.
     fn add_action(
         &mut self,
         service: usize,
@@ -383,7 +400,7 @@ impl ProgramBuilder<'_, '_, '_> {
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: {name}", built.name);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
-            // The place of a run-time error in the guard.
+            // The placeholder gives a run-time error in the guard a position in the source.
             lower.emit.placeholder(&span);
             head = header(lower);
             lower.block(body);
@@ -416,6 +433,7 @@ impl ProgramBuilder<'_, '_, '_> {
         code
     }
 
+    /// Enforces the limits on the number of combinations of the binders' values, and on the values of a single binder.
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
         let sizes = domains.iter().map(|domain| env::members(self.env, domain));
         let (widest, all) = (
@@ -473,7 +491,7 @@ impl ProgramBuilder<'_, '_, '_> {
         });
     }
 
-    /// If nothing can restart, the handler is checked and discarded.
+    /// Lowers an `on restart` handler. If no machine with this code can restart, the handler is checked and discarded.
     fn on_restart(&mut self, context: Context, of: &str, body: &ast::Block) -> Option<CodeId> {
         let is_it = |env: &Env<'_>, machine: &Machine| match (context.owner(), machine) {
             (Owner::Service(service), Machine::Server(of, _)) => usize::from(*of) == service,
@@ -487,6 +505,8 @@ impl ProgramBuilder<'_, '_, '_> {
             let name = format!("{of}: on restart");
             return Some(self.code(context, name, Instruction::End, |lower| lower.block(body)));
         }
+        // The types of locals are stored by routine number. The offset keeps the discarded handler's locals apart from the locals of
+        // the next routines.
         let number = self.codes.len() + 10_000;
         let mut lower = Lower::new(self.env, self.report, context, number);
         lower.dead = true;
@@ -614,7 +634,7 @@ impl ProgramBuilder<'_, '_, '_> {
     }
 }
 
-/// A call is a yield point only if it can take time.
+/// Removes the yield points of calls that cannot take time. A thread's initial yield point always stays.
 fn remove_instant_yield_points(program: &mut Program) {
     for index in program.codes.keys() {
         let is_thread = program.threads.iter().any(|thread| thread.code == index);
@@ -684,7 +704,8 @@ fn check_delays(
     }
 }
 
-/// Repeated restarts within a tick could send unboundedly many messages.
+/// Rejects a `send` in `on restart` to a service with a delay. Repeated restarts within a tick could otherwise send an unbounded
+/// number of messages.
 fn sends_at_restart(
     code: &Code,
     services: &TiSlice<ServiceId, Service>,
@@ -709,6 +730,7 @@ fn sends_at_restart(
     }
 }
 
+/// The yield points of a routine: each instruction that ends a step or can wait, and the start of a thread.
 fn yield_points(
     code: &Code,
     labels: &[Option<std::rc::Rc<str>>],
@@ -729,7 +751,7 @@ fn yield_points(
     points
 }
 
-/// The next step's label: the one immediately following, or else the enclosing one.
+/// The label of the step that follows a yield point. It is the label directly after a wait, or else the enclosing label.
 fn label(code: &Code, labels: &[Option<std::rc::Rc<str>>], position: usize) -> Option<String> {
     let own = || labels[position].as_deref().map(str::to_string);
     match &code.lines[position] {
@@ -764,6 +786,8 @@ impl Lower<'_, '_> {
         typed.expr
     }
 
+    /// Lowers the binders, the guard and the deadline of a rule, action or fault. A binder over a collection ranges over all values
+    /// of the members' type, and adds a test of membership to the guard.
     fn action_header(
         &mut self,
         binders: &[ast::Binder],
@@ -833,6 +857,7 @@ impl Lower<'_, '_> {
         domain
     }
 
+    /// Declares the variable `name` of `on notice … with name`, which receives the value of the notice.
     fn notice_value(&mut self, name: &ast::Name, notice: Option<u8>) {
         if !self.may_declare(name) {
             return;

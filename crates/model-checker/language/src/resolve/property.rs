@@ -1,4 +1,10 @@
-//! Resolves `[property]` tables and `assert` statements.
+//! Resolves `[property]` tables and `assert` statements, with which users state their own properties of a model.
+//!
+//! A property with `for-each` has one *instance* for each value of its variable. The *trigger* of a property is the condition under
+//! which the property demands something: its `whenever`, or the premise of an invariant. A *probe* is a local of a condition that is
+//! an alias for a part of the global state.
+//!
+//! Each condition of a `PropertyDecl` is a pair of the index of its source text (`.0`) and its syntax tree (`.1`).
 
 mod formula;
 mod global;
@@ -69,6 +75,7 @@ impl<'p> Resolver<'_, 'p> {
         })
     }
 
+    /// A context for lowering a condition that is written in this source text.
     fn lower(&mut self, source: u16) -> Lower<'_, 'p> {
         self.env.property_scope.source = source;
         let mut lower = Lower::new(
@@ -87,6 +94,7 @@ impl<'p> Resolver<'_, 'p> {
         lower
     }
 
+    /// The instances of the property. A property without `for-each` has one instance, which binds no names.
     fn instances(&mut self) -> Option<Vec<(Instance, Scope)>> {
         let Some((source, binder)) = &self.decl.for_each else {
             return Some(vec![Default::default()]);
@@ -140,6 +148,7 @@ impl<'p> Resolver<'_, 'p> {
         Some(values.into_iter().map(instance).collect())
     }
 
+    /// Lowers a condition once for each instance. It stops after the first instance that has an error.
     fn condition(&mut self, (source, expr): &(u16, SpannedExpr), scopes: &[Scope]) -> Condition {
         let mut lower = self.lower(*source);
         let mut exprs = Vec::new();
@@ -184,6 +193,7 @@ impl<'p> Resolver<'_, 'p> {
             .join(" ")
     }
 
+    /// The whole property in words, for reports.
     fn formula(&self) -> String {
         let decl = self.decl;
         let condition = self.text(decl.condition.0);
@@ -259,6 +269,7 @@ impl Lower<'_, '_> {
                 )
                 .help("use `all` or `some`");
         }
+        // An assertion is a branch whose two outcomes continue at the same instruction. Its source and span identify it.
         let next = self.emit.mark();
         self.emit.line(Instruction::Branch(expr, next), span);
         self.emit.place(next);

@@ -1,5 +1,9 @@
-//! Type-checks and lowers statements. Assignments, timers, threads and collections are handled
-//! here, the rest in submodules.
+//! Type-checks statements and lowers them to instructions. Assignments, timers, threads and collections are handled here, and the
+//! other statements in submodules.
+//!
+//! A *label* starts a step of a thread, and a step runs atomically. A *grant* is a variable that stores the holder of a lock, and
+//! a *shared grant* can have several holders. A `data` variable is a value that the lock protects, and a *snapshot* is a copy of it.
+//! The *basis* of a write is the earlier value from which the written value is computed. `emit.mark()` creates a jump target.
 
 mod annotations;
 mod control_flow;
@@ -27,6 +31,8 @@ impl Lower<'_, '_> {
     pub(super) fn block(&mut self, block: &Block) {
         self.depth += 1;
         self.empty_blocks += usize::from(block.is_empty());
+        // `indefinitely` says that a holder may stay at a statement forever. The parser puts it before the statement that it applies
+        // to.
         let mut marked = Vec::new();
         for statement in block {
             if let Stmt::Indefinitely(locks) = &statement.node {
@@ -49,6 +55,7 @@ impl Lower<'_, '_> {
             for (line, locks) in marked.drain(..) {
                 self.indefinitely(line, locks, emitted);
             }
+            // A statement without any instructions is recorded, so that code cannot silently be missing from the program.
             if self.emit.len() == emitted && self.empty_blocks == empty_blocks {
                 self.omit(&statement.span);
             }
@@ -151,7 +158,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Reports a statement that is not allowed in this context.
+    /// Returns `is_here`. If it is false, reports that the statement `what` is allowed only in the code that `belongs` describes.
     fn only_in(&mut self, is_here: bool, what: &str, belongs: &str, span: &Span) -> bool {
         if !is_here {
             let title = match what {
@@ -224,6 +231,7 @@ impl Lower<'_, '_> {
 
     pub(super) fn assign(&mut self, targets: &[SpannedExpr], value: &SpannedExpr, span: &Span) {
         if let Some(call) = self.as_call(value) {
+            // `false` says that no condition tests the result of the call.
             self.call_into(targets, &call, span, false);
             return;
         }
@@ -280,6 +288,7 @@ impl Lower<'_, '_> {
                 return;
             }
         }
+        // Find out whether this assignment itself widens a range, so that it can be blamed if inference does not converge.
         let had_changed = std::mem::take(&mut self.env.changed);
         self.infer(&found, &typed.ty);
         if self.env.changed && matches!(typed.ty, Ty::Is(Type::Number { .. })) {
@@ -362,6 +371,7 @@ impl Lower<'_, '_> {
             .line(Instruction::StartThread(to_id(thread)), span);
     }
 
+    /// Lowers `stop`, which ends the current thread, or `stop NAME`, which stops a thread or a timer.
     fn stop(&mut self, what: Option<&SpannedExpr>, span: &Span) {
         let Some(what) = what else {
             if self.in_thread("stop", span) {
@@ -445,6 +455,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Checks that a place is a queue or a set. Returns the place and the type of its members.
     fn collection_of(
         &mut self,
         found: Option<ResolvedPlace>,
@@ -518,6 +529,7 @@ impl Lower<'_, '_> {
     }
 }
 
+/// Whether a block contains a label that a `go to` could reach. The body of a `repeat` is not searched.
 fn has_label(block: &Block) -> bool {
     block.iter().any(|statement| match &statement.node {
         Stmt::Label { .. } => true,

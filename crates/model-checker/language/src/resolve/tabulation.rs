@@ -1,7 +1,11 @@
-//! Arithmetic on one variable, such as `min(delay * 2, 16s)`.
+//! Lowers arithmetic on one variable, such as `min(delay * 2, 16s)`, to a lookup table.
 //!
-//! Programs cannot multiply, and their durations are only indexes. So the expression is evaluated for every value that
-//! the variable can have, and becomes a choice between the results.
+//! A lowered program cannot multiply. In a *timed* model, which has real durations instead of ticks, a duration is only an index
+//! into the model's table of durations. So the expression is evaluated for every value that the variable can have, and becomes a
+//! chain of conditionals that selects the result.
+//!
+//! `Usage::Value` says that a variable may come to hold the result. With `Usage::Operand`, the result only sets a wait, a timer or a
+//! lease.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -48,7 +52,7 @@ impl Function<'_, '_> {
 }
 
 impl Lower<'_, '_> {
-    /// `None` unless the expression is arithmetic that the program cannot do itself.
+    /// Lowers an expression to a lookup table. Returns `None` unless the expression is arithmetic that the program cannot do itself.
     pub(super) fn tabulated(&mut self, expr: &SpannedExpr, usage: Usage) -> Option<Typed> {
         let is_function = constant::function_call(expr).is_some();
         let is_sum = match &expr.node {
@@ -71,6 +75,8 @@ impl Lower<'_, '_> {
         })
     }
 
+    /// Builds the lookup table if the expression has exactly one variable. `is_sum` says that the expression is an addition or a
+    /// subtraction, which needs a table only if its variable or its result is a duration.
     fn table_of(&mut self, expr: &SpannedExpr, usage: Usage, is_sum: bool) -> Option<Typed> {
         let parameters = self.text().parameters.clone();
         let mut variables = BTreeMap::new();
@@ -152,8 +158,9 @@ impl Lower<'_, '_> {
         self.find_variables(other, parameters, found)
     }
 
-    /// The inputs are all durations that any variable may hold. Most never reach this one, so a result that is out of
-    /// range is not an error here. It is `none`, which is an error when it is used.
+    /// Builds the table for a variable that holds a duration. The inputs are all durations that any variable may hold. Most of them
+    /// never reach this variable, so a result that is out of range is not an error here. That result is `none`, which is an error
+    /// when it is used.
     fn table_of_durations(
         &mut self,
         function: &Function<'_, '_>,
@@ -186,7 +193,8 @@ impl Lower<'_, '_> {
                 table.remark(RemarkKind::Rounded(None), self.report.source, span);
             }
             results.insert(nanos, result);
-            // The result may be the next input. More than the table can hold are reported with the table.
+            // The result may be the next input. If there are more results than the table of durations can hold, that is reported
+            // with the table.
             let is_new = usage == Usage::Value && !results.contains_key(&result);
             inputs.extend((is_new && results.len() <= MAX_DURATIONS.into()).then_some(result));
         }
@@ -199,6 +207,7 @@ impl Lower<'_, '_> {
         Ok(Typed::new(expr, types::duration()))
     }
 
+    /// Builds the table for a variable that holds a number from the range `inputs`.
     fn table_of_numbers(
         &mut self,
         function: &Function<'_, '_>,
@@ -252,7 +261,7 @@ impl Lower<'_, '_> {
     }
 }
 
-/// The result of the case that equals the input.
+/// An expression that gives the result of the first case whose value equals the input. Each case is a value and its result.
 pub(super) fn lookup(input: &Expr, cases: Vec<(Expr, Expr)>, otherwise: Expr) -> Expr {
     cases.into_iter().rfold(otherwise, |rest, (when, then)| {
         if then == rest {

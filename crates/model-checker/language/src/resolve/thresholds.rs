@@ -1,4 +1,12 @@
-//! Finds the thresholds of the comparisons of instants and of `left of` in a timed program.
+//! Finds the thresholds of the comparisons of instants and of `left of` in a timed program, which has real durations.
+//!
+//! An *instant* is a reading of a clock plus a constant. Comparing two instants asks whether a later reading exceeds an earlier
+//! reading by a certain duration, the *threshold*. For example, `now >= t + 10s` after `t = now` has the threshold 10 s. The search
+//! does not store readings, but starts one timer for each threshold, so it must know all thresholds in advance.
+//!
+//! A data-flow analysis finds the *origins* of each instant: the code that read the clock, and the duration that was added.
+//! A *setting* is a clock after a certain number of forward and backward jumps. `left of t` is the remaining time of a timer or
+//! lease.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -21,6 +29,7 @@ const LIMIT: usize = 128;
 struct Origin {
     /// The code that reads the clock.
     code: CodeId,
+    /// The sum of the durations that were added to the reading.
     plus: Nanos,
     /// Whether it can come from an earlier step.
     is_old: bool,
@@ -79,6 +88,7 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
         ..Stamps::default()
     };
     let flow = Flow::<Origins>::of(program, 0);
+    // For each routine that reads a clock, the thresholds for which later readings are tested.
     let mut sources: BTreeMap<CodeId, BTreeSet<Nanos>> = BTreeMap::new();
     let mut endless = None;
     program.each_expression(&mut |code, expr| {
@@ -92,6 +102,8 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
             _ => return,
         };
         let origins = |it: &Expr| flow.value(code, it).unwrap_or_default().all;
+        // An order is `low < high`, and an equality needs both orders. `a < b` holds if the reading of `b` exceeds the reading of
+        // `a` by at least `gap + 1` nanoseconds. It fails if the reading of `a` exceeds the reading of `b` by at least `-gap`.
         for (low, high) in orders.into_iter().map(|it| (origins(it.0), origins(it.1))) {
             for (a, b) in low.iter().flat_map(|a| high.iter().map(move |b| (a, b))) {
                 let gap = a.plus.saturating_sub(b.plus);
@@ -121,6 +133,7 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
     let compared: HashSet<_> = stamps.settings.iter().map(|it| it.clock).collect();
     for (id, clock) in (0..=u8::MAX).zip(&mut program.adversary.clocks.all) {
         clock.is_read = compared.contains(&Some(id));
+        // An offset cannot be observed if the clock's readings are never compared, or if only one clock is compared.
         if !clock.is_read || compared.len() == 1 {
             (clock.ahead, clock.apart) = (vec![0], None);
         }
@@ -130,7 +143,7 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
     }
 }
 
-/// The limit that a program exceeds, and the way out.
+/// The message and the help for a limit that the program exceeds.
 fn excess(stamps: &Stamps) -> Option<(String, &'static str)> {
     let longest = 4 * crate::program::timing::MAX_DURATION;
     let mut thresholds = stamps.thresholds.iter();
@@ -148,6 +161,7 @@ fn excess(stamps: &Stamps) -> Option<(String, &'static str)> {
     }
 }
 
+/// Whether the expression is a sum or a variable that has too many origins to list.
 fn is_endless_sum(flow: &Flow<'_, Origins>, code: CodeId, expr: &Expr) -> bool {
     matches!(expr, Expr::Plus(..) | Expr::Minus(..) | Expr::Load(_))
         && flow.value(code, expr).is_some_and(|it| it.is_endless)
@@ -164,6 +178,7 @@ fn report_endless(
         let lines = code.lines.iter().zip(&code.spans);
         lines.map(move |(line, span)| (id, line, span))
     });
+    // Prefer a line that adds, then a line that does not compare, and then a line of the routine `fallback`.
     let cause = lines
         .filter(|it| !it.2.is_empty())
         .min_by_key(|(code, line, _)| {
@@ -212,7 +227,8 @@ fn settings(program: &Program, is_compared: &dyn Fn(CodeId) -> bool) -> Vec<Sett
     settings.into_iter().collect()
 }
 
-/// `left of t > d` tests for `d`, and `left of t < d` for one nanosecond less.
+/// The durations that `left of` is tested to exceed, longest first. `left of t > d` tests for `d`, and `left of t < d` for one
+/// nanosecond less. A number in these comparisons is an index into the table of durations.
 fn remainders(program: &mut Program) -> Vec<Nanos> {
     let durations = program.timing.iter().flat_map(|it| it.durations.clone());
     let (durations, mut all) = (Vec::from_iter(durations), BTreeSet::new());

@@ -1,4 +1,8 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
+//!
+//! A *domain* is a finite set of values that can be enumerated, such as all clients or `0..3`. A *choice* is an enumeration of
+//! words. A *grant* is a variable that stores the holder of a lock, and a `data` variable is a value that a lock protects. A table
+//! of locks or of data has consecutive ids, so its first id identifies it.
 
 use fencepost_document::duration::checked;
 use fencepost_document::help::{Change, Help};
@@ -15,6 +19,7 @@ use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type}
 use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr, at};
 use crate::syntax::{hints, limits};
 
+/// Whose code or declaration is being resolved. The number is the index of the service, the kind of client or the node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Owner {
     Service(usize),
@@ -85,6 +90,7 @@ fn constant_duration(
         .ok()
 }
 
+/// Resolves a written type. `name` is the variable that has the type, with a dotted path for a field of a record.
 pub(super) fn type_of(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -143,6 +149,7 @@ pub(super) fn type_of(
             }
             class.map(Type::Counter)
         }
+        // The zeros in timers, instants, grants and data are placeholders. The real bounds and ids are filled in later.
         TypeExpr::Timer => Some(Type::Timer(0)),
         TypeExpr::Instant => Some(Type::Instant { past: 0, ahead: 0 }),
         TypeExpr::Grant => Some(Type::Grant(LockId(0))),
@@ -211,6 +218,7 @@ pub(super) fn known_service(
     found
 }
 
+/// Resolves the capacity `at most n` of a queue or a set.
 fn at_most(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -237,6 +245,7 @@ fn at_most(
     bound
 }
 
+/// Resolves the record type that is called `word`, for the variable or field `name`.
 fn record(
     env: &mut Env<'_>,
     owner: &Owner,
@@ -260,6 +269,7 @@ fn record(
             .nearest(word, known);
         return None;
     };
+    // `name` has one dot for each record around this record.
     let depth = name.matches('.').count() + 1;
     if !report.within(limits::FIELDS, fields.len(), &ty.span)
         || !report.within(limits::RECORD_DEPTH, depth, &ty.span)
@@ -390,7 +400,7 @@ pub(super) fn initial_value(
     }
 }
 
-/// The widest nondeterministic choice.
+/// The largest number of values from which the initial value `any` may choose.
 const MAX_CHOICES: usize = 255;
 
 fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> Option<Literal> {
@@ -458,6 +468,8 @@ pub(super) fn named_data(
     None
 }
 
+/// Resolves `service.variable` to the index of the service and the variable's name. `own` is the service whose code is being
+/// resolved, if any, and is used if no service is named.
 fn named_field(
     env: &Env<'_>,
     own: Option<usize>,
@@ -545,7 +557,7 @@ pub(super) fn named_lock(
     Some((first, env.lock_count(ty)))
 }
 
-/// The server with a number as in traces, from 1.
+/// The server with this number. Numbers count from 1, as in traces.
 pub(super) fn server_literal(
     env: &Env<'_>,
     service: ServiceId,

@@ -2,6 +2,10 @@
 //!
 //! Names, types and bounds are not checked until [`mod@crate::resolve`]. `docs/reference/language.md` gives
 //! the meaning of each construct.
+//!
+//! A model has *services*, whose servers answer calls, and *clients*, whose threads make the calls. A *tick* is the model's unit of
+//! time. A *grant* is a variable that stores the holder of a lock, and `data` is a value that the lock protects. A *snapshot* is a
+//! copy of that value. The *adversary* is the part of the checker that injects the faults which the model allows.
 
 use std::ops::Range;
 
@@ -248,22 +252,22 @@ pub enum Stmt {
     },
     /// `owner = caller for ttl [promised p]`.
     ///
-    /// `push c to readers for d` is parsed as a grant of `readers[c]` whose index is the very node `to`.
+    /// `push c to readers for d` is parsed as a grant of `readers[c]` whose index is a copy of the node `to`, with the same span.
     Grant {
         /// The grant field.
         target: SpannedExpr,
         /// The grantee.
         to: SpannedExpr,
-        /// Whether it replicates an existing lease (`copy of`) instead of starting one.
+        /// Whether the grant replicates an existing lease (`copy of`) instead of starting a new lease.
         joins: bool,
         /// The lease length on the server's clock; until released if absent.
         length: Option<SpannedExpr>,
         /// The guaranteed length in real time; defaults to `length`.
         promised: Option<SpannedExpr>,
     },
-    /// `revoke holder`.
+    /// `revoke holder`: ends a lease in a way that the service's contract allows, such as a session timeout.
     Revoke(SpannedExpr),
-    /// `raise last`.
+    /// `raise last`: sets a counter above all its earlier values.
     Raise(SpannedExpr),
     /// `start t for d`.
     StartTimer {
@@ -390,18 +394,18 @@ pub enum Stmt {
     WaitUntil(SpannedExpr),
     /// `wait any`.
     WaitAny,
-    /// `want [lock]`.
+    /// `want [lock]`: tells the checker that the client begins to ask for the lock.
     Want(Option<SpannedExpr>),
-    /// `hold [lock] [while T] [with TOKEN]`.
+    /// `hold [lock] [while T] [with TOKEN]`: tells the checker that the client now believes that it holds the lock.
     Hold {
         /// Which lock, where there are several.
         lock: Option<SpannedExpr>,
-        /// A timer that ends the belief.
+        /// A timer. When it expires, the client no longer believes that it holds the lock.
         while_: Option<SpannedExpr>,
         /// The fencing token.
         with: Option<SpannedExpr>,
     },
-    /// `drop [lock]`.
+    /// `drop [lock]`: tells the checker that the client no longer believes that it holds the lock.
     Drop(Option<SpannedExpr>),
     /// `serve x`, or `serve store.value` for the last read.
     Serve(SpannedExpr),
@@ -412,7 +416,8 @@ pub enum Stmt {
         /// The job that the effect belongs to.
         job: Option<SpannedExpr>,
     },
-    /// `indefinitely [LOCKS]`. It precedes the statement that it marks, and its span is the marked line.
+    /// `indefinitely [LOCKS]`: a holder may stay at a statement forever. This node precedes that statement, and has the span of its
+    /// line.
     Indefinitely(Vec<SpannedExpr>),
     /// A placeholder for a reported syntax error.
     Error,
@@ -434,7 +439,7 @@ pub enum Basis {
     LastRead,
     /// A snapshot kept as a value.
     Copy(SpannedExpr),
-    /// None: a blind write.
+    /// No snapshot: the write is blind, which means that it does not depend on any earlier value.
     Blind,
 }
 

@@ -1,13 +1,18 @@
-//! The finite abstraction of instants in ticks, chosen by a data-flow analysis.
+//! Keeps the values of instants finite in a model that counts time in ticks, so that the search has finitely many states.
 //!
-//! An instant is stored relative to now. Additions can bring two past instants closer by at most the furthest that
-//! one is moved up and the other down. The *horizon* exceeds that sum, reaches the latest instant that can be
+//! An *instant* is a clock reading (`now`), which code may *move* by adding or subtracting an *addend*. A data-flow analysis finds
+//! how far instants can be moved, and so which differences between instants no comparison can observe.
+//!
+//! An instant is stored relative to now. Additions can bring two past instants closer by at most the furthest that an instant is
+//! moved up plus the furthest that an instant is moved down. The *horizon* exceeds that sum, reaches the latest instant that can be
 //! computed, and includes the spread of the clocks. So no comparison can measure a wider gap.
 //!
-//! - If every comparison has a current operand, instants older than the horizon are merged (`past == ahead`).
-//! - Otherwise their order is kept, and only gaps wider than the horizon shrink to it (`past > ahead`).
-//! - If a variable feeds itself (`t = t + 5`), no horizon exists. The addition is guarded, and cuts the search off
-//!   when its operand may be inexact or its result is out of range.
+//! The type of an instant has the bounds `past` and `ahead`, in ticks before and after now. There are three cases:
+//!
+//! - If every comparison has an operand from the current tick, instants older than the horizon are merged (`past == ahead`).
+//! - Otherwise their order is kept, and only gaps wider than the horizon shrink to the horizon (`past > ahead`).
+//! - If a variable feeds itself (`t = t + 5`), no horizon exists. The addition is guarded, and cuts the search off when its operand
+//!   may be inexact or its result is out of range. The search then does not follow that execution any further.
 
 use std::collections::BTreeMap;
 
@@ -21,19 +26,20 @@ use crate::transform::rewrite::Part;
 /// The oldest instant that can be stored. A program that reaches it gets no proof.
 const MAX_AGE: Ticks = 30_000;
 
-/// Bounds on how instants have been moved since they were read.
+/// Bounds on how the instants that an expression can give have been moved since they were read from the clock.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Reach {
-    /// The greatest sum of the sizes of its addends.
+    /// The greatest sum of the absolute values of an instant's addends.
     moved: u64,
-    /// The lowest and the highest sum of its addends.
+    /// The lowest sum of an instant's addends.
     earliest: i64,
+    /// The highest sum of an instant's addends.
     latest: i64,
-    /// How far one has been moved up since the tick in which it was read.
+    /// How far an instant has been moved up since the tick in which it was read.
     up: u64,
-    /// How far one has been moved down: below now in that tick, and by any addend afterwards.
+    /// How far an instant has been moved down: below now in the tick in which it was read, and by any addend afterwards.
     down: u64,
-    /// Whether one can come from an earlier tick.
+    /// Whether an instant can come from an earlier tick.
     is_old: bool,
 }
 
@@ -65,6 +71,8 @@ impl Facts for Reach {
 
     fn stored(self, lasts: bool, total: u64) -> Reach {
         let is_old = self.is_old || lasts;
+        // `total` is the sum of the sizes of all addends in the program, so only a cycle of assignments exceeds it. All such values
+        // become `total + 1`, which lets the analysis reach a fixed point.
         if self.moved > total {
             Reach {
                 moved: total + 1,
@@ -102,6 +110,7 @@ impl Program {
         source.each_expression(&mut |code, expr| {
             all = all.join(flow.value(code, expr).unwrap_or_default());
         });
+        // If a variable feeds itself, no horizon is exact. The bounds are then multiples of `total`, and `guard` protects them.
         let (moved, reach) = if all.moved > flow.total {
             (2 * flow.total, 4 * flow.total + 1)
         } else {
@@ -112,6 +121,7 @@ impl Program {
         };
         let horizon = reach + u64::from(clock_spread);
         let is_current = |code, expr: &Expr| flow.value(code, expr).is_none_or(|it| !it.is_old);
+        // If stored instants are compared with each other, each instant of a state can need a gap of one horizon.
         let gaps = if source.compares_stored(is_instant, &is_current) {
             source.max_instants() as u64 + 2
         } else {
@@ -175,7 +185,8 @@ impl Program {
     }
 }
 
-/// For each past instant, its value once every gap towards now that is wider than the horizon has shrunk to it.
+/// Maps each past instant to its new value, in which every gap between it and now that is wider than the horizon has shrunk to the
+/// horizon. Instants are relative to now, so a past instant is negative.
 pub fn shrink_gaps(instants: impl Iterator<Item = i32>, horizon: i32) -> BTreeMap<i32, i32> {
     let mut shrunk: BTreeMap<i32, i32> = instants.map(|at| (at, at)).into_map();
     let (mut old, mut new) = (0, 0);
@@ -225,6 +236,7 @@ impl Flow<'_, Reach> {
                 let is_inexact = Expr::Less(at.clone(), from_now(-i32::from(exact)));
                 *value = Expr::Choose(
                     Box::new(is_inexact),
+                    // This value is beyond the range of every instant, so storing it cuts the search off.
                     from_now(4 * i32::from(MAX_AGE)),
                     Box::new(value.clone()),
                 );

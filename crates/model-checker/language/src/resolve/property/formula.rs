@@ -1,4 +1,4 @@
-//! Lowers quantifiers and implications to ordinary expressions.
+//! Lowers quantifiers (`all`, `some`, `count`) and implications to ordinary expressions.
 //!
 //! A quantifier becomes a sum over all values. Unlike a chain of `and` or `or`, a sum evaluates
 //! every operand, so even its run-time errors do not depend on the order of clients or servers.
@@ -122,6 +122,7 @@ impl Lower<'_, '_> {
         })
     }
 
+    /// Resolves what a bound variable, such as `c` in `all c in client`, ranges over.
     pub(super) fn range<'e>(&mut self, binder: &'e Binder) -> Option<Range<'e>> {
         if !self.may_declare(&binder.name) {
             return None;
@@ -146,7 +147,8 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// One case for each value that a member can have, or else for each position.
+    /// The cases of a quantifier over a collection. There is one case for each value that a member can have, if these values can be
+    /// enumerated, and otherwise one case for each position.
     fn member_cases(&mut self, quantifier: Quantifier, of: &SpannedExpr) -> Option<Vec<Case>> {
         let (place, ty, capacity) = self.collection(of)?;
         let length = Expr::LengthOf(place.clone());
@@ -160,6 +162,7 @@ impl Lower<'_, '_> {
             return Some(self.values(&domain).into_iter().map(case).collect());
         }
         self.check_comparable(&ty, &of.span);
+        // `count` counts distinct members, but a queue can contain a value several times.
         let skips_repeats = quantifier == Quantifier::Count && matches!(place.ty, Type::Queue(..));
         if skips_repeats && self.context == Context::Property {
             self.require_exact(&ty, &of.span)?;
@@ -173,6 +176,7 @@ impl Lower<'_, '_> {
         let load = |at| Expr::Load(member(at).place);
         let mut cases = Vec::new();
         for at in 0..capacity {
+            // A position counts if it is filled, and its member is neither `none` nor a repeat that must be skipped.
             let earlier = (0..at).filter(|_| skips_repeats).map(load);
             let excluded = earlier.chain(can_be_none(&ty).then_some(Expr::Value(Literal::None)));
             let excluded = Vec::from_iter(excluded.map(|it| Expr::Is(load(at).into(), it.into())));

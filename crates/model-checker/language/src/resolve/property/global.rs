@@ -1,5 +1,10 @@
-//! Resolves a property's references to the global state. Each becomes a [`Probe`]: a local of the
-//! condition that aliases a variable, so that the rest of the expression language applies unchanged.
+//! Resolves the references of a user's property to the global state, such as `A.token`, `lock[2].owner` or `c holds`.
+//!
+//! Each reference becomes a [`Probe`]: a local of the condition that is an alias for a variable, so that the rest of the expression
+//! language applies unchanged. A *ghost* is a Boolean that the checker records only for properties, such as whether a client holds a
+//! lock. A type is *abstracted* if the search may merge different values of it, so a property cannot use that type.
+//!
+//! `named` collects the clients and servers that a property mentions individually, and so distinguishes from the others.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::help::Help;
@@ -179,7 +184,7 @@ impl<'a> Lower<'a, '_> {
         None
     }
 
-    /// A bound server, or its number as in traces.
+    /// Resolves the index in `lock[…]`. It is a server that a quantifier has bound, or a number that counts from 1, as in traces.
     fn server_index(&mut self, service: ServiceId, index: &SpannedExpr) -> Option<ServerId> {
         let declared = &self.env.services[usize::from(service)];
         let (name, servers) = (declared.name, declared.servers);
@@ -262,7 +267,7 @@ impl<'a> Lower<'a, '_> {
         Some(self.found(Base::Local(local)))
     }
 
-    /// The variables that a property can read of a subject.
+    /// The variables of a subject that a property can read. Each has its name, its key for type inference, and its probe.
     fn variables(&mut self, subject: Subject) -> Vec<(String, Variable, Probe)> {
         let program = self.global().program;
         let mut all = Vec::new();
@@ -320,7 +325,7 @@ impl<'a> Lower<'a, '_> {
         &self.env.thread_names[&usize::from(code)]
     }
 
-    /// The local for a probe. One without a variable is Boolean.
+    /// Finds or creates the local for a probe. A probe without a variable is Boolean.
     fn probe(&mut self, name: &str, probe: Probe, variable: Option<Variable>) -> u16 {
         if let Some((local, _)) = self.global().probes.iter().find(|it| *it.1 == probe) {
             return *local;
@@ -335,6 +340,7 @@ impl<'a> Lower<'a, '_> {
         Expr::Load(self.local_place(local, Type::YesNo))
     }
 
+    /// An expression that is true if at least one of the ghosts is true.
     fn any_ghost(&mut self, ghosts: impl IntoIterator<Item = Ghost>) -> Expr {
         let program = self.global().program;
         any(ghosts
@@ -365,6 +371,7 @@ impl<'a> Lower<'a, '_> {
         any(cases)
     }
 
+    /// Lowers `client holds [lock]`. Without a lock, or for a table of locks, it is true if the client holds any of them.
     pub(super) fn holds(
         &mut self,
         client: &SpannedExpr,
@@ -449,6 +456,7 @@ impl<'a> Lower<'a, '_> {
         None
     }
 
+    /// Lowers `client at label`, which is true if any thread of the client is at that label.
     pub(super) fn is_at(&mut self, client: &SpannedExpr, label: &ast::Name) -> Option<Typed> {
         let program = self.global().program;
         let subject = self.client_operand(client)?;
@@ -536,6 +544,7 @@ fn name_and_index(expr: &SpannedExpr) -> Option<(&str, Option<&SpannedExpr>)> {
     }
 }
 
+/// What a property cannot use because it is abstracted, and the help for that error.
 const ABSTRACTED: (&str, &str) = (
     "instants, `data`, snapshots or versions",
     "these are tracked only as precisely as the code compares them; use an `assert` in the code",
@@ -548,7 +557,7 @@ fn is_abstracted(ty: &Type) -> bool {
     })
 }
 
-/// Even the length of such a set can be inexact.
+/// Whether a type contains a set of abstracted values. Even the length of that set can be inexact.
 fn has_abstracted_set(ty: &Type) -> bool {
     contains(
         ty,

@@ -1,4 +1,8 @@
-//! Lowers branches, loops and nondeterministic choice to jumps.
+//! Lowers branches, loops and nondeterministic choice (`either`) to jumps.
+//!
+//! A *mark* is a jump target, which `emit.place` binds to the next instruction. Code is *dead* if constants make it unreachable.
+//! A *label* starts a step of a thread, and a step runs atomically. Each copy of an unrolled loop body has its own *label scope*, so
+//! that the body's labels can repeat.
 
 use super::has_label;
 use crate::program::{Expr, Instruction, Literal, Type};
@@ -22,6 +26,7 @@ impl Lower<'_, '_> {
             let typed = self.yes_no(condition);
             return self.branch(typed, value, to, &condition.span);
         }
+        // The condition contains a call, which is an instruction of its own. So `and` and `or` short-circuit by jumps.
         match &condition.node {
             Ast::Not(inner) => self.jump_if(inner, !value, to).map(|known| !known),
             Ast::Binary(left, operator, right)
@@ -46,6 +51,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Does what `jump_if` does, for a condition that is already lowered.
     pub(super) fn branch(
         &mut self,
         typed: crate::resolve::lower::Typed,
@@ -59,6 +65,7 @@ impl Lower<'_, '_> {
             }
             return Some(known);
         }
+        // `Branch` jumps if its condition is false.
         let condition = if value {
             crate::resolve::expr::negated(typed).expr
         } else {
@@ -100,7 +107,8 @@ impl Lower<'_, '_> {
         self.dead = saved;
     }
 
-    /// `marked` is the line, if it ends in `indefinitely`.
+    /// Lowers `loop`. `marked` is the span of its first line if that line ends in `indefinitely`, which lets a holder stay in the
+    /// loop forever.
     pub(super) fn loop_(&mut self, body: &Block, marked: Option<&Span>, span: &Span) {
         let start = self.emit.mark();
         let end = self.emit.mark();
@@ -275,7 +283,7 @@ impl Lower<'_, '_> {
         self.emit.place(end);
     }
 
-    /// `break` or `continue`.
+    /// Lowers `break` if `ends` is set, and otherwise `continue`. In a thread, `continue` also ends the step.
     pub(super) fn leave(&mut self, span: &Span, ends: bool) {
         let what = if ends { "break" } else { "continue" };
         let Some(around) = self.loops.last().copied() else {

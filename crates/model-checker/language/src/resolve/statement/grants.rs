@@ -1,4 +1,8 @@
-//! Lowers the statements that grant, release and revoke locks, recording lease lengths.
+//! Lowers the statements that grant, release and revoke locks, and records the lengths of leases.
+//!
+//! A *grant* is a variable of a service that stores which client has a lock. A *shared grant* can have several holders, and has one
+//! entry for each client. Assigning a grant makes a *promise*: the client has the lock for a certain time. In
+//! `owner = caller for d promised p`, the server keeps the lock for `d`, but promises only `p`, to allow for clock drift.
 
 use crate::program::{Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Ticks, Type};
 use crate::resolve::env::Variable;
@@ -9,6 +13,7 @@ use crate::syntax::ast::{Expr as Ast, Span, SpannedExpr};
 /// The `copy of`, `for` and `promised` clauses of a grant.
 #[derive(Default)]
 pub(super) struct Lease<'a> {
+    /// Whether the statement has `copy of`, so that it replicates a running promise instead of making a new promise.
     joins: bool,
     length: Option<&'a SpannedExpr>,
     promised: Option<&'a SpannedExpr>,
@@ -39,6 +44,7 @@ fn entry(holders: &Place, lock: LockId, client: Expr) -> Place {
 }
 
 impl Lower<'_, '_> {
+    /// Lowers an assignment to a grant without clauses. It clears the grant, or grants the lock until it is released.
     pub(super) fn set_grant(
         &mut self,
         found: ResolvedPlace,
@@ -55,7 +61,8 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Records a lease length; `None` never expires.
+    /// Records the length of a lease and of its promise for the lock `first`. A `length` of `None` never expires, and `promised`
+    /// defaults to `length`.
     pub(super) fn promised(
         &mut self,
         first: LockId,
@@ -71,6 +78,7 @@ impl Lower<'_, '_> {
             (&mut self.env.promises, longest),
         ] {
             if let Some(known) = list.get_mut(usize::from(first)) {
+                // `known` is the longest time so far, and whether any lease or promise never expires.
                 let new = match ticks {
                     Some(ticks) => (known.0.max(ticks), known.1),
                     None => (known.0, true),
@@ -88,7 +96,8 @@ impl Lower<'_, '_> {
         lease: &Lease<'_>,
         span: &Span,
     ) {
-        // Only `push` gives the index and the grantee the same span.
+        // The parser turns `push c to readers for d` into a grant of `readers[c]`. Only then do the index and the grantee have the
+        // same span.
         if let Ast::Index(holders, client) = &target.node
             && client.span == to.span
         {
@@ -133,6 +142,7 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Lowers `remove client from holders` for a shared grant.
     pub(super) fn remove_grant(
         &mut self,
         holders: &Place,
@@ -144,7 +154,7 @@ impl Lower<'_, '_> {
             return;
         };
         let end = self.emit.mark();
-        // Clearing a free field ends the caller's promise, so the free fields of others are skipped.
+        // Clearing a free entry ends the caller's promise, so the free entries of other clients are skipped.
         if client != Expr::Caller {
             let mut applies = Expr::In(Box::new(client.clone()), holders.clone());
             if !self.require_deterministic(&applies, span) {
@@ -185,6 +195,7 @@ impl Lower<'_, '_> {
             );
             return;
         }
+        // `length` and `ahead` are the lease and the promise, each as its expression and its largest possible value.
         let length = match length.map(|length| self.lease_length(length)) {
             Some(None) => return,
             other => other.flatten(),
@@ -222,7 +233,8 @@ impl Lower<'_, '_> {
         self.emit.line(line, span);
     }
 
-    /// A lease length. Zero is rejected, because it would make proofs vacuous.
+    /// Lowers the length of a lease to its expression and its largest possible value. Zero is rejected, because it would make proofs
+    /// vacuous.
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let ticks = self.length_or_remainder(expr)?;
         if self.env.growing.is_none() && !matches!(ticks.0, Expr::Value(_)) {

@@ -1,4 +1,8 @@
-//! Recovers the block structure of code and computes indentation and label alignment.
+//! Recovers the block structure of code for the formatter, and computes indentation and label alignment.
+//!
+//! A *block* is a run of lines at the same indentation. A *label*, such as `save:` in `save: store.write`, opens a block that starts
+//! on the label's own line. The *name column* of a block has its labels, or the names of its declared variables. Blocks of
+//! one *group* keep a name column that is wider than necessary if the author has aligned it with another block of the group.
 
 use std::collections::{HashMap, HashSet};
 
@@ -16,6 +20,7 @@ pub(super) enum BlockKind {
     Block,
     /// Starts a new alignment group.
     NewGroup,
+    /// The block declares variables or record fields, so a name before a colon is not a label.
     Fields,
 }
 
@@ -34,9 +39,12 @@ struct Block {
     names: Names,
 }
 
+/// What a block is nested in.
 #[derive(Clone, Copy, Debug)]
 enum Parent {
+    /// The block is at the top level.
     Margin,
+    /// The block is indented below a line of this other block.
     Line(BlockId),
     /// The block starts on the line of a label in that block.
     Label(BlockId),
@@ -54,6 +62,7 @@ struct Names {
 }
 
 impl Names {
+    /// Records a line that begins with a name, a colon and at least one more token.
     fn add(&mut self, lexemes: &[Lexeme]) {
         let (name, colon, rest) = (&lexemes[0], &lexemes[1], &lexemes[2]);
         let written = rest.column - name.column;
@@ -80,15 +89,18 @@ struct LineLayout {
     parts: Vec<Part>,
     /// The enclosing blocks, outermost first.
     within: Vec<BlockId>,
+    /// The kind of block that an indented line below this line would begin.
     opens: BlockKind,
 }
 
 #[derive(Debug)]
 pub(super) struct Layout {
     blocks: Vec<Block>,
+    /// The formatted indentation of each block.
     indents: Vec<usize>,
     /// The width of each block's name column.
     widths: Vec<usize>,
+    /// The layout of each line of code.
     placed: Vec<LineLayout>,
 }
 
@@ -151,7 +163,8 @@ impl Layout {
         format!("{:width$} {}", spaced(code, name), spaced(code, ty))
     }
 
-    /// A standalone comment is indented like its enclosing block, or else like the next line.
+    /// The indentation of a comment on its own line, which follows `lines_above` lines of code. The comment is indented like its
+    /// enclosing block, or else like the next line.
     pub(super) fn of_comment(&self, comment: &Comment<'_>, lines_above: usize) -> usize {
         let above = lines_above.checked_sub(1).map(|last| &self.placed[last]);
         let next = self.placed.get(lines_above).map(|next| next.parts[0].block);
@@ -195,6 +208,7 @@ struct Builder<'a> {
 }
 
 impl Builder<'_> {
+    /// Splits a line into its labels and its statement, and assigns each of these parts to a block.
     fn line(&mut self, line: &Line, following: &[Line]) -> LineLayout {
         let mut parts = Vec::new();
         let mut from = 0;
@@ -235,6 +249,7 @@ impl Builder<'_> {
         }
     }
 
+    /// The block of a line with the original indentation `depth`. It closes deeper blocks, and begins a new block if necessary.
     fn block_at(&mut self, depth: usize) -> BlockId {
         while let Some(&last) = self.within.last() {
             let written = self.blocks[last].written;
@@ -299,6 +314,7 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
         let blocks = blocks.iter();
         blocks.filter(|block| !block.has_fields && block.names.needed > 0)
     };
+    // The author's width is kept if another block of the group needs the same width, or ends its labels in the same column.
     let in_width: HashSet<_> = with_labels()
         .map(|block| (block.group, block.names.needed))
         .collect();
@@ -307,6 +323,7 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
         .collect();
     let width = |block: &Block| {
         let needed = block.names.needed;
+        // Declarations are aligned only if the author has padded at least one name. The space after the name is added separately.
         if block.has_fields {
             return if block.names.has_gap { needed - 1 } else { 0 };
         }
@@ -321,7 +338,7 @@ fn widths(blocks: &[Block]) -> Vec<usize> {
     blocks.iter().map(width).collect()
 }
 
-/// Relies on parents preceding their children.
+/// The formatted indentation of each block. Every parent must precede its children in `blocks`.
 fn indents(blocks: &[Block], widths: &[usize]) -> Vec<usize> {
     let mut indents: Vec<usize> = Vec::new();
     for block in blocks {

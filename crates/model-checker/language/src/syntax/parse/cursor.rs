@@ -15,7 +15,9 @@ pub(super) type ParseResult<T> = Result<T, Diagnostic>;
 
 pub(super) struct Cursor<'a> {
     lexemes: &'a [Lexeme],
+    /// The index of the next token.
     at: usize,
+    /// The current nesting of recursive calls of the parser.
     pub(super) depth: usize,
     /// The most levels of operators, indexes and fields in any operand of the current chain.
     pub(super) height: usize,
@@ -174,7 +176,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Whether the line ends after this many further tokens, apart from `indefinitely` and its locks.
+    /// Whether the line ends after this many further tokens, apart from a final `indefinitely` and the locks that it names.
     pub(super) fn ends_after(&self, tokens: usize) -> bool {
         self.ahead(tokens).is_none()
             || self.word_ahead(tokens) == Some("indefinitely")
@@ -184,8 +186,10 @@ impl<'a> Cursor<'a> {
                         .is_some_and(|it| !is_reserved(it)))
     }
 
-    /// Takes `indefinitely` and its locks if they are all that is left. The span is that of the line up to the word,
-    /// which is not reserved: where a name can stand, it has already been taken as one.
+    /// Takes `indefinitely` and its locks if they are all that is left. That word lets a holder stay at the statement forever.
+    ///
+    /// The span covers the line up to the word. The word is not reserved: where a name can stand, it has already been taken as a
+    /// name.
     pub(super) fn take_indefinitely(&mut self) -> ParseResult<Option<Spanned<Stmt>>> {
         if !self.take(&["indefinitely"]) {
             return Ok(None);
@@ -237,7 +241,7 @@ impl<'a> Cursor<'a> {
         Some(hint)
     }
 
-    /// Accounts for tree levels that a loop builds above the operands parsed so far.
+    /// Counts the levels that a loop of the parser adds to the syntax tree above the operands parsed so far, and enforces the limit.
     pub(super) fn add_height(&mut self, levels: usize) -> ParseResult<()> {
         self.height += levels;
         limits::EXPRESSION_DEPTH.check(self.height, &self.here())
@@ -269,6 +273,7 @@ impl<'a> Cursor<'a> {
             .help(["assign part of it to a variable".into()]));
         }
         self.depth += 1;
+        // If less than 256 KiB of stack are left, continue on a new segment of 4 MiB.
         let result = stacker::maybe_grow(256 << 10, 4 << 20, || read(self));
         self.depth -= 1;
         result
@@ -276,6 +281,7 @@ impl<'a> Cursor<'a> {
 }
 
 impl Cursor<'_> {
+    /// The current position, to which `rewind` can return.
     pub(super) fn mark(&self) -> usize {
         self.at
     }

@@ -1,4 +1,8 @@
 //! Recursive-descent parser for expressions, with one function per precedence level.
+//!
+//! A *call clause* follows a call and says which servers it goes to, how many must answer, or when it times out: `at`, `to`, `from`
+//! or `within`. These words also occur in statements, so the cursor's `before_clause` is set where they belong to an enclosing
+//! construct. `in_formula` is set in properties and assertions, which have further operators and no calls.
 
 use super::cursor::{Cursor, ParseResult};
 use super::token::Token;
@@ -93,7 +97,7 @@ impl Cursor<'_> {
         Ok(at(binary, self.since(start)))
     }
 
-    /// `running`, `over`, `empty`, …, where nothing follows that would make it a name.
+    /// Parses `running`, `over`, `empty` or a similar word, unless a following `.`, `[` or `(` shows that the word is a name.
     fn state_word(&mut self) -> Option<Spanned<StateWord>> {
         let word = match self.peek_word()? {
             "running" => StateWord::Running,
@@ -145,6 +149,7 @@ impl Cursor<'_> {
         let begins_suffix = ["at", "to", "from", "within"]
             .iter()
             .any(|word| self.is_at(&[word]));
+        // A call without arguments looks like a field, so `lock.acquire` becomes a call here only if a clause follows it.
         let can_be_call = match &value.node {
             Expr::Field(base, _) => {
                 !self.before_clause && matches!(base.node, Expr::Name(_) | Expr::Index(..))
@@ -162,6 +167,7 @@ impl Cursor<'_> {
     /// A primary expression with fields, indexes and arguments, but no call clauses.
     pub(super) fn place(&mut self) -> ParseResult<SpannedExpr> {
         let start = self.start();
+        // Measure the height of this operand's syntax tree alone, and then keep the maximum with the earlier operands.
         let siblings = std::mem::take(&mut self.height);
         let mut value = self.primary()?;
         loop {
@@ -187,7 +193,7 @@ impl Cursor<'_> {
         }
     }
 
-    /// Unlike other names, these may be reserved words.
+    /// Parses the name of a field or an operation. Unlike other names, it may be a reserved word.
     fn field_name(&mut self) -> ParseResult<Name> {
         match self.ahead(0) {
             Some(Token::Word(word)) => {
@@ -237,6 +243,7 @@ impl Cursor<'_> {
                 self.advance();
                 Ok(at(Expr::Number(*number), self.since(start)))
             }
+            // The syntax tree keeps a duration or a fraction as a name that starts with a digit.
             Some(Token::Duration(text)) => {
                 fencepost_document::duration::parse(text)
                     .map_err(|cause| Diagnostic::new(self.here(), cause, "invalid duration"))?;
@@ -333,6 +340,7 @@ impl Cursor<'_> {
             return Ok(Some(at(found, self.since(start))));
         };
         let inner = self.nested(Cursor::called)?;
+        // `count of` is the length of a collection, unless its operand can be a call, whose positive answers it then counts.
         if gather == Aggregate::Count
             && (self.in_formula || matches!(inner.node, Expr::Name(_) | Expr::Index(..)))
         {

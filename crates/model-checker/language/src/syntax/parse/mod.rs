@@ -1,7 +1,9 @@
 //! The parser: recursive descent over indentation-structured lines.
 //!
 //! Error recovery is per line, so a syntax error does not mask those on other lines. This module
-//! parses top-level declarations.
+//! parses top-level declarations, which are called *items*.
+//!
+//! A `Tree` is one line together with the more deeply indented lines below it. The *head* of an item is its first line.
 
 pub(super) mod block;
 mod chain;
@@ -82,6 +84,7 @@ fn items(lines: &[Line], parser: &mut Parser) -> Code {
     code
 }
 
+/// The index in `lines` of the first line of a tree.
 fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
     let start = tree.lexemes[0].span.start;
     lines.partition_point(|line| line.lexemes[0].span.start < start)
@@ -110,7 +113,7 @@ fn begins_item(tree: &Tree<'_>) -> bool {
     is_head && !matches!(line.ahead(1), Some(Token::Symbol("=" | ":" | ".")))
 }
 
-/// Without a name after it, `action` is a variable, a label or a procedure.
+/// Whether the line declares an action. Without a name after it, `action` is a variable, a label or a procedure.
 fn is_action(tree: &Tree<'_>) -> bool {
     let line = Cursor::new(tree.lexemes);
     line.is_at(&["action"]) && line.word_ahead(1).is_some()
@@ -179,6 +182,7 @@ fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
     }
 }
 
+/// Parses the first line of any item but an action. `with_body` fills in the item's fields or body later.
 fn head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     let kinds: [(&[&str], StateKind); 4] = [
         (&["state"], StateKind::State),
@@ -203,6 +207,7 @@ fn head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     Ok(item)
 }
 
+/// Parses the first line of an item whose body is statements.
 fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     let body = Vec::new();
     if line.take(&["operation"]) {

@@ -1,4 +1,8 @@
-//! Parses the statements that take no block.
+//! Parses the statements that take no block. `docs/reference/language.md` gives the meaning of each statement.
+//!
+//! The cursor's methods for operands are named after precedence levels. `place` parses a variable with its fields and indexes, `sum`
+//! parses arithmetic, `or` parses a condition, and `expr` parses any expression. A *grant* is an assignment that gives a lock to a
+//! client, such as `owner = caller for ttl`.
 
 use fencepost_document::help::Help;
 
@@ -127,7 +131,8 @@ impl Cursor<'_> {
         }
     }
 
-    /// An operand before `to` or `from`, which must not parse as call clauses.
+    /// Parses an operand before `to` or `from`. These words belong to the statement here, and must not be parsed as clauses of a
+    /// call.
     fn sum_without_call(&mut self) -> ParseResult<SpannedExpr> {
         self.with_before_clause(true, Cursor::place)
     }
@@ -286,6 +291,7 @@ impl Cursor<'_> {
         if self.take(&["copy", "of"]) {
             return self.grant(targets, true);
         }
+        // Only a `for` or `promised` after the value shows that this is a grant, so the value is then parsed again.
         let before = self.mark();
         let value = self.expr()?;
         if self.is_at(&["for"]) || self.is_at(&["promised"]) {
@@ -295,7 +301,8 @@ impl Cursor<'_> {
         Ok(Stmt::Assign { targets, value })
     }
 
-    /// The rest of `owner = caller for ttl promised p`, after `=` or `copy of`.
+    /// Parses the rest of `owner = caller for ttl promised p`, after `=` or `copy of`. `joins` says that there was a `copy of`,
+    /// which replicates an existing lease.
     fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> ParseResult<Stmt> {
         let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
             return Err(self.unexpected("one lock to grant"));
@@ -312,6 +319,7 @@ impl Cursor<'_> {
         })
     }
 
+    /// Parses `push x to q`. With `copy of`, `for` or `promised`, it grants a shared lock, and becomes a grant of the entry `q[x]`.
     fn push(&mut self) -> ParseResult<Stmt> {
         let joins = self.take(&["copy", "of"]);
         let value = self.sum_without_call()?;
@@ -353,6 +361,7 @@ fn is_call(value: &SpannedExpr) -> bool {
     matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
 }
 
+/// The word that is closest to `written`, if it is at most two edits away and `written` has at least three bytes.
 fn nearest<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
     let distance = |word: &&&str| strsim::damerau_levenshtein(written, word);
     let near = words.iter().min_by_key(distance)?;

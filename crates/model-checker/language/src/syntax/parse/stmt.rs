@@ -1,4 +1,7 @@
-//! Recursive-descent parser for blocks and the statements that take one, with error recovery at each line.
+//! Recursive-descent parser for blocks and the statements that contain a block, with error recovery at each line.
+//!
+//! A `Tree` is one line together with the more deeply indented lines below it. A statement can consist of several trees, as an `if`
+//! with an `else` does, so its parser also returns the number of trees that it has consumed.
 
 use fencepost_document::help::{Change, Help};
 
@@ -12,10 +15,11 @@ use crate::syntax::diagnostic::Diagnostic;
 #[derive(Default)]
 pub(super) struct Parser {
     pub(super) errors: Vec<Diagnostic>,
-    /// Errors whose help needs all declarations.
+    /// Increments, which the language does not have. They are reported later, because the help for them needs all declarations.
     pub(super) increments: Vec<Increment>,
     depth: usize,
-    /// The lines of the statement just parsed that end in `indefinitely`.
+    /// A `Stmt::Indefinitely` for each line of the statement just parsed that ends in `indefinitely`. These nodes are put before the
+    /// statement.
     marked: Block,
 }
 
@@ -96,8 +100,8 @@ impl Parser {
         }
     }
 
-    /// Stands in for an invalid statement. Still checks its block for errors, and the branches that follow it, which
-    /// probably belong to it.
+    /// Returns a placeholder for an invalid statement. The statement's block is still checked for errors, and so are the branches
+    /// that follow it, which probably belong to it.
     fn invalid(&mut self, span: Span, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
         self.block(trees[0].below);
         let branches = trees[1..].iter().take_while(|tree| {
@@ -120,6 +124,7 @@ impl Parser {
         }
     }
 
+    /// Parses `name: statement`, or `name:` above a block. Returns `None` if the line does not begin with a label.
     fn label(&mut self, tree: &Tree<'_>) -> Option<Spanned<Stmt>> {
         let mut line = Cursor::new(tree.lexemes);
         let (Some(Token::Word(_)), Some(Token::Symbol(":"))) = (line.ahead(0), line.ahead(1))
@@ -140,6 +145,7 @@ impl Parser {
                 at(String::new(), line.here())
             }
         };
+        // A statement on the label's own line becomes the first line of the label's block.
         let rest = &tree.lexemes[2..];
         let lines: Vec<Line> = match rest.first() {
             Some(_) => {

@@ -40,11 +40,12 @@ impl fmt::Display for Token {
     }
 }
 
+/// A token with its position in the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lexeme {
     pub(crate) token: Token,
     pub(crate) span: Span,
-    /// The number of characters before it in its line.
+    /// The number of characters before the token in its line.
     pub(crate) column: usize,
 }
 
@@ -54,11 +55,11 @@ pub(crate) struct Line {
     pub(crate) indent: usize,
     /// Whether its indentation contains a tab.
     pub(crate) has_tabs: bool,
-    /// Never empty.
+    /// The tokens of the line. There is always at least one token.
     pub(crate) lexemes: Vec<Lexeme>,
 }
 
-/// Ordered for longest match.
+/// Each symbol comes before the symbols that are its prefixes, so that the longest symbol matches.
 const SYMBOLS: [&str; 17] = [
     "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
 ];
@@ -96,7 +97,9 @@ fn mixed_indentation(span: Span) -> Diagnostic {
     .help(["indent this line and those above it with only tabs or only spaces".into()])
 }
 
-/// `reported` has the titles of errors that one mistake repeats, such as pasted quotes. Each is reported once.
+/// Splits one line into tokens, or returns `None` if it has no tokens. `start` is the line's byte offset in the text.
+///
+/// `reported` has the titles of errors that one mistake repeats, such as pasted quotes. Each of these errors is reported once.
 fn line(
     content: &str,
     start: usize,
@@ -121,6 +124,7 @@ fn line(
             errors.push(comment.help([Help::replace("a comment begins with `{}`", &["#"])]));
             break;
         }
+        // A C-style operator is replaced by the language's words for it. Only `==` and `!=` are accepted without an error.
         if let Some((symbol, words)) = hints::operator(rest) {
             let span = at..at + symbol.len();
             if !matches!(symbol, "==" | "!=") {
@@ -165,7 +169,8 @@ fn line(
     })
 }
 
-/// Such a token is kept, so that the rest of its line causes no further errors.
+/// The error for a number that is too large, or for a word that is not ASCII. The caller keeps the token, so that the rest of its
+/// line causes no further errors.
 fn invalid_token(token: &Token, written: &str, span: Span) -> Option<Diagnostic> {
     let (cause, note) = match token {
         Token::Number(_) if written.parse::<i64>().is_err() => {
@@ -224,6 +229,7 @@ fn word(input: &mut &str) -> ModalResult<Token> {
         .parse_next(input)
 }
 
+/// Parses a fraction such as `0.9` or `1%`, a duration such as `200ms`, or a whole number.
 fn number(input: &mut &str) -> ModalResult<Token> {
     let length = duration::literal_len(input);
     let (literal, rest) = input.split_at(length + usize::from(input[length..].starts_with('%')));
