@@ -1,4 +1,9 @@
-//! Builds a [`Model`] from a document in either form.
+//! Builds a [`Model`] from a parsed model file.
+//!
+//! A file in the *long form* contains the code of its services and clients. A file in the *short form* has only settings, and is
+//! first expanded to the long form. A *storage* is a library component for SQL, S3 or an API that `--storage` puts in place of the
+//! model's own store. The *work* is the library procedure with which a client reads and writes that storage, and one unit of that
+//! work is a *job*. An *omission* is an error that lets the model be searched, but keeps its check from passing.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,14 +33,17 @@ pub(super) struct ModelBuilder {
 }
 
 impl ModelBuilder {
+    /// Builds a model to which a variant or options may have been applied.
     pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         self.build(root, false, None)
     }
 
+    /// Builds the model of an unchanged file. Unlike `model`, it reports unused parameters.
     pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         self.build(root, true, None)
     }
 
+    /// Builds the changed model for one of the two parts of the proof that `--fencing reads` is safe.
     pub(super) fn for_token_proof(
         &self,
         root: &Node,
@@ -44,6 +52,8 @@ impl ModelBuilder {
         self.build(root, false, Some(part))
     }
 
+    /// `as_written` says that no variant or option has changed the file. Only then is an unused parameter an error, because a
+    /// setting can replace a use.
     fn build(
         &self,
         root: &Node,
@@ -103,6 +113,7 @@ impl ModelBuilder {
             .map_err(|error| vec![error])
     }
 
+    /// Expands a short form to the text of the long form, and builds the model from that text.
     fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         let short = short::read(root)?;
         let text = short::expanded(root, &short, &[]);
@@ -120,6 +131,10 @@ impl ModelBuilder {
         })
     }
 
+    /// Builds a model in the long form.
+    ///
+    /// `Answers` selects a version of the storage's code. The model is first built with the plain version. It is built again if the
+    /// work must identify its job because a write may get no answer, or if the plain version gives errors.
     fn long(
         &self,
         root: &Node,
@@ -136,7 +151,7 @@ impl ModelBuilder {
             ) {
                 (None, _) | (_, Some(Storage::Api)) => Ok(model),
                 (Some(work), _) if work.delivery == Delivery::Reliable => Ok(model),
-                // The others refuse an older job's write anyway, or keep no record.
+                // The other SQL rules refuse an older job's write anyway, or keep no record.
                 (Some(work), Some(Storage::Sql))
                     if !["off", "cas", "issued"].contains(&&*work.rule) =>
                 {
@@ -144,7 +159,7 @@ impl ModelBuilder {
                 }
                 _ => with(Answers::WithJob),
             },
-            // The model may use the result of a write as a version.
+            // The model may use the result of a write as a version. If that fails too, the shorter list of errors is reported.
             Err(errors) if services.any(|service| Storage::of_service(&service.node).is_some()) => {
                 with(Answers::WithVersion)
                     .map_err(|others| std::cmp::min_by_key(errors, others, Vec::len))
@@ -153,6 +168,7 @@ impl ModelBuilder {
         }
     }
 
+    /// Reads the long form, adds the storage's work to the code that calls it, and resolves all code to a program.
     fn resolve(
         &self,
         root: &Node,
@@ -173,7 +189,7 @@ impl ModelBuilder {
         };
         let longest = storage::work::longest(root);
         let root = without_work.as_ref().unwrap_or(root);
-        // A branch for another storage may be the only use of a parameter.
+        // A branch for another storage may be the only use of a parameter, so unused parameters are not reported then.
         let as_written = as_written
             && root.get("storage").is_none()
             && root
@@ -185,6 +201,7 @@ impl ModelBuilder {
         }
         let (store, mut has_work) = (storage::service(root), false);
         for (source, parsed) in read.sources.iter_mut().zip(&mut read.decl.sources) {
+            // If this code calls the work, the work's procedure is appended to the code, which is then parsed again.
             let calls = store
                 .and_then(Storage::of_service)
                 .is_some_and(|kind| procedure::append(source, kind, root, proof));

@@ -19,6 +19,7 @@ pub(super) struct EvalError {
     pub help: Option<Help>,
 }
 
+/// The deepest nesting of parentheses, which bounds the recursion.
 const MAX_DEPTH: usize = 32;
 
 const COMPARISONS: [&str; 5] = ["<", "<=", "=", ">=", ">"];
@@ -71,6 +72,7 @@ fn evaluate(
 pub(super) struct Relation<'a> {
     /// The tokens of each expression.
     sides: Vec<Vec<String>>,
+    /// The comparison between each expression and the next.
     signs: Vec<&'a str>,
 }
 
@@ -95,6 +97,7 @@ impl<'a> Relation<'a> {
         }
         // A comparison alone does not count as a use of a parameter.
         let mut parameters = parameters.to_vec();
+        // Only the syntax and the names are checked, so the arithmetic is replaced by a function that cannot fail.
         for side in &sides {
             evaluate(side, &mut parameters, |left, _, _| Ok(left))?;
         }
@@ -105,7 +108,7 @@ impl<'a> Relation<'a> {
         Ok(relation)
     }
 
-    /// The names in it, each once.
+    /// The names of the parameters in the relation, each once.
     pub(super) fn parameters(&self) -> impl Iterator<Item = &str> {
         let tokens = self.sides.iter().flatten().map(String::as_str);
         tokens
@@ -127,6 +130,7 @@ impl<'a> Relation<'a> {
             let difference = left.apply("-", right);
             let difference =
                 difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;
+            // The sign of the numerator gives the order. For example, `<=` holds if it contains the character for that order.
             holds &= sign.contains(match difference.magnitude().terms().0 {
                 ..0 => '<',
                 0 => '=',
@@ -144,7 +148,7 @@ fn error(what: impl Into<String>) -> EvalError {
     }
 }
 
-/// Words, numbers and signs. A hyphen between letters belongs to a word.
+/// Splits an expression into words, numbers and operators. A hyphen between letters belongs to a word.
 fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
     let characters: Vec<char> = with_plain_spaces(text).chars().collect();
     let mut tokens = Vec::new();
@@ -191,6 +195,7 @@ fn literal(text: &str) -> Result<Amount, EvalError> {
     number.ok_or_else(|| error(format!("{} is malformed or too large", quoted(text))))
 }
 
+/// The length of the word at the start.
 fn word(characters: &[char]) -> usize {
     let belongs = |place: usize| match characters.get(place) {
         Some('-') => characters

@@ -1,5 +1,5 @@
 //! File handling for `fencepost fmt`: finds files and formats their code, leaving the surrounding
-//! TOML unchanged.
+//! TOML unchanged. Code in the modelling language stands in a `.lock` file, or in the `code` strings of a model's `.toml` file.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -120,6 +120,7 @@ fn shown(line: &str) -> String {
     format!("{seen}{dots}")
 }
 
+/// Formats every `code` string of a model file.
 fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
     let document = toml::parse(text).map_err(|error| vec![error])?;
     let mut errors = Errors::default();
@@ -139,7 +140,7 @@ fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
     codes.filter(|entry| entry.node.text().is_some())
 }
 
-/// The replacement for a code string. Single-line strings and those with escapes are left alone.
+/// The replacement for a code string. A string on a single line, or a string with escapes, is left alone.
 fn change(
     text: &SourceText,
     entry: &Entry,
@@ -221,7 +222,7 @@ fn collect(directory: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// Checks the content, since other tools also use `.toml` and `.lock`.
+/// Whether a file has code to format. It checks the content, since other tools also use `.toml` and `.lock`.
 fn has_code(path: &Path) -> bool {
     let begins: fn(&str) -> bool = if has_extension(path, "toml") {
         begins_table_with_code

@@ -1,7 +1,8 @@
 //! Finds the options that have no effect, because another key takes precedence or because nothing reads them.
 //!
 //! An *option* is a setting from the command line, such as `--set ttl=30s`. A key that takes precedence over it is a *winner*. An
-//! *omission* is an error that lets the model be searched, but keeps its check from passing.
+//! *omission* is an error that lets the model be searched, but keeps its check from passing. A *variant* is a named set of settings
+//! in a model file. With `--storage`, a check prints a table that has one *row* for each standard fault.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::{Node, Value};
@@ -73,11 +74,11 @@ impl IgnoredOption {
         SpecError::new(self.summary()).help([self.way_out()])
     }
 
-    /// Checks that the values of an option make a difference. Each pair of configurations has two
-    /// of them, in its last option.
+    /// Checks that the values of an option make a difference. The two configurations of a pair have two different values of that
+    /// option, which is the last option in each list.
     ///
     /// # Errors
-    /// If none does.
+    /// If no pair makes a difference, and another key takes precedence over the option.
     pub fn refuse(
         file: &ModelFile,
         variant: Option<&str>,
@@ -102,8 +103,10 @@ impl IgnoredOption {
         }
     }
 
-    /// The model is compared with that of `baseline`, or else with the one without the option. That takes time, which a
-    /// caller saves if it `needs_winner`.
+    /// Finds out whether the option at `index` has no effect.
+    ///
+    /// The model is compared with the model of `baseline`, or else with the model without the option. That comparison takes time. If
+    /// `needs_winner` is set, an option without a winner gives `None` before any model is built.
     fn at(
         file: &ModelFile,
         variant: Option<&str>,
@@ -113,7 +116,7 @@ impl IgnoredOption {
         needs_winner: bool,
     ) -> Option<Self> {
         let option = &options[index];
-        // That key is meant to replace the others.
+        // `only-fault` is meant to replace the other keys.
         (!options.iter().any(|other| other.key() == SingleFault::KEY)).then_some(())?;
         let ignored = |winners| {
             Some(IgnoredOption {
@@ -136,7 +139,7 @@ impl IgnoredOption {
         let settings = Settings::of(&with);
         let changes = Settings::of(&without).changes_to(&settings);
         if changes.is_empty() {
-            // It would have an effect after the option that overwrites it.
+            // Find the later option that overwrites this option: moving this option behind it would have an effect.
             for later in index..others.len() {
                 let mut moved = others.clone();
                 moved.insert(later + 1, option.clone());
@@ -218,6 +221,7 @@ impl IgnoredOption {
     }
 }
 
+/// Whether two models would be checked in the same way.
 fn is_same(one: &Model, other: &Model) -> bool {
     // A timed program lists even the durations of the faults that apply to nobody.
     let has_same_faults = one.line == other.line && one.parameters == other.parameters;
@@ -238,6 +242,7 @@ fn disabled_expiry(root: &Node, key: &str) -> Option<String> {
 /// The keys that set the same fault to another value for some of the same targets, as
 /// `network.lock.loss` does for `network.loss`.
 fn rival_keys(root: &Node, key: &str) -> Vec<String> {
+    // `rate` and `drift` are two ways to set the same fault of a clock.
     let parts = Vec::from_iter(
         key.split('.')
             .map(|part| if part == "rate" { "drift" } else { part }),
@@ -254,12 +259,15 @@ fn rival_keys(root: &Node, key: &str) -> Vec<String> {
     };
     let rival = |name: &String, node: &Node| {
         let other = Vec::from_iter(name.split('.'));
+        // `shared` counts the leading parts that the two keys have in common, and `next` is this key's first part after them.
         let shared = parts
             .iter()
             .zip(&other)
             .take_while(|(own, other)| own == other)
             .count();
         let next = *parts.get(shared)?;
+        // A key in another table, or with the same value, is not a rival. The exception is a client with `pausable = false`, which
+        // takes precedence over a key for pauses.
         if shared == 0 || Some(Meaning::of(node)) == own {
             let is_exempt = parts.contains(&"pauses")
                 && name.ends_with(".pausable")
@@ -267,11 +275,13 @@ fn rival_keys(root: &Node, key: &str) -> Vec<String> {
             return is_exempt.then(|| name.clone());
         }
         let is_same = |part: &&str| part.ends_with(next) || (next, *part) == ("drift", "rate");
+        // The other key is narrower if it has `next` too, behind the name of a target. It is broader if it omits a part of this key.
+        // The result is the other key up to the part at which the two keys agree again.
         let narrower = other[shared..]
             .iter()
             .position(is_same)
             .map(|offset| shared + offset);
-        // The rule of a service or a type of client still applies beside a narrower one.
+        // The rule of a service or a type of client still applies beside a narrower rule.
         let at = shared + usize::from(is_type(other.get(shared)?) && !is_type(next));
         let broader = parts[shared..]
             .contains(other.get(at).unwrap_or(&""))

@@ -124,7 +124,7 @@ pub(crate) fn schema() -> serde_json::Value {
     table(&all_keys(), &["name", JOBS])
 }
 
-/// A misspelt `jobs` counts too, so that the error names it.
+/// Whether the document is a file of jobs. The misspelling `job` counts too, so that the error names it.
 pub(crate) fn is_form(root: &Node) -> bool {
     [JOBS, "job"].iter().any(|key| root.entry(key).is_some())
 }
@@ -147,6 +147,7 @@ pub fn option(lines: &[String]) -> Override {
     Override::of_entry(&derived(written.entry(), JOBS, list))
 }
 
+/// Applies one setting to a file of jobs. `layer` says where the setting comes from, such as a variant or an option.
 pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     if !is_key(&entry.key) {
         let title = format!("jobs have no setting {}", quoted(&entry.key));
@@ -166,7 +167,7 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     Ok(())
 }
 
-/// Reads the value of `jobs`: a list of lines, or one.
+/// Reads the value of `jobs`, which is a list of lines or a single line.
 ///
 /// # Errors
 /// The first mistake, with its place in the line.
@@ -252,6 +253,7 @@ pub(crate) fn named_lock(root: &Node) -> Result<Option<NamedLock<'_>>, Vec<SpecE
     read().map_err(|error| vec![error])
 }
 
+/// Reads the jobs, the faults and the number of workers.
 pub(crate) fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
     fields.required("name")?.kebab_case()?;
     let jobs = read_jobs(fields.required(JOBS)?.node)?;

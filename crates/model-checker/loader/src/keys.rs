@@ -1,4 +1,8 @@
 //! The keys and numeric ranges of the long form, shared by the reader, overrides and the schema.
+//!
+//! The *long form* of a model file contains the code of its services and clients. A `Key` has a name, an example value, a
+//! description (`about`) and the JSON Schema of its value (`takes`). A *tick* is the model's unit of time, unless the model
+//! is *timed*, which means that it has real durations. A *component* is a program from the library, which `use` selects.
 
 use std::ops::RangeInclusive;
 
@@ -19,15 +23,19 @@ pub(super) const MAX_SERVICES: usize = 8;
 
 pub(super) const MAX_NAME_LEN: usize = 32;
 
+/// The range of a budget, which is how often a fault may happen.
 pub(super) const BUDGET: RangeInclusive<u16> = 0..=1000;
 
+/// The range of a message delay, in ticks.
 pub(super) const DELAY: RangeInclusive<u16> = 1..=100;
 
+/// The keys of `[network]` that say how messages are delivered.
 pub(super) const DELIVERY: [&str; 3] = ["delay", "under-way", "reorder"];
 
 /// The range of the bound on in-flight messages per link.
 pub(super) const IN_FLIGHT: RangeInclusive<u16> = 1..=12;
 
+/// The words that cannot be used as names.
 pub(super) const RESERVED: [&str; 10] = [
     "any", "all", "none", "nobody", "majority", "me", "caller", "now", "yes", "no",
 ];
@@ -270,12 +278,13 @@ pub(super) const JUMP: &[Key] = &[
 /// By how many ticks clocks may differ, or jump.
 pub(super) const CLOCK_TICKS: RangeInclusive<u16> = 0..=100;
 
+/// The range of the number of a clock's jumps.
 pub(super) const JUMPS: RangeInclusive<u16> = 0..=10;
 
-/// A rate's denominator in a tick model.
+/// The range of the denominator of a clock's rate, in a model that counts ticks.
 pub(super) const RATE: RangeInclusive<u16> = 1..=100;
 
-/// Both of its terms in a timed model, where a fine rate costs nothing.
+/// The range of the numerator and the denominator of a clock's rate in a timed model, where a fine rate costs nothing.
 pub(super) const TIMED_RATE: RangeInclusive<u16> = 1..=u16::MAX;
 
 pub(super) fn model() -> Vec<Key> {
@@ -301,6 +310,7 @@ pub(super) fn schema() -> Value {
     table(&model(), &["name", "service"])
 }
 
+/// The schema of a table whose keys are names that the user chooses, and whose values all have the schema `items`.
 fn named(items: Value) -> Value {
     json!({ "type": "object", "additionalProperties": items })
 }
@@ -324,6 +334,7 @@ fn constant() -> Value {
     or_duration(json!({ "anyOf": [{ "type": ["number", "boolean"] }, share] }))
 }
 
+/// The schema of a service. It has either its own code, or `use` with the parameters of that component.
 fn service_schema() -> Value {
     let plain = table(&service(None), &[]);
     let with = |component: &&Component| {

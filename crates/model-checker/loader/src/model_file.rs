@@ -1,6 +1,13 @@
 //! [`ModelFile`]: a validated document from which models are built.
 //!
-//! Settings apply in layers: the file, then a variant or schedule, then overrides in order.
+//! Settings apply in *layers*: the file, then a variant or schedule, then overrides in order.
+//!
+//! - A *variant* is a named set of settings in the file. An *override* is a setting from the command line, such as `--set ttl=3`.
+//!   A *schedule* is a stored execution, which can bring its own settings.
+//! - A file in the *long form* contains code. A file in the *short form* has only settings, and expands to the long form.
+//! - `time.step` is the longest time that a step of a client takes. A model needs it in order to use real durations.
+//! - An *omission* is an error that lets the model be searched, but keeps its check from passing.
+//! - The client *as it ships* has the settings that the file's `[storage]` table selects when no variant is named.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -43,7 +50,7 @@ pub struct ModelFile {
     pub source: String,
     /// The variants, in the order of the file.
     pub variants: Vec<Variant>,
-    /// Without the variants.
+    /// The TOML of the file, without the variants.
     document: Node,
     builder: Arc<ModelBuilder>,
 }
@@ -150,10 +157,10 @@ impl ModelFile {
         Ok(model.program)
     }
 
-    /// As [`ModelFile::program`], with sources, bounds and the fencing rule.
+    /// Builds the whole model, which has the sources, the bounds and the fencing rule beside the result of [`ModelFile::program`].
     ///
     /// # Errors
-    /// As [`ModelFile::program`].
+    /// The same errors as for [`ModelFile::program`].
     pub fn model(
         &self,
         variant: Option<&str>,
@@ -184,7 +191,7 @@ impl ModelFile {
     /// The jobs of a file that [has them](ModelFile::has_jobs), in a variant and with the overrides in their order.
     ///
     /// # Errors
-    /// As [`ModelFile::program`].
+    /// The same errors as for [`ModelFile::program`].
     pub fn jobs(
         &self,
         variant: Option<&str>,
@@ -200,7 +207,7 @@ impl ModelFile {
     /// Builds the model for one of the two parts of the proof that `--fencing reads` is safe.
     ///
     /// # Errors
-    /// As [`ModelFile::program`].
+    /// The same errors as for [`ModelFile::program`].
     pub fn token_model(
         &self,
         variant: Option<&str>,
@@ -213,6 +220,7 @@ impl ModelFile {
         self.builder.for_token_proof(&document, part)
     }
 
+    /// The cached model of a variant without overrides. It is `None` if that model has errors.
     fn model_of<'a>(&self, variant: &'a Variant) -> Option<&'a Model> {
         let build = || {
             let mut changed = self.document.clone();
@@ -253,7 +261,8 @@ impl ModelFile {
         Ok(Settings::of(&self.changed(variant, overrides)?))
     }
 
-    /// A parameter behind `copies` that has another use, with the place of that. `--clients` does not change it.
+    /// Finds a parameter that sets the number of clients (`copies`) and also has another use, which `--clients` does not change.
+    /// Returns the parameter's name, and the file and line of that use.
     #[must_use]
     pub fn reused_count(
         &self,
@@ -292,6 +301,7 @@ impl ModelFile {
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Vec<SpecError> {
+        // `errors_with(n)` gives the errors of the model with only the first `n` overrides.
         let errors_with = |count: usize| {
             let document = self.changed(variant, &overrides[..count]).ok()?;
             self.builder.model(&document).err()
@@ -304,6 +314,7 @@ impl ModelFile {
         let cause = (0..overrides.len())
             .find(is_cause)
             .filter(|_| !is_incomplete);
+        // Suggest a variant that sets `time.step`, and prefer the variant that is named `defaults`.
         let timed = self.variants.iter().filter(|it| {
             Some(&*it.name) != variant && it.settings.iter().any(|it| it.key == STEP_KEY)
         });
@@ -354,7 +365,7 @@ impl ModelFile {
     /// unchanged.
     ///
     /// # Errors
-    /// As [`ModelFile::program`].
+    /// The same errors as for [`ModelFile::program`].
     pub fn expanded(
         &self,
         variant: Option<&str>,
@@ -402,8 +413,8 @@ impl ModelFile {
         )
     }
 
-    /// The keys of this model that can be set, as `--set` takes them, in the order of the file. Those of
-    /// the short form are the same in every model.
+    /// The keys of this model that can be set, as `--set` takes them, in the order of the file. The list is empty for jobs and for
+    /// the short form, whose keys are the same in every model.
     #[must_use]
     pub fn parameters(&self) -> Vec<String> {
         if self.is_short() || self.has_jobs() {
@@ -413,7 +424,7 @@ impl ModelFile {
         }
     }
 
-    /// Resolves a sweep axis: a numeric key, an alias or a parameter.
+    /// Resolves a quantity that `sweep` varies: a numeric key, an alias or a parameter.
     pub fn quantity(&self, word: &str) -> Option<Quantity> {
         if self.is_short() || word == STEP_KEY {
             return Quantity::named(word);
@@ -464,6 +475,7 @@ impl ModelFile {
         }
     }
 
+    /// The document with a variant and the overrides applied.
     pub(crate) fn changed(
         &self,
         variant: Option<&str>,
@@ -537,15 +549,15 @@ impl ModelFile {
     }
 }
 
-/// As [`ModelFile::parse`], for a built-in file that tests have validated. A variant's model is built on its first use.
+/// Parses a built-in file that tests have validated. Unlike [`ModelFile::parse`], it builds a variant's model only on first use.
 ///
 /// # Errors
-/// Only some of those of [`ModelFile::parse`].
+/// Only some of the errors that [`ModelFile::parse`] finds.
 pub fn parse_validated(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     ModelFile::of_text(origin, text, None, Validation::Skipped)
 }
 
-/// One error, instead of one for each key.
+/// Rejects a file that is meant for `test` or `audit` with one error, instead of an error for each unknown key.
 fn no_file_of_another_command(origin: &str, document: &Node) -> Result<(), SpecError> {
     let file = for_a_shell(origin);
     for (key, kind, arguments) in [

@@ -1,9 +1,12 @@
-//! Applies variant settings and `--set` overrides to long-form documents.
+//! Applies variant settings and `--set` overrides to long-form documents, which are the model files that contain code.
 //!
 //! A key names a parameter (`ttl`), or a setting of a service (`lock.servers`), a client
 //! (`client.*.pace`), a node, a property, the adversary, the network or the clocks.
 //! `resource.fencing`, set by `--fencing`, maps to the `fencing` parameter of the file or of the
-//! only service that has one.
+//! only service that has such a parameter.
+//!
+//! A *kind* is a group of clients with the same code, and each of its clients is a *copy*. A *component* is a program from the
+//! library, which `use` selects. A *layer* says where a setting comes from: a variant, a stored schedule or an option.
 
 use std::ops::RangeInclusive;
 
@@ -106,6 +109,7 @@ pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
     faults::numbers(key).or_else(|| is_number().then_some(0..=MAX_PARAMETER))
 }
 
+/// Each settable key that has a whole number as its value, with that number.
 pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
     let number = |key: &str| {
         let found = match parameter(root, key) {
@@ -121,6 +125,7 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
         .collect()
 }
 
+/// Whether a key takes a number or a duration.
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
         let value = node.get("value").unwrap_or(node);
@@ -184,7 +189,7 @@ fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Entry> {
     entries(root, "parameter").find(|entry| entry.key == name)
 }
 
-/// Rewrites the key of `--fencing` to the one this model uses.
+/// Rewrites the key of `--fencing` to the key that this model uses.
 fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
     let stores: Vec<&Entry> = entries(root, "service")
         .filter(|service| keys_of_service(service).contains(&"fencing"))
@@ -220,6 +225,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
             return Err(error.help([format!("set {names}")]));
         }
     };
+    // `writes` is another name for the rule `on`.
     if entry.node.text() == Some("writes") {
         entry.node.value = Value::Text("on".into());
     }
@@ -244,7 +250,7 @@ fn has_key(root: &Node, service: &str, key: &str) -> bool {
     service.is_some_and(|service| keys_of_service(service).contains(&key))
 }
 
-/// An override preserves the parameter's type and word list.
+/// Sets a parameter. An override preserves the parameter's type and its list of allowed words.
 fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), SpecError> {
     let Some(parameter) = root.get_mut("parameter").and_then(|it| it.get_mut(name)) else {
         return Ok(());
@@ -260,8 +266,10 @@ fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), Sp
     Ok(())
 }
 
+/// The new value of a parameter, if it has the same type as the `known` value.
 fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecError> {
     let is_argument = entry.key_place.is_argument();
+    // `allowed` describes the expected value for the error. An empty text means that the value is accepted.
     let allowed = match (&known.value, &entry.node.value) {
         // Reports print booleans as `yes` and `no`.
         (Value::Flag(_), Value::Text(word)) if is_argument && word == "yes" => {
@@ -275,7 +283,7 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
         (Value::Flag(_), _) => "`true` or `false`",
         _ if has_unit(&entry.node) => "",
         _ if has_unit(known) && entry.node.whole().is_none() => "a duration such as `30s`",
-        // 0 and 1 can stand for no share and for the whole.
+        // A parameter that is 0 or 1 may be a share (none or all), so it also accepts a fraction.
         _ if entry.node.fraction().is_some() && matches!(known.whole(), Some(0 | 1)) => "",
         _ if known.whole().is_some() && entry.node.whole().is_none() => "a whole number",
         _ => "",
@@ -290,7 +298,8 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
     Err(field.must_be(allowed))
 }
 
-/// Sets the key of a fault, in either form. `drift` is short for `clock.drift`, and it and `rate` replace each other.
+/// Sets the key of a fault, in the long form or the short form. `drift` is short for `clock.drift`. Setting either `drift` or `rate`
+/// removes the other key.
 pub(super) fn put_fault(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     let (path, key) = entry.key.rsplit_once('.').unwrap_or(("clock", &entry.key));
     let path: Vec<&str> = path.split('.').collect();
@@ -377,7 +386,7 @@ fn name_of(copy: &Node) -> Option<&str> {
     copy.get("name").unwrap_or(copy).text()
 }
 
-/// `client.A.length`, `client.worker.copies`, `client.*.pace`.
+/// Sets a key such as `client.A.length`, `client.worker.copies` or `client.*.pace` in each kind and copy that it selects.
 fn put_client(
     root: &mut Node,
     client_name: &str,
@@ -444,6 +453,7 @@ pub(super) fn unknown_client(name: &str, known: &[String], entry: &Entry) -> Spe
         .help(["`client.*` selects all clients"])
 }
 
+/// The error for an unknown key. It suggests a similar key, and lists the keys that can be set.
 fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let settable = settable(root);
     let names = |table| entries(root, table).map(|entry| entry.key.as_str());

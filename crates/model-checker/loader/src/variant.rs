@@ -1,4 +1,7 @@
 //! Reads `[[variant]]`: named sets of overrides with expected verdicts.
+//!
+//! An *override* replaces one value of the model file. A *verdict* is the result of checking one property, such as *proved*.
+//! An *omission* is an error that lets the model be searched, but keeps its check from passing.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -50,6 +53,8 @@ impl Variant {
         settings.try_for_each(|entry| form::apply(root, entry, VARIANT_LAYER))
     }
 
+    /// Reads the `expect` table. `subject` has the properties that apply to the variant and the bounds that qualify its proofs. It
+    /// is `None` if the variant has errors or is not validated.
     fn read_expectations(
         &mut self,
         expect: Option<&Field<'_>>,
@@ -150,6 +155,7 @@ fn read<'a>(
     if let Some(field) = fields.optional("kind") {
         variant.kind = errors.take(field.choice(&VariantKind::ALL.map(|kind| (kind.word(), kind))));
     }
+    // Whether the variant's settings could be read.
     let mut is_known = true;
     if let Some(set) = fields.optional("set") {
         let settings = errors.take(fencepost_language::settings::overrides::settings(&set));
@@ -189,6 +195,7 @@ fn read<'a>(
     } else {
         let found = model(&changed).map_err(|failures| errors.extend(failures));
         let found = found.ok().filter(|_| is_applied);
+        // `known` has the bounds that are known before a search. Only in the short form can the search not add further bounds.
         let (known, complete) = (
             found.as_ref().map_or_else(Vec::new, Model::bounds),
             !short::is_long(&changed),
@@ -226,7 +233,7 @@ fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {
     }
 }
 
-/// In a file that is being edited, an omission is an error.
+/// Reads a file of jobs. In a file that is being edited, an omission is an error.
 pub(crate) fn validated_jobs(
     root: &Node,
     validation: Validation,

@@ -1,4 +1,8 @@
-//! Reads `[adversary]`: budgets for pauses, crashes, restarts and declared faults.
+//! Reads `[adversary]`, the table that says which faults may happen: pauses, crashes, restarts and declared faults.
+//!
+//! A *budget* is how often a fault may happen. A *kind* is a group of clients with the same code, and each of its clients is
+//! a *copy*. A *node* is a machine on which clients run. A *target* is what a rule applies to, and the rule's `of` lists its
+//! targets.
 //!
 //! A rule for a name (`worker.pauses`, `lock.crash`) replaces the global rule for that target.
 //! `SERVICE.FAULT = 1` enables a fault declared in the service's code.
@@ -24,10 +28,11 @@ fn stays_down(key: &str) -> Option<bool> {
     known.next().map(|(_, stays_down)| *stays_down)
 }
 
-/// Targets with their own rule, which global rules exclude.
+/// The targets that have their own rule, and that the global rules therefore exclude.
 #[derive(Default)]
 struct Exceptions {
     pauses: Vec<String>,
+    /// Whether the rule is for `crash` (`true`) or for `restart` (`false`), and the name of its target.
     crashes: Vec<(bool, String)>,
 }
 
@@ -36,6 +41,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
+    // The global rules are only collected here, because they can be added only when all exceptions are known.
     let (mut of_all, mut exceptions) = (None, Exceptions::default());
     let mut crashes = Vec::new();
     for entry in entries {
@@ -74,6 +80,7 @@ fn push(reader: &mut Reader<'_>, rule: PauseDecl) {
     }
 }
 
+/// Reads `[adversary.NAME]`, the rules for one service, kind, client or node.
 fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: String, exceptions: &mut Exceptions) {
     let service = reader
         .decl
@@ -106,7 +113,7 @@ fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: String, exceptions: &mu
     }
 }
 
-/// `crash = 1`, `cell.restart = "any"`.
+/// Reads a budget such as `crash = 1` or `cell.restart = "any"` for the machines `of`.
 fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Entry, path: String) {
     let Some(count) = reader.budget(path, &entry.node) else {
         return;
@@ -136,7 +143,7 @@ fn machines_but(
     services.chain(all_but(reader, &exceptions)).collect()
 }
 
-/// `worker.heart.pauses = …`.
+/// Reads the pauses of one thread, as in `worker.heart.pauses = …`.
 fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String) {
     let target = format!("{client}.{}", entry.key);
     let threads: Vec<String> = threads_of(reader, client);
@@ -167,6 +174,7 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
     }
 }
 
+/// Reads the pause rules of one target.
 fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
     for mut rule in rules(reader, field) {
         if rule.of.is_empty() {
@@ -176,7 +184,7 @@ fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
     }
 }
 
-/// `cell.evict = 1`.
+/// Reads the budget of a fault that a service declares, as in `cell.evict = 1`.
 fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let decl = &reader.decl.services[service];
     let name = decl.name.clone();
@@ -209,6 +217,7 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     }
 }
 
+/// Reads a value of `pauses`: `any`, `none`, a table or a list of tables. A count or a length of `None` is unlimited.
 fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<PauseDecl> {
     match &field.node.value {
         Value::Text(word) if word == "any" || word == "none" => {
@@ -262,7 +271,7 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<PauseDecl> {
     })
 }
 
-/// `of = "heart"`, `of = ["A", "worker.heart"]`.
+/// Reads the targets of a pause rule, as in `of = "heart"` or `of = ["A", "worker.heart"]`.
 fn targets(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<String> {
     let nodes = match &field.node.value {
         Value::List(list) => list.as_slice(),
@@ -353,7 +362,7 @@ fn all_but(reader: &Reader<'_>, exceptions: &[String]) -> Vec<String> {
         .collect()
 }
 
-/// The nodes that have several clients, all of which are among these.
+/// The nodes that have several clients, all of which are among `clients`.
 fn shared_nodes_within(reader: &Reader<'_>, clients: &[String]) -> Vec<String> {
     let mut nodes = BTreeMap::<&str, Vec<&String>>::new();
     for client in &reader.decl.clients {

@@ -1,4 +1,8 @@
 //! Reads `[parameter]`, and the parameters of client copies and library components.
+//!
+//! A *parameter* is a named constant that code can use. A *choice* is a parameter whose value is one of a list of words.
+//! `Constant::Word` stores that word, and also stores a fraction or a duration as text. A *copy* is one of several clients with the
+//! same code, and a *component* is a program from the library, which `use` selects.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::keys::Key;
@@ -29,7 +33,7 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
 }
 
-/// An invalid parameter gets the placeholder 1.
+/// Reads one parameter. An invalid parameter gets the placeholder value 1.
 fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
     let place = reader.place(&field.node.place);
     let (value, one_of) = match &field.node.value {
@@ -38,6 +42,7 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
         }
         _ => (constant(reader, field), None),
     };
+    // This is a choice whose list of words is invalid.
     let lacks_words = matches!((&value, &one_of), (Some(word @ Constant::Word(_)), None) if word.amount().is_none());
     Parameter {
         name: field.path.clone(),
@@ -81,7 +86,7 @@ fn a_choice(node: &Node) -> Option<String> {
     ))
 }
 
-/// `{ value = "off", one-of = ["off", "on"] }`.
+/// Reads a parameter that is a table, such as `{ value = "off", one-of = ["off", "on"] }`. Returns its value and its allowed words.
 fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Option<Vec<String>>)> {
     let fields = reader.fields(&field.path, field.node, keys::CHOICE)?;
     let value = reader.errors.take(fields.required("value"))?;
@@ -161,6 +166,7 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
     })
 }
 
+/// Reads the parameters of a library component from the table that uses the component. A missing parameter gets its default.
 pub(super) fn of_component(
     reader: &mut Reader<'_>,
     fields: &Fields<'_>,
@@ -195,6 +201,7 @@ pub(super) fn of_component(
             }
         })
         .collect();
+    // A lease that expires by the clock needs a `ttl`.
     let clock = Constant::Word("clock".to_owned());
     if parameters
         .iter()
@@ -219,8 +226,10 @@ fn component_argument(
         return Some(Constant::Number(i64::from(number)));
     }
     let given = field.node.text().unwrap_or_default();
+    // `writes` is another name for the fencing rule `on`.
     let is_allowed = |word: &str| word == "writes" || words.contains(&word);
     let parameters = &mut reader.decl.parameters;
+    // A word that is both allowed and the name of a parameter means the parameter only if the parameter's value is allowed too.
     let word = match parameters.iter_mut().find(|known| known.name == given) {
         Some(Parameter {
             value: Constant::Word(word),

@@ -1,4 +1,11 @@
 //! Generates the code of a short-form client from its list of steps.
+//!
+//! The *short form* of a model file has no code, and gives each client a list of steps, such as `acquire`, `read`, `write` and
+//! `release`. A *round* is one run through that list. The code of each step comes from a section of the library file `steps.lock`,
+//! and begins with a *label*, its name. `drop` tells the checker that the client no longer believes that it holds the lock.
+//!
+//! The *fencing rule* says how the store treats a write. With `Cas` it compares versions, with `Owner` it checks the lock in the
+//! same step, and with `Ask` the client asks the lock service before it writes.
 
 use super::shape::{Arrival, ClientSetup, Short, Step};
 use super::steps;
@@ -95,6 +102,7 @@ impl Code<'_> {
         }
     }
 
+    /// Generates the first step. If the number of attempts is limited, a `repeat` replaces the first line of that step's code.
     fn acquire(&mut self) {
         let heading = if self.checks_deadline() {
             "acquire, and look at the clock"
@@ -115,6 +123,7 @@ impl Code<'_> {
         }
     }
 
+    /// Generates all steps after `acquire`, which is always the first step.
     fn work(&mut self) {
         for index in 1..self.client.program.len() {
             let lines = self.step(index);
@@ -159,7 +168,7 @@ impl Code<'_> {
     }
 
     /// The values of the `fencing` parameter under which the store can refuse this step, as code. The
-    /// client has to be right for all of them, because the expanded model lets users set the parameter.
+    /// client has to be right for all values, because the expanded model lets users set the parameter.
     fn refusal_condition(&self, index: usize) -> Option<&'static str> {
         let fencing = self.short.fencing;
         let has_parameter = fencing == Fencing::Off || fencing.compares_tokens();
@@ -219,12 +228,14 @@ impl Code<'_> {
         next == self.client.program.len() || self.next_release(index) == Some(next)
     }
 
+    /// Whether the code of a round contains a `break`, and so needs a `repeat 1` around it.
     fn can_end_early(&self) -> bool {
         let steps = self.client.program.len();
         let gives_up = (1..steps).any(|index| self.breaks(index));
         gives_up || (self.client.attempts.is_some() && steps > 1)
     }
 
+    /// Whether this step tests for a lost lock, and must then `break` because no `release` follows it.
     fn breaks(&self, index: usize) -> bool {
         let asks = self.client.program[index] == Step::Write && self.short.fencing == Fencing::Ask;
         let is_deadline_check = self.client.program[index] == Step::CheckDeadline;
@@ -234,11 +245,12 @@ impl Code<'_> {
         must_ask && self.next_release(index).is_none()
     }
 
+    /// Whether every round ends with a `release`, so that the `drop` can be a part of that step.
     fn drops_in_release(&self) -> bool {
         self.client.program.last() == Some(&Step::Release) && !self.can_end_early()
     }
 
-    /// The longest label, excluding `acquire`, which is in its own loop.
+    /// The length of the longest label, excluding `acquire`, which is in its own loop.
     fn width(&self) -> usize {
         let labels = (1..self.client.program.len()).map(|index| self.label(index).len());
         labels.max().unwrap_or(0)

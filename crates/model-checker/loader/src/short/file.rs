@@ -1,4 +1,7 @@
 //! Expands a short form to the text of an equivalent long-form model file.
+//!
+//! The *short form* of a model file has no code. It lists a lock, a resource, and clients that are given as lists of steps.
+//! The *long form* contains the code of all services and clients.
 
 use fencepost_document::duration;
 use fencepost_document::node::{Entry, Node, Value};
@@ -10,12 +13,14 @@ use super::{bounds, client, faults};
 use crate::CURRENT_FORMAT;
 use crate::library::ComponentParameter;
 
+/// A group of clients with the same setup, which becomes one `[client.NAME]` table with one copy of the code.
 struct Kind<'a> {
     name: String,
     copies: Vec<&'a ClientSetup>,
     code: String,
 }
 
+/// The text of the long form. `lists` has the top-level keys that list properties, such as `require`, with their values.
 pub(crate) fn expanded(root: &Node, short: &Short, lists: &[(&str, Vec<PropertyId>)]) -> String {
     let kinds = kinds(short);
     let services = service::of(short);
@@ -41,6 +46,7 @@ pub(crate) fn expanded(root: &Node, short: &Short, lists: &[(&str, Vec<PropertyI
     for kind in &kinds {
         programs.client(kind);
     }
+    // A seeded fault is a deliberate defect, which is made by editing the text of the code.
     file.0 += &match short.seeded_fault {
         Some(fault) => fault.apply(programs.0),
         None => programs.0,
@@ -53,7 +59,7 @@ pub(crate) fn expanded(root: &Node, short: &Short, lists: &[(&str, Vec<PropertyI
     file.0
 }
 
-/// Groups identical clients into kinds; only adjacent ones, to preserve their order.
+/// Groups identical clients into kinds. Only adjacent clients are grouped, to preserve their order.
 fn kinds(short: &Short) -> Vec<Kind<'_>> {
     let mut kinds: Vec<Kind<'_>> = Vec::new();
     for client in &short.clients {
@@ -85,7 +91,7 @@ fn have_same_setup(one: &ClientSetup, other: &ClientSetup) -> bool {
     }
 }
 
-/// A kind with one client takes that client's name.
+/// Names the kinds. A kind with one client takes that client's name, and the other kinds are `worker`, `worker-2` and so on.
 fn name_all(kinds: &mut [Kind<'_>], short: &Short) {
     let mut taken: Vec<String> = short
         .clients
@@ -105,6 +111,7 @@ fn name_all(kinds: &mut [Kind<'_>], short: &Short) {
     }
 }
 
+/// The TOML text that is being written.
 struct File(String);
 
 impl File {
@@ -140,6 +147,7 @@ impl File {
         for wanted in wanted {
             let ComponentParameter { key, one_of, .. } = wanted;
             let name = key.name;
+            // The only parameter that is not a choice between words is the length of the lease.
             if one_of.is_empty() {
                 let ttl = short.lock.ttl.map(|it| short.times.in_toml(it));
                 let ttl = ttl.as_deref().unwrap_or("1 # unused: leases never expire");
@@ -186,7 +194,7 @@ impl File {
         self.line("'''");
     }
 
-    /// A table and those inside it.
+    /// Writes a table and the tables inside it.
     fn nested(&mut self, path: &str, node: &Node) {
         let entries = node.table().into_iter().flat_map(|it| &it.entries);
         let (tables, values): (Vec<_>, Vec<_>) = entries.partition(|it| it.node.table().is_some());
@@ -243,6 +251,7 @@ fn expiry(short: &Short) -> &'static str {
     }
 }
 
+/// A limit as TOML, where `None` is unlimited.
 fn bound(bound: Option<u16>) -> String {
     bound.map_or_else(|| "\"any\"".into(), |number| number.to_string())
 }

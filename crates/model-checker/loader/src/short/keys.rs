@@ -1,6 +1,7 @@
 //! The keys of the short form, shared by the reader, overrides and the schema.
 //!
 //! The *short form* of a model file has no code. It lists a lock, a resource, and clients that are given as lists of steps.
+//! A `Key` has a name, an example value, a description (`about`) and the JSON Schema of its value (`takes`).
 
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_language::settings::range;
@@ -18,8 +19,8 @@ use crate::key::{
 use crate::keys::{CRASH, NETWORK, PACE, RESTART, clock};
 use crate::times;
 
-/// The token is the highest counter among the granting servers. It is the only rule, but is
-/// required so that it is never a silent default.
+/// The values of `lock.token`. With `counter`, the fencing token is the highest counter among the granting servers. That is the only
+/// value, but the key is required so that it is never a silent default.
 pub(super) const TOKENS: [(&str, ()); 1] = [("counter", ())];
 
 pub(super) const EXPIRIES: [(&str, Expiry); 2] =
@@ -189,6 +190,7 @@ fn program_schema() -> Value {
     })
 }
 
+/// The schema of a variant's `set` table. It accepts each key both as one quoted, dotted name and as nested tables.
 fn settings() -> Value {
     let tables = [
         ("", MODEL),

@@ -2,6 +2,10 @@
 //!
 //! The table `[storage]` says how that fits the lock. Choosing a storage rewrites the document, so
 //! that every command sees an ordinary model. The client's code calls a [procedure] for the work.
+//!
+//! The *storage* is an SQL database, S3 or an API, and the *work* is a client's read and write of it. The storage's *rule* is its
+//! `fencing` setting, which says how it rejects the write of a client that has lost the lock. `derived(entry, key, value)` makes a
+//! new setting whose errors point to the place of `entry`.
 
 pub(crate) mod alone;
 pub(crate) mod branches;
@@ -32,6 +36,7 @@ pub const STORAGE: &str = "resource.storage";
 
 /// The longest delay of a message to or from the storage.
 pub(crate) const DELAY: &str = "storage-delay";
+/// The full key for which `storage-delay` is short.
 pub(crate) const DELAY_IN_FULL: &str = "network.store.delay";
 
 /// The keys that every lock has with a storage, and their meanings.
@@ -56,10 +61,10 @@ pub(crate) const KEYS: [(&str, &str); 6] = [
     ),
 ];
 
-/// What a storage must prevent, the worse first.
+/// The violations that a storage must prevent. The worse violation comes first.
 pub const HARMS: [Property; 2] = [Property::LostUpdate, Property::DuplicateEffect];
 
-/// The service of the component.
+/// The name of the service that runs the storage's component.
 pub const SERVICE: &str = "store";
 
 /// The storage that has replaced the model's own.
@@ -81,7 +86,7 @@ pub(crate) fn rule(decl: &ModelDecl) -> Option<&str> {
     }
 }
 
-/// Replaces the model's store by the one that the entry names, without fencing.
+/// Replaces the model's store by the storage that the entry names, without fencing.
 pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     let field = Field {
         path: "storage".into(),
@@ -118,7 +123,7 @@ pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// Reads `work`, `pause` and the storage's own keys alike. Any zero becomes 0.
+/// Validates a duration for `work`, `pause` or one of the storage's own keys. Zero with any unit becomes the number 0.
 pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
     let (text, is_timed) = (entry.node.text(), root.get("time").is_some());
     let value = match (entry.node.whole(), text.map(duration::parse)) {
@@ -153,7 +158,10 @@ pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
     Ok(derived(entry, &entry.key, value))
 }
 
-/// Options that may repair a lock that fails without a fault.
+/// The sets of options that may repair a lock that fails without a fault. Each option is written as `key=value`.
+///
+/// The candidates are a lease that is two or four times the longer of the lease and the work, and the `repair` that the model
+/// states. If the work unlocks too early, the option that corrects this is a candidate alone, and is part of every other candidate.
 pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
     let length = |name| duration::parse(table::parameter(root, name)?.text()?).ok();
     let longer = table::text(root, "lease").and_then(|lease| {
@@ -177,7 +185,7 @@ pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
         .collect()
 }
 
-/// [`DELAY`] as a range under its full key.
+/// Turns a setting of [`DELAY`] into a range under its full key. A range in ticks starts at 1, and any other range at 0.
 pub(crate) fn delay(longest: &Entry) -> Entry {
     let from = |least| {
         let least = derived(longest, "", Value::Whole(least));
@@ -206,7 +214,8 @@ pub(crate) fn token_settings(root: &Node) -> Result<Vec<Entry>, SpecError> {
     }
 }
 
-/// A switch of the model's own store would have no effect.
+/// Rejects a parameter that switches on a feature of the model's own store, because it would have no effect with a storage. A choice
+/// counts as on if it does not have its first word.
 pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
     for Entry { key, node, .. } in root.entries_of("parameter") {
         let value = node.get("value").unwrap_or(node);
@@ -226,7 +235,8 @@ pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
 }
 
 impl Model {
-    /// By default, the data and the work decide the check, with the model's own properties.
+    /// Records the storage in the model, and selects the properties that decide its check by default. These are the properties of
+    /// the data and the work, and the model's own properties.
     pub(crate) fn with_storage(
         mut self,
         storage: Storage,

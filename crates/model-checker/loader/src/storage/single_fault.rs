@@ -2,6 +2,10 @@
 //!
 //! With `--storage`, `check` prints a table that has one *row* for each standard fault. If `only-fault` lists several faults, the
 //! model gets the first fault, and the table decides the others.
+//!
+//! The *work* is the library procedure with which a client reads and writes the storage. A client is *cut off* if its messages to
+//! and from the lock service are lost or late. A model counts time in *ticks*, unless it has a `[time]` table for real durations.
+//! `derived(origin, key, value)` makes a new setting whose errors point to the place of `origin`.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +18,7 @@ use super::table;
 use crate::code::names;
 use crate::settings::{VARIANT_LAYER, derived};
 
-/// The messages in flight on one connection, if they can be late.
+/// The number of messages that can be in flight on one connection, if messages can be late.
 pub(crate) const LATE_MESSAGES: u8 = 2;
 
 /// The longest delay of a client that is cut off. Linux resends for about this long, and then the message is lost.
@@ -148,7 +152,7 @@ fn field(entry: &Entry) -> Field<'_> {
     }
 }
 
-/// The values of the key. Empty without it.
+/// The faults that `only-fault` names. The list is empty if that key is not set.
 fn chosen(root: &Node) -> Vec<SingleFault> {
     let entry = (root.get("storage")).and_then(|table| table.entry(SingleFault::KEY));
     (entry.and_then(|entry| SingleFault::all_in(entry).ok())).unwrap_or_default()
@@ -169,6 +173,7 @@ fn restart(root: &Node) -> Result<&str, String> {
     }
 }
 
+/// The message delay that applies to the storage, if there is any.
 fn storage_delay(root: &Node) -> Option<&Node> {
     let stated = [super::DELAY_IN_FULL, "network.delay"]
         .into_iter()
@@ -176,7 +181,8 @@ fn storage_delay(root: &Node) -> Option<&Node> {
     stated.filter(|delay| delay.text() != Some("none"))
 }
 
-/// A delay of one step, if the storage has none. In ticks, the shortest delay would double the work.
+/// The setting that gives the storage a delay of one step, if it has no delay. A model in ticks does not get this setting, because
+/// even the shortest delay would double the duration of the work.
 fn write_time(root: &Node, origin: &Entry) -> Option<Entry> {
     let step = root.get("time")?.get("step")?;
     storage_delay(root)
@@ -196,8 +202,8 @@ pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
     (longest < SECOND).then(|| (2 * longest).min(SECOND))
 }
 
-/// Removes the faults, and returns the settings of the chosen one. Bounded delays stay, and so do
-/// the configured pauses for `pause`.
+/// Removes the model's faults, and returns the settings of the chosen fault. Bounded delays stay, and so do the configured pauses if
+/// the chosen fault is `pause`.
 pub(crate) fn replace_faults(
     root: &mut Node,
     entry: &Entry,
@@ -269,6 +275,8 @@ fn lock_services(root: &Node) -> impl Iterator<Item = &Entry> {
     (root.entries_of("service").iter()).filter(|service| service.key != super::SERVICE)
 }
 
+/// The settings that let any request to the lock's services, and any response, be lost. They also enable the fault that the model's
+/// `[storage]` table names as `cut-off`.
 fn lost_messages(root: &Node, origin: &Entry) -> Vec<Entry> {
     let both = |service: &Entry| {
         ["loss", "lost-answers"].map(|kind| {
@@ -281,7 +289,9 @@ fn lost_messages(root: &Node, origin: &Entry) -> Vec<Entry> {
     lock_services(root).flat_map(both).chain(reset).collect()
 }
 
-/// TCP resends what a broken network has dropped, so a grant can arrive when little of it is left.
+/// The settings that let the messages of the lock's services be late, with at most `in_flight` messages on one connection.
+///
+/// TCP resends what a broken network has dropped, so the response that grants a lease can arrive when little of the lease is left.
 fn late_messages(root: &Node, origin: &Entry, in_flight: u8) -> Vec<Entry> {
     let range =
         |ends: [Value; 2]| Value::List(ends.map(|end| derived(origin, "", end).node).into());
@@ -303,7 +313,7 @@ fn late_messages(root: &Node, origin: &Entry, in_flight: u8) -> Vec<Entry> {
     lock_services(root).flat_map(both).collect()
 }
 
-/// Keeps these entries at any depth, and returns whether there are any.
+/// Removes all entries at any depth except the entries that satisfy `keeps`. Returns whether any entries are left.
 fn retain(node: Option<&mut Node>, keeps: &dyn Fn(&Entry) -> bool) -> bool {
     node.and_then(Node::table_mut).is_some_and(|table| {
         table
