@@ -1,7 +1,16 @@
-//! `stale-decision`, with the position of every read and write.
+//! Decides the property `stale-decision`: a client must not write, or cause an effect, on the basis of a stale read.
 //!
-//! A read is stale if the history has a later write of its value by another holder. Nothing is updated when that write
-//! happens, and each message and handler has its own identity.
+//! The oracle confirms a counterexample from its complete history, independently of the monitors of the search. Here it remembers
+//! the position of every read and write. A read is stale if the history has a later write of its value by another holder. Nothing is
+//! updated when that write happens, and each message and handler has its own identity.
+//!
+//! - A *position* is an index into the records of the history, which are its observations and signals.
+//! - An *agent* is one thread, or all handlers of a client together. A message in flight has a `ThreadId` of its own.
+//! - A *hold* lasts from a thread's `hold` or `under` to its `drop`. Each thread remembers its latest read under its current hold.
+//! - A `Decider`, called `rules` here, comes from an analysis of the code. For one thread and one value, it says which writes and
+//!   effects rely on a read, and which events end that read. Its `rivals` are the threads of other holders.
+//!
+//! `docs/internals/data-rules.md` has the exact rules.
 
 use std::collections::BTreeMap;
 
@@ -41,20 +50,28 @@ pub(super) fn stale_decisions(history: &History<'_>) -> Vec<(Position, Witness)>
     found
 }
 
+/// A call, or one of its messages.
 #[derive(Clone, Copy, Default)]
 struct Request {
+    /// Where the call began.
     issued: Position,
+    /// The read that the thread had when it made the call, if the operation relies on that read.
     relied_on: Option<Position>,
+    /// Where the request itself has read the value.
     read: Option<Position>,
-    /// Whether it has made a write that ends its thread's read.
+    /// Whether the request has made a write that ends its thread's read.
     commits: bool,
 }
 
 #[derive(Clone, Default)]
 struct AgentState {
+    /// The read that the agent's decisions rely on.
     read: Option<Position>,
+    /// For each lock, how many nested holds are open.
     open_holds: BTreeMap<LockId, u16>,
+    /// The agent's current call.
     call: Request,
+    /// The requests whose answers the agent has received for that call.
     answers: Vec<Request>,
 }
 
@@ -101,6 +118,7 @@ impl<'a> Reads<'a> {
         self.agents.entry(agent).or_default()
     }
 
+    /// The request that an id stands for: the current call of a thread, or a message in flight.
     fn request(&mut self, id: ThreadId) -> &mut Request {
         if self.history.program.sender(id) == id {
             &mut self.state(id).call
@@ -129,6 +147,7 @@ impl<'a> Reads<'a> {
         reads.into_iter().flatten().min()
     }
 
+    /// Returns the evidence of a violation if the observation is a write or an effect that relies on a stale read.
     fn judge(&mut self, at: Position, seen: &Observation) -> Option<Witness> {
         let (id, effect) = match *seen {
             Observation::Wrote { thread, data, .. } => {
@@ -142,6 +161,7 @@ impl<'a> Reads<'a> {
             _ => return None,
         };
         let (history, rules, request) = (self.history, self.rules(id)?, *self.request(id));
+        // An effect in the thread's own code is not part of a request, so it relies on the thread's current read.
         let is_own =
             id == rules.thread && effect.is_some_and(|effect| rules.own_effects.contains(&effect));
         let own_read = self.state(rules.thread).read.filter(|_| is_own);
@@ -162,6 +182,7 @@ impl<'a> Reads<'a> {
         (!outdated.missed.is_empty()).then_some(Witness::StaleDecision(outdated, effect))
     }
 
+    /// Updates the reads for one observation. The result is always `None`, and exists only so that `?` can return early.
     fn follow(&mut self, at: Position, seen: &Observation) -> Option<()> {
         let program = self.history.program;
         match *seen {
@@ -196,6 +217,8 @@ impl<'a> Reads<'a> {
                 let answer = *self.request(message);
                 self.state(thread).answers.push(answer);
             }
+            // A message is removed. If an operation can refuse because of what it has read, the message's read counts for its thread
+            // too.
             Observation::Gone(id) => {
                 let (message, rules) = (self.messages.remove(&id)?, self.rules(id)?);
                 let state = self.state(rules.thread);
@@ -220,6 +243,7 @@ impl<'a> Reads<'a> {
         None
     }
 
+    /// Updates the reads for one signal. As in `follow`, the result has no meaning.
     fn follow_signal(&mut self, at: Position, signal: &Signal) -> Option<()> {
         let program = self.history.program;
         match *signal {
@@ -244,6 +268,8 @@ impl<'a> Reads<'a> {
                     .is_some_and(|it| it.ignored_calls.contains(&(call.service, call.operation)));
                 let state = self.state(call.thread);
                 let answers = std::mem::take(&mut state.answers);
+                // A write that commits the decision ends the read. Otherwise the oldest read among the answers replaces it, but a
+                // call whose answer the thread can ignore cannot make the read newer.
                 if answers.iter().any(|answer| answer.commits) {
                     state.read = None;
                 } else if state.read.is_some() || state.is_under_hold(&program.holding(call.thread))
@@ -259,6 +285,7 @@ impl<'a> Reads<'a> {
             | Signal::Drops(agent, lock) => {
                 self.follow_annotation(agent, lock, signal);
             }
+            // A started thread inherits the read of its starter, and the holds that it works under.
             Signal::Starts(starter, thread) => {
                 let rules = self.rules(self.thread_of(starter));
                 let from = rules
@@ -292,12 +319,15 @@ impl<'a> Reads<'a> {
         let was_under_hold = state.is_under_hold(&holding);
         if let Some(held) = holding.locks.iter().find(|held| held.lock == lock) {
             let depth = state.open_holds.entry(lock).or_default();
+            // A `want` inside an open hold begins a nested hold.
             *depth = match signal {
                 Signal::Drops(..) => depth.saturating_sub(1),
                 Signal::Wants(..) => (*depth + u16::from(*depth > 0)).min(held.max_depth),
                 _ => (*depth).max(1),
             };
         }
+        // The read survives a `drop` if the thread can write the value afterwards, or may still be under another hold. Any other
+        // annotation ends the read if it begins a new hold.
         let lasts = match signal {
             Signal::Drops(..) if holding.is_constant => {
                 rules.outlasts_hold || holding.locks.len() != 1

@@ -1,4 +1,13 @@
 //! The history of a concrete execution: its observations in order, with absolute times and message identities.
+//!
+//! The oracle evaluates properties on this history to confirm a counterexample, independently of the monitors of the search.
+//!
+//! - An *observation* is something that happened, such as a write or the start of a lease. A *signal* adds detail, such as which
+//!   thread executes an annotation. Each is one *record* of the history.
+//! - A client *believes* that it holds a lock, or *acts as holder*, from its `hold` to its `drop`. That can be true without a lease.
+//! - A thread is *at work* while it is in a lock's critical section.
+//! - A thread with a `want` is a *contender*. It has *rivals* if other threads of its client compete with it for the lock.
+//! - A message in flight occupies a *slot*, which has a `ThreadId` and is reused for later messages.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +35,7 @@ pub(super) struct History<'a> {
     beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
 }
 
-/// A stretch of one thread's section. A new one begins where its timer starts or stops.
+/// A part of the time for which one thread is at work. A new interval begins where the timer of its `hold while` starts or stops.
 #[derive(Clone, Copy)]
 pub(super) struct Interval {
     pub(super) worker: Worker,
@@ -41,7 +50,7 @@ pub(super) struct Interval {
 pub(super) struct Record<'a> {
     pub(super) tick: u64,
     pub(super) what: What<'a>,
-    /// The message that causes it, identified by the position of its `Sent` or `Doubled`.
+    /// The message that causes this record, identified by the position of its `Sent` or `Doubled` (duplicated) record.
     pub(super) message: Option<Position>,
 }
 
@@ -52,6 +61,7 @@ pub(super) enum What<'a> {
 }
 
 impl<'a> History<'a> {
+    /// Builds the history of an execution. It leaves `work` empty.
     pub(super) fn without_work(execution: &'a Execution) -> History<'a> {
         let mut history = History {
             program: execution.program(),
@@ -61,6 +71,7 @@ impl<'a> History<'a> {
             work: Vec::new(),
             beliefs: BTreeMap::new(),
         };
+        // For each slot, the position at which its current message was sent.
         let mut in_flight = BTreeMap::new();
         for step in &execution.steps {
             if step.event.as_time().is_some() && step.event.duration() > 0 {
@@ -71,6 +82,7 @@ impl<'a> History<'a> {
                 });
                 history.now += step.event.duration();
             }
+            // Each signal has the index of the observation that it precedes.
             for at in 0..=step.seen.len() {
                 for (_, signal) in step.signals.iter().filter(|(before, _)| *before == at) {
                     history.records.push(Record {
@@ -152,6 +164,7 @@ impl<'a> History<'a> {
         let What::Seen(seen) = self.records[issued].what else {
             return None;
         };
+        // A handler's observations name the first thread of its client, so look for a handler that has begun and not ended.
         let handler = self.records[..issued]
             .iter()
             .rev()
@@ -183,7 +196,8 @@ impl<'a> History<'a> {
             .unwrap_or(at)
     }
 
-    /// The link of a message, and its place in the order of sending. A duplicate follows its original directly.
+    /// The connection of a message, and a key that sorts messages in the order of sending. A duplicate follows its original
+    /// directly.
     pub(super) fn route(&self, message: Position) -> (Option<usize>, (Position, Position)) {
         let record = &self.records[message];
         let (slot, sent) = match record.what {
@@ -231,7 +245,7 @@ impl<'a> History<'a> {
         Some(self.claim(client, lock, *began))
     }
 
-    /// Clients that exclude each other act as holders at the same instant.
+    /// Finds an instant at which clients that exclude each other all act as holders.
     pub(super) fn beliefs_overlap(&self) -> Option<Witness> {
         self.beliefs.iter().find_map(|(&(client, lock), changes)| {
             changes.keys().find_map(|at| {
@@ -242,7 +256,8 @@ impl<'a> History<'a> {
         })
     }
 
-    /// The claims of other clients that rule out a new one: those to a conflicting lock, or else all permits of its own.
+    /// The claims of other clients that rule out the claim `new`. These are the claims to a conflicting lock, or else the claims
+    /// that take all permits of the same lock. `claim` gives a client's claim to a lock, such as its belief or its grant.
     pub(super) fn conflict(
         &self,
         new: Claim,

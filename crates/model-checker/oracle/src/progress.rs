@@ -1,4 +1,5 @@
-//! The liveness properties, evaluated on a lasso: a prefix, and a loop that repeats for ever.
+//! The liveness properties, which say that something good eventually happens. They are evaluated on a *lasso*: an execution that
+//! consists of a prefix, and a loop that repeats forever.
 //!
 //! The oracle confirms a counterexample from its complete history, independently of the monitors of the search. A
 //! `Cycle` exists only for a fair loop. Its method for a property returns a `Witness`, the evidence of a violation, or
@@ -7,9 +8,16 @@
 //! - A *position* is an index into the records of the history, which are its observations and signals.
 //! - A client *has a quorum* if enough servers have promised it the lock. It *acts as holder*, or *believes*, from its
 //!   `hold` to its `drop`. Either can be true without the other.
-//! - A *party* is a client, or one of its threads if that has *rivals*: other threads of the client that compete with it.
+//! - A *party* is a client, or one of its threads if that thread has *rivals*: other threads of the client that compete with it. It
+//!   is stored as a pair of the client (`.0`) and that thread, if any (`.1`).
+//! - An *attempt* is open from a `want` until the party *gets* the lock, gives up or crashes. A party *keeps asking* if its attempt
+//!   stays open or its `want` repeats in the loop.
+//! - A *mark* is the word `indefinitely` on a statement, which allows a holder to stay there forever. A holder is *healthy* if it
+//!   has a quorum and acts as holder at a mark, and does not keep asking in vain for another lock.
+//! - Waiting is *excused* if a healthy holder keeps the lock permanently.
+//! - The *family* of a lock is that lock and the locks that conflict with it, such as a read lock and its write lock.
 //!
-//! `property/liveness/conditions.rs` in the semantics crate defines *gets*, *keeps asking*, *healthy* and *excused*.
+//! `property/liveness/conditions.rs` in the semantics crate has the exact definitions.
 
 mod minorities;
 mod starvation;
@@ -42,8 +50,8 @@ pub(super) struct Cycle<'a> {
 }
 
 impl<'a> Cycle<'a> {
-    /// The loop, if it is fair: time passes, no fault happens, and no thread stays ready without acting. A thread
-    /// with deadlines need not act if it is started again before each one.
+    /// The loop that begins at the step `from`, if it is fair: time passes, no fault happens, and no thread stays ready without
+    /// acting. A thread whose steps have deadlines need not act if it is started again before each deadline.
     pub(super) fn fair(
         history: &'a History<'a>,
         grants: &'a Grants<'a>,
@@ -74,6 +82,7 @@ impl<'a> Cycle<'a> {
         };
         let is_fair = steps.iter().any(|step| step.event.duration() > 0)
             && steps.iter().all(|step| step.faults == 0)
+            // If time can pass while a handler is ready, the loop must have a state in which no handler is ready.
             && (idle_handlers_fact(history.program).is_none()
                 || steps
                     .iter()
@@ -82,7 +91,7 @@ impl<'a> Cycle<'a> {
         is_fair.then_some(cycle)
     }
 
-    /// A running client acts as holder again and again, and never has a quorum.
+    /// Finds a running client that acts as holder again and again, and never has a quorum.
     pub(super) fn belief_without_end(&self) -> Option<Witness> {
         self.endless_hold().or_else(|| self.endless_work())
     }
@@ -94,6 +103,7 @@ impl<'a> Cycle<'a> {
         let joins = self.history.signals().filter(|(at, signal)| {
             *at >= self.begin && matches!(signal, Signal::Work(_, _, Change::Joins { .. }))
         });
+        // The positions to test are the end of each step, and the position just after a thread begins to work.
         let instants = Vec::from_iter(self.ends.iter().copied().chain(joins.map(|it| it.0 + 1)));
         let work = |client, lock| {
             let lacks_quorum = |at: &Position| !self.grants.leases.holds(lock, client, *at);
@@ -106,6 +116,7 @@ impl<'a> Cycle<'a> {
             .map(Witness::BeliefWithoutEnd)
     }
 
+    /// Finds a running client that believes that it holds a lock at some point of the loop, although it never has a quorum.
     fn endless_hold(&self) -> Option<Witness> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
@@ -127,7 +138,7 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// A client keeps asking and is not excused, and nobody gets the lock.
+    /// Finds a lock that nobody gets, although a client keeps asking for it and that waiting is not excused.
     pub(super) fn stuck_lock(&self) -> Option<Witness> {
         let mut stuck = self.locks().filter(|it| self.winners(*it).next().is_none());
         stuck
@@ -135,8 +146,7 @@ impl<'a> Cycle<'a> {
             .map(Witness::StuckLock)
     }
 
-    /// Whether delayed releases end a client's promises at so many servers that the others are no
-    /// quorum.
+    /// Whether delayed releases end a client's promises at so many servers that the other servers are not a quorum.
     fn releases_quorum(&self, client: ClientId, lock: LockId) -> bool {
         let (program, leases) = (self.history.program, &self.grants.leases);
         let service = program.locks[lock].service;
@@ -153,15 +163,17 @@ impl<'a> Cycle<'a> {
             && servers().filter(is_kept).count() < leases.quorum(lock)
     }
 
+    /// Finds a lock that is never given back, either by a client with a quorum or by clients with a minority of the servers.
     pub(super) fn leaked_lock(&self) -> Option<Witness> {
         self.leaked_quorum()
             .or_else(|| self.locks().find_map(|it| self.leaked_minorities(it)))
     }
 
-    /// A client keeps its grant and is no healthy holder, and nobody else is granted an exclusive lock.
+    /// Finds a client that keeps its grant and is not a healthy holder, while nobody else is granted an exclusive lock.
     fn leaked_quorum(&self) -> Option<Witness> {
         let sharing = &self.history.program.sharing;
         let holder = self.locks().flat_map(|it| self.keepers(it)).find(|it| {
+            // `begun` has the position (`.0`), the lock (`.1`) and the client (`.2`) of each grant.
             let mut grants = self
                 .grants
                 .leases
@@ -173,6 +185,7 @@ impl<'a> Cycle<'a> {
                 && !self.releases_quorum(it.client, it.lock)
         })?;
         let Claim { client, lock, .. } = holder;
+        // If the client acts as holder throughout but never at a mark, the report shows where its threads stay.
         let lacks_mark = self
             .ends
             .iter()
@@ -202,7 +215,8 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// Which of the parties that count wait for a lock, and who has it, unless the waiting is excused.
+    /// The clients that wait for a lock and the clients that keep it. Only the parties that satisfy `counts` count as waiting. The
+    /// result is `None` if nobody waits, or if the waiting is excused.
     fn contention(&self, lock: LockId, counts: impl Fn(Party) -> bool) -> Option<Contention> {
         let clients = || self.history.clients();
         let waiters: Vec<ClientId> = clients()
@@ -221,6 +235,8 @@ impl<'a> Cycle<'a> {
                     || self.attempts(client, it).next().is_some()
             })
         };
+        // Waiting is excused if some holder is healthy, nobody gets this lock itself, and every client that keeps a quorum is
+        // healthy or is waiting too.
         let is_in_order = holders
             .iter()
             .all(|it| self.is_healthy(it.client, lock) || is_waiter(it.client));
@@ -235,6 +251,7 @@ impl<'a> Cycle<'a> {
             self.family(lock)
                 .any(|lock| self.ends.iter().any(|at| holds(lock, *at)))
         };
+        // These are the holders that would be healthy with a mark. The report shows where their threads stay.
         let unmarked = clients().filter(|it| {
             believes(it)
                 && self.winners(lock).next().is_none()
@@ -258,7 +275,8 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// The statement at which a thread that is not paused stays, or the outermost one to which it keeps returning.
+    /// The statement at which a thread that is not paused stays, or the outermost statement to which it keeps returning. The result
+    /// is `None` if the thread passes a mark.
     fn stays_at(&self, thread: ThreadId) -> Option<(ThreadId, Pc)> {
         let (program, state) = (self.history.program, &self.steps[0].after.threads[thread]);
         let own = program.threads[thread].code;
@@ -278,13 +296,15 @@ impl<'a> Cycle<'a> {
         self.history.program.sharing.family(lock)
     }
 
-    /// Who gets the lock, or one that conflicts with it, in the loop.
+    /// The parties that get this lock or a conflicting lock in the loop, each with the lock that it gets.
     fn winners(&self, lock: LockId) -> impl Iterator<Item = (Party, LockId)> {
+        // `gets` has the position (`.0`), the party (`.1`) and the lock (`.2`).
         let gets = self.grants.agents.gets.iter();
         gets.filter(move |it| it.0 >= self.begin && self.family(lock).any(|lock| lock == it.2))
             .map(|it| (it.1, it.2))
     }
 
+    /// Whether a client is a healthy holder of this lock or of a conflicting lock.
     fn is_healthy(&self, client: ClientId, lock: LockId) -> bool {
         self.family(lock)
             .any(|it| self.is_healthy_holder(client, it))
@@ -321,6 +341,8 @@ impl<'a> Cycle<'a> {
             passes
                 .chain(self.suspensions(client))
                 .any(|(at, thread, pc)| {
+                    // Each name in the mark can stand for several locks. It means this lock if the thread takes part in the hold of
+                    // this lock, and of no other lock that the name can stand for.
                     let names = program.marked_locks(program.threads[thread].code, pc);
                     let means_lock = |name: Vec<LockId>| {
                         name.contains(&lock)
@@ -341,7 +363,7 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// After each step, where the running threads of a client are that are not paused.
+    /// After each step, the instruction at which each running thread of a client is suspended. Paused threads are left out.
     fn suspensions(&self, client: ClientId) -> impl Iterator<Item = (Position, ThreadId, Pc)> {
         self.steps
             .iter()
@@ -374,7 +396,8 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// The agents of a client that have an attempt open after some step of the loop.
+    /// The agents (threads, or handlers) of a client that have an attempt open after some step of the loop. The attempt of an agent
+    /// that does not run counts only if the client has handlers, or a running thread that could get the lock for that agent.
     fn attempts(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = Agent> {
         let program = self.history.program;
         let can_get = move |thread| {
@@ -421,6 +444,7 @@ impl<'a> Cycle<'a> {
             .filter(move |step| matches!(step.event, Event::Act { thread: it, .. } if it == thread))
     }
 
+    /// Whether a thread is paused throughout the loop. A fair loop starts no pause, so any one of its states shows that.
     fn is_paused(&self, thread: ThreadId) -> bool {
         self.steps[0]
             .after
@@ -428,6 +452,7 @@ impl<'a> Cycle<'a> {
             .is_some()
     }
 
+    /// The clients that have at least one thread which is not paused.
     fn running(&self) -> impl Iterator<Item = ClientId> {
         self.history
             .clients()

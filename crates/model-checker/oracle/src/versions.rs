@@ -1,4 +1,19 @@
-//! `lost-update` and `stale-read`, with a number for every version and the full set of its ancestors.
+//! Decides the properties `lost-update` and `stale-read`, with a number for every version and the full set of its ancestors.
+//!
+//! The oracle confirms a counterexample from its complete history, independently of the monitors of the search. An update is lost if
+//! a write replaces a version that it was not computed from. A read is stale if a client *serves* an outdated version, which means
+//! that it answers a request of its own with that version.
+//!
+//! - A *position* is an index into the records of the history, which are its observations and signals.
+//! - A *replica* is one server's copy of a protected value. Each write that a replica accepts creates a *version*.
+//! - A *basis* is the version that a thread, call or message has read or written, together with all versions that this version was
+//!   computed from, its *ancestors*.
+//! - A *snapshot* is a copy of the value in a variable. A *blind* write is not computed from any earlier version.
+//! - A write is *acknowledged* when its call has enough positive answers.
+//! - A write is *continued* if a thread passes one snapshot to several replicas in separate calls, which count as one write.
+//! - On the *instant network*, a service has no delay, so a call is executed without messages in flight.
+//!
+//! `docs/internals/data-rules.md` has the exact rules.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +28,7 @@ use fencepost_semantics::interpreter::{Observation, Provenance};
 use super::history::{History, Position, What};
 use super::witness::{OutdatedUse, Witness};
 
-/// An accepted write replaces a version that it does not descend from, or two acknowledged writes diverge.
+/// Finds an accepted write that replaces a version which it does not descend from, or two acknowledged writes that diverge.
 pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
     outdated_uses(history)
         .find(|(seen, _)| matches!(seen, Observation::Wrote { .. }))
@@ -25,6 +40,7 @@ pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
 pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = (usize, Witness)> {
     let program = history.program;
     let values = program.data.keys();
+    // A value with several replicas is followed once, under the id of its first replica.
     let replicated =
         values.filter(|it| matches!(program.replicas(*it)[..], [first, _, ..] if first == *it));
     replicated.flat_map(move |data| {
@@ -36,7 +52,7 @@ pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = 
     })
 }
 
-/// A client serves a version that has lacked the current one of some server ever since its request began.
+/// Finds a client that serves a version which has been missing the current version of some server ever since its request began.
 pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
     outdated_uses(history)
         .find(|(seen, _)| matches!(seen, Observation::Served(..)))
@@ -50,6 +66,7 @@ pub(super) fn outdated_uses<'a>(
     let values = history.program.data.keys();
     values.flat_map(move |data| {
         let replicas = history.program.replicas(data);
+        // Each value is followed once, under the id of its first replica.
         let records = if replicas[0] == data {
             history.records.len()
         } else {
@@ -60,13 +77,13 @@ pub(super) fn outdated_uses<'a>(
     })
 }
 
-/// A version is numbered by the position at which a server accepts it. The initial one is an ancestor of all.
+/// A version is numbered by the position at which a server accepts it. The initial version is an ancestor of all versions.
 type Version = Position;
 
 /// A call is one write, wherever it is applied. It is numbered by the position at which it begins.
 type CallNumber = Position;
 
-/// Copies share their sets, because every call makes several.
+/// The versions that a value was computed from. Clones share their sets, because every call makes several clones.
 #[derive(Clone, Default)]
 struct Basis {
     /// The version and its ancestors.
@@ -79,7 +96,7 @@ struct Basis {
     origin: Option<Position>,
     /// Whether it is the snapshot in a variable, of which only the age is known.
     is_snapshot: bool,
-    /// The latest write before which it, or an ancestor, lacked nothing.
+    /// The latest write before which this basis, or an ancestor, included the current version of every replica.
     up_to_date_until: Option<Position>,
 }
 
@@ -94,35 +111,41 @@ impl Basis {
 #[derive(Default)]
 struct Serving {
     began: Position,
-    /// The replicas that have since replaced a lagging version of which the thread may have a snapshot.
+    /// The replicas that have, since the request began, replaced an already outdated version of which the thread may have a
+    /// snapshot.
     lagged: BTreeSet<usize>,
     /// The replicas that have answered the thread since their last write, in this request or an earlier one.
     answered: BTreeSet<usize>,
 }
 
-/// Who has a basis.
+/// Who has a basis. This is not the holder of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Holder {
+    /// A thread or handler.
     Agent(Runner),
     /// The call that a thread or handler is making.
     Call(Runner),
-    /// What a replica answers to it on the instant network.
+    /// What the replica with this index answers to that call on the instant network.
     Answer(Runner, usize),
     /// The first of the equal calls with which a thread brings one write to the replicas.
     Continued(ThreadId),
+    /// A message, identified by the position at which it was sent or duplicated.
     Message(Position),
+    /// The replica with this index, whose basis is its current version.
     Replica(usize),
 }
 
 /// A thread, or `None` for the handler that is running.
 type Runner = Option<ThreadId>;
 
+/// A call, or one of its messages.
 #[derive(Clone, Copy, Default)]
 struct Request {
     call: CallNumber,
-    /// Where the thread made it, which is later if it continues that call.
+    /// Where the thread made this request. That is later than `call` if the request continues an earlier call.
     began: Position,
     has_read: bool,
+    /// Whether the request has read or written the value, so that its answer carries a basis.
     has_accessed: bool,
 }
 
@@ -130,24 +153,26 @@ struct Request {
 struct Versions<'a> {
     history: &'a History<'a>,
     replicas: Vec<DataId>,
-    /// The writes that each replica has accepted.
+    /// The writes that each replica has accepted, in order. Each has its version (`.0`) and the call that made it (`.1`).
     applied: Vec<Vec<(Version, CallNumber)>>,
     /// The [`Request::began`] of each replica's latest write.
     last_began: BTreeMap<usize, Position>,
-    /// The number of each thread's latest write, if further calls can continue it.
+    /// The number that identifies each thread's latest write in its code, if further calls can continue that write.
     continuing: BTreeMap<ThreadId, u16>,
     bases: BTreeMap<Holder, Basis>,
     requests: BTreeMap<Holder, Request>,
     serving: BTreeMap<ThreadId, Serving>,
+    /// The client whose handler is running, if any.
     handler: Option<ClientId>,
     /// The answers that a thread is taking.
     answers: Vec<Basis>,
-    /// What the next write is from, if that is `none` or a snapshot of a replica.
+    /// The basis of the next write, if that write is `from` a variable that is `none` or a snapshot of a replica.
     source: Option<Basis>,
     /// The call whose answers are being taken.
     answered: Option<CallNumber>,
     /// The latest acknowledged write, with the calls that it descends from.
     acknowledged: Option<(CallNumber, Rc<BTreeSet<CallNumber>>)>,
+    /// Two acknowledged writes that the latest record has shown to diverge.
     divergence: Option<Witness>,
 }
 
@@ -171,7 +196,8 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// Compares the write whose answers are being taken, if it is one, with the latest acknowledged write.
+    /// If the call whose answers are being taken is a write, compares it with the latest acknowledged write. The two diverge if the
+    /// new write is computed from something, but does not descend from the earlier write.
     fn acknowledge(&mut self, invocation: Invocation) -> Option<()> {
         let (history, call) = (self.history, self.answered?);
         let ancestors = self
@@ -189,6 +215,7 @@ impl<'a> Versions<'a> {
                 .min()?;
             Some(history.action(history.issuer(*at)?.client(history.program), *at))
         };
+        // Skip a call that has not written, and a call that the latest acknowledged write already includes.
         if !ancestors.contains(&call)
             || self
                 .acknowledged
@@ -212,7 +239,7 @@ impl<'a> Versions<'a> {
         Some(())
     }
 
-    /// Whether two calls are the same, or the thread has only repeated the earlier one since it failed.
+    /// Whether two calls are the same, or the thread has only repeated the earlier call since that call failed.
     fn is_repeated(&self, a: CallNumber, b: CallNumber) -> bool {
         let (history, program, first) = (self.history, self.history.program, a.min(b));
         let [
@@ -222,6 +249,8 @@ impl<'a> Versions<'a> {
         else {
             return false;
         };
+        // Equal writes in a thread's code have the same number. 0 stands for a write that repeats no other write, and for a line
+        // that changes the arguments of a write.
         let number = |what| match what {
             What::Signal(&Signal::Issues(thread, number)) if thread == call.thread => Some(number),
             _ => None,
@@ -314,7 +343,7 @@ impl<'a> Versions<'a> {
                     .filter(|it| program.home(*it) == machine)
                     .for_each(|it| self.end_continued(it));
             }
-            // Only a crash does this in a concrete execution.
+            // In a concrete execution, only a crash makes a thread forget its basis.
             Observation::Forgot(thread, _) => {
                 self.bases.remove(&Holder::Agent(Some(thread)));
             }
@@ -323,7 +352,7 @@ impl<'a> Versions<'a> {
         None
     }
 
-    /// Notes which versions are up to date until a write.
+    /// Records which bases are still up to date just before a write to `replica`.
     fn before_write(&mut self, at: Position, replica: usize) {
         for replica in 0..self.replicas.len() {
             self.bases.entry(Holder::Replica(replica)).or_default();
@@ -350,7 +379,8 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// The writes that a `serve` has missed, unless it was up to date within its window.
+    /// The writes that a `serve` has missed. It is `None` if the served version is current. With `Window::Request`, it is also
+    /// `None` if that version was up to date at some time since the thread's request began.
     fn serve(
         &self,
         at: Position,
@@ -367,6 +397,7 @@ impl<'a> Versions<'a> {
             .runner(thread)
             .and_then(|thread| self.serving.get(&thread));
         let is_recent = serving.is_some_and(|serving| match from {
+            // `Kept(false)` is a snapshot that is no longer current.
             Provenance::Kept(false) => !serving.lagged.contains(&replica),
             _ => basis.up_to_date_until > Some(serving.began),
         });
@@ -447,6 +478,7 @@ impl<'a> Versions<'a> {
         }
     }
 
+    /// Gives a new call the basis of its thread. A call that continues a write gets the number and the basis of the first call.
     fn begin_call(&mut self, at: Position, call: Invocation) {
         let runner = self.runner(call.thread);
         self.end_call(runner);
@@ -459,6 +491,7 @@ impl<'a> Versions<'a> {
             ..Request::default()
         };
         let writes = || {
+            // `operations_with` maps each operation that accesses the value to whether it can write the value.
             let operations = self.history.program.operations_with(self.replicas[0]);
             operations.get(&(call.service, call.operation)) == Some(&true)
         };
@@ -511,6 +544,7 @@ impl<'a> Versions<'a> {
         }
     }
 
+    /// Whether a basis does not include the current version of a replica.
     fn lacks(&self, basis: &Basis, replica: usize) -> bool {
         let current = self.applied[replica].last();
         current.is_some_and(|(version, _)| !basis.versions.contains(version))
@@ -538,6 +572,7 @@ impl<'a> Versions<'a> {
         }
     }
 
+    /// The basis of a snapshot that an answer, a notification or a write carries. It is `None` for a snapshot of another value.
     fn carried(&self, at: Position, snapshot: SnapshotOf) -> Option<Basis> {
         let mut basis = self.snapshot(self.replica(snapshot.data)?, snapshot.is_current);
         if snapshot.is_recent && self.replicas.len() == 1 {
@@ -582,7 +617,8 @@ impl<'a> Versions<'a> {
         self.bases.insert(by, basis);
     }
 
-    /// Applies a write, and returns what it loses.
+    /// Applies a write to a replica, and returns the versions that it loses. `by` is the call or message that makes the write, and
+    /// `from` says what the written value was computed from.
     fn write(
         &mut self,
         at: Position,
@@ -593,6 +629,7 @@ impl<'a> Versions<'a> {
     ) -> Option<Missed> {
         let request = *self.requests.entry(by).or_default();
         let (call, own) = (request.call, self.basis(by));
+        // The current version of a replica, if this call has made it.
         let stores_it = |applied: &Vec<(Version, CallNumber)>| {
             applied.last().filter(|it| it.1 == call).map(|it| it.0)
         };
@@ -602,6 +639,7 @@ impl<'a> Versions<'a> {
         let is_shared =
             self.replicas.len() > 1 && (is_duplicate || !replaced.inherited.contains(&call));
         let is_blind = from == Provenance::Nothing && self.source.is_none();
+        // Whether this write has already reached another replica, and reaches this replica at a later time.
         let arrives_later = self.replicas.len() > 1
             && (matches!(by, Holder::Message(_))
                 || self.history.program.has_blocking_write(self.replicas[0]))
@@ -617,6 +655,7 @@ impl<'a> Versions<'a> {
             (Provenance::Nothing, None) if arrives_later => own,
             (Provenance::Nothing, None) => replaced,
         };
+        // A write from a snapshot that is retried unchanged only replaces its own earlier copy, and so loses nothing.
         let is_copy = matches!(from, Provenance::Kept(_))
             && self
                 .last_began
@@ -633,6 +672,8 @@ impl<'a> Versions<'a> {
         let lost = lost.then(|| self.missed(source, replica));
         self.last_began.insert(replica, request.began);
 
+        // Two kinds of basis gain the new version: a basis whose thread has issued this call, unless the call has read the value
+        // itself, and a basis that descends from the same write at another replica.
         for (holder, other) in &mut self.bases {
             let is_own = other.issued.contains(&call) && !request.has_read;
             if is_own || is_shared && other.inherited.contains(&call) {
@@ -652,6 +693,7 @@ impl<'a> Versions<'a> {
         self.applied[replica].push((at, call));
         self.bases.insert(Holder::Replica(replica), basis.clone());
         self.access(at, by, replica);
+        // The requests of this call that have not reached a replica yet carry the same write, so they get its basis.
         if self.replicas.len() > 1 && from != Provenance::LastRead {
             let others = self.requests.iter();
             for (other, _) in others.filter(|(_, it)| it.call == call && !it.has_accessed) {
@@ -676,6 +718,7 @@ impl<'a> Versions<'a> {
         }
     }
 
+    /// Describes for the report which read the write or `serve` at `at` was based on, and which writes it has missed.
     fn blame(&self, at: Position, thread: ThreadId, missed: Missed) -> OutdatedUse {
         let history = self.history;
         let action = |at: Position| match history.records[at].what {

@@ -1,7 +1,18 @@
-//! Numbers the grants of one lock in the order in which they begin; checks `stale-overwrite`.
+//! Generates the Promela code, for the model checker SPIN, that numbers the grants of one lock in the order in which they begin.
 //!
-//! Invariant: a client carries the number of its latest grant, a thread or handler that of the grant which it is under,
-//! and a message the number that its sender had. 0 stands for no grant. No number exceeds `newest`.
+//! That code also checks `stale-overwrite`: a write under an older grant must not follow a write under a newer grant. In this file,
+//! a `String` is the name of a Promela variable or a Promela expression, and a `Block` is a list of Promela statements.
+//!
+//! - A *grant* begins when a client has leases from a quorum of servers.
+//! - An *agent* is one thread, or all handlers of a client together. It is *under* the grant that it relies on, which need not be
+//!   its client's newest grant. Its *attempt* is open from its `want` until it gets the lock or gives up.
+//! - A thread has *rivals* if other threads of its client compete with it for the lock.
+//! - A grant is *dead* if an analysis of the code finds that it is not used again, so that its number can be forgotten.
+//!
+//! Invariant: a client carries the number of its latest grant, an agent carries the number of the grant that it is under, and a
+//! message carries the number that its sender had. 0 stands for no grant. No number exceeds `newest`.
+//!
+//! `property/grant_order.rs` in the semantics crate has the same logic for Fencepost's own search, and lists its rules.
 
 use std::collections::BTreeMap;
 
@@ -37,18 +48,25 @@ enum Actor {
 #[derive(Default)]
 pub(super) struct Grants {
     lock: LockId,
+    /// What must be tracked. It is `None` if no checked property depends on the order of this lock's grants.
     tracking: Option<GrantTracking>,
     newest: Option<String>,
+    /// The variable with the grant number of each tracked client, agent and message.
     numbers: BTreeMap<Actor, String>,
-    /// For each guarded value, the highest grant that is older than that of one of its writes.
+    /// For each guarded value, the highest grant that is older than the grant of one of its writes. A further write under that
+    /// grant, or under an older grant, is stale.
     overtaken: BTreeMap<DataId, String>,
+    /// Whether a client has executed `drop` since its last grant.
     dropped: BTreeMap<ClientId, String>,
     /// Whether a thread with rivals has obtained a grant by its own call.
     obtained: BTreeMap<Agent, String>,
+    /// Whether a handler of the client is running.
     in_handler: BTreeMap<ClientId, String>,
+    /// Whether a message in flight was sent by a handler.
     sent_by_handler: BTreeMap<ThreadId, String>,
 }
 
+/// The variable's name, or the constant 0 if that variable is not tracked.
 fn or_zero(variable: Option<&String>) -> String {
     any(variable.cloned())
 }
@@ -69,6 +87,7 @@ impl Grants {
             1,
             SlotType::Plain,
         ));
+        // `max` is the largest value of the variable, so a variable with the maximum 1 is a flag.
         let mut declare = |what: String, max| variables.number(&format!("{what} in {lock}"), max);
         for ((client, name), tracked) in cx.clients().zip(&tracking.clients) {
             grants.numbers.insert(
@@ -129,7 +148,7 @@ impl Grants {
         }
     }
 
-    /// Whether a thread of the client can take a grant because its attempt is open, or miss one.
+    /// Whether a thread of the client can take a grant because its attempt is open, or can miss a grant.
     pub(super) fn can_miss(&self, client: ClientId) -> bool {
         self.dropped.contains_key(&client)
     }
@@ -156,7 +175,7 @@ impl Grants {
         }
     }
 
-    /// The grant behind a thread or message.
+    /// The number of the grant that a thread or message is under. While a handler runs, a thread's id stands for that handler.
     fn under(&self, cx: &Context<'_>, id: ThreadId) -> String {
         let Some(thread) = cx.program.threads.get(id) else {
             return self.of(Actor::Message(id));
@@ -197,6 +216,7 @@ impl Grants {
         any(thread.map(|it| format!("(0 < {own} && {own} < {})", self.number(it.client))))
     }
 
+    /// The code that puts an agent under the grant with this number.
     fn take(&self, agent: Agent, number: &str) -> Block {
         let own = self
             .numbers
@@ -222,7 +242,7 @@ impl Grants {
         self.tracked(client).is_some_and(|it| it.forgets_at_want)
     }
 
-    /// Begins a grant, at the request of `caller`.
+    /// The code that begins a grant for a client, at the request of `caller`, and moves some of the client's agents to that grant.
     pub(super) fn begin(
         &self,
         cx: &Context<'_>,
@@ -235,6 +255,7 @@ impl Grants {
             return Vec::new();
         };
         let (last, next) = (self.number(client), format!("({newest} + 1)"));
+        // The new grant continues the client's previous grant if no other grant and no `drop` came between them.
         let continues = any(self
             .dropped
             .get(&client)
@@ -242,6 +263,8 @@ impl Grants {
         let caller = caller.filter(|it| cx.program.client_of(*it) == client);
         let mut block = Vec::new();
         for &TrackedAgent { agent, .. } in self.agents(client) {
+            // An agent takes the new grant in three cases: it has made the request (`calls`), its attempt is open (`asks`), or it
+            // was under the grant that is continued (`follows`).
             let calls = caller.map(|id| match agent {
                 Agent::Thread(it) if it == cx.program.sender(id) => not(&self.is_handler(cx, id)),
                 Agent::Handler(_) if id == cx.program.sender(id) => "1".to_owned(),
@@ -252,6 +275,9 @@ impl Grants {
                 Agent::Thread(_) => "1".to_owned(),
                 Agent::Handler(_) => or_zero(self.in_handler.get(&client)),
             };
+            // There are two exceptions if a thread with rivals has made the request. An agent that has obtained a grant itself does
+            // not take the new grant for its attempt (`keeps`), and a rival that does not share its client's hold does not follow
+            // (`stays`).
             let of_rival =
                 caller.filter(|it| cx.program.is_rival(cx.program.sender(*it), self.lock));
             let obtained = self.obtained.get(&agent);
@@ -286,6 +312,7 @@ impl Grants {
         block
     }
 
+    /// The code that forgets the grants of a client and its agents.
     pub(super) fn end(&self, client: ClientId) -> Block {
         let own = self
             .numbers
@@ -298,6 +325,7 @@ impl Grants {
             .collect()
     }
 
+    /// The code that follows an observation, and reports a write that violates `stale-overwrite`.
     pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
         match *seen {
             Observation::Wrote { thread, data, .. } => {
@@ -362,6 +390,8 @@ impl Grants {
         }
     }
 
+    /// The code that follows a signal, such as an annotation or the start of a thread. It prints `unknown` where the numbers are not
+    /// enough for a proof, for example if a grant is used after it was assumed to be dead.
     pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
         let Some(tracking) = &self.tracking else {
             return Vec::new();
@@ -377,6 +407,7 @@ impl Grants {
         let unknown = |condition: &str, cutoff: Cutoff| {
             when(condition, vec![print("unknown", cutoff.reason())])
         };
+        // The agent takes its client's newest grant, or else the newest grant of any client on the same node.
         let take_newest = |agent: Agent| {
             let own = self.number(agent.client(cx.program));
             let mut block = self.take(agent, &own);
@@ -449,10 +480,12 @@ impl Grants {
         [block, clear(agent.and_then(|it| self.obtained.get(&it)))].concat()
     }
 
+    /// The length that the array `rank_` needs for `normalise`.
     pub(super) fn rank_length(&self) -> usize {
         self.numbers.len() + MAX_NEW_GRANTS + 2
     }
 
+    /// The code that replaces the grant numbers by their ranks after a transition, so that the numbers stay bounded.
     pub(super) fn normalise(&self) -> Block {
         let Some(newest) = &self.newest else {
             return Vec::new();
