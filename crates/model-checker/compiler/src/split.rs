@@ -1,4 +1,9 @@
-//! Splits a command into parts that read less, so that the transition cache needs fewer entries.
+//! Splits a command into parts that read less of the state, so that the transition cache needs fewer entries.
+//!
+//! A *command*, which the search calls a *group*, is a guarded piece of code that gives the transitions of one event. A state is a
+//! vector of integers called *slots*. The search caches a command's transitions, and the *key* of the cache is the values of the
+//! slots that the command reads. A *footprint* lists the slots that some code reads and writes. A command ends with *updates*,
+//! which recompute deadlines and evaluate the user's invariant in the *target*, the state after the transition.
 //!
 //! A part fixes the command's first choices, or the values of some slots, such as an index or a program counter. It runs the
 //! command's own code; only the dependency analysis uses what is fixed.
@@ -14,13 +19,15 @@ use fencepost_semantics::next_state::{Group, Slots, TransitionLabel};
 use crate::Compiled;
 use crate::ir::{Analysis, Footprint, Procedure, Restriction, Stmt, unite};
 
-/// The most parts of one command.
+/// The greatest number of parts of one command. This and the following limits are tuning choices: they change only how fast the
+/// search is, because splitting never changes the transitions.
 pub(crate) const MAX_PARTS: usize = 512;
 /// The most alternatives of a choice, or values of a slot, at which a part is split.
 const MAX_WIDTH: u8 = 32;
 /// The most choices that a part fixes.
 const MAX_DEPTH: usize = 8;
-/// How many slots are tried. Guards and indices come before what they select, so these are the first that are read.
+/// How many slots are tried for a split. The first slots that the code reads are tried, because guards and indices come before
+/// what they select.
 const CANDIDATES: usize = 8;
 /// A split must leave at most this share of the keys.
 const MAX_SHARE: f64 = 0.6;
@@ -36,7 +43,7 @@ pub struct Part {
     /// The command's body, without the updates that this part does not need.
     body: Arc<Procedure>,
     footprint: Footprint,
-    /// Into how many parts it may be split.
+    /// The number of parts into which this part may still be split.
     allowance: usize,
 }
 
@@ -140,7 +147,7 @@ impl Part {
         Analysis::restricted(system, &self.restriction).tested_timers(guard, &self.body)
     }
 
-    /// Visits each of its transitions with its successor, before normalisation.
+    /// Visits each transition of this part with its successor state, before the search renumbers the counters and ids in that state.
     ///
     /// # Errors
     /// On a run-time error in the model.
@@ -163,7 +170,8 @@ impl Part {
         self.split_at_choices().or_else(|| self.split_at_slot())
     }
 
-    /// A choice may narrow the reads only together with later ones, so this goes all the way down.
+    /// Splits at the next nondeterministic choice, and then recursively at the later choices, because a choice may narrow the reads
+    /// only together with later choices.
     fn split_at_choices(&self) -> Option<Vec<Part>> {
         if self.restriction.choices.len() == MAX_DEPTH {
             return None;
@@ -173,11 +181,12 @@ impl Part {
         })?;
         let leaves = |it: Part| it.split_at_choices().unwrap_or_else(|| vec![it]);
         let parts: Vec<_> = children.into_iter().flat_map(leaves).collect();
-        // Each of the others would repeat the beginning of the command, and gain nothing.
+        // At least half of the parts must read less. Each other part would repeat the beginning of the command, and gain nothing.
         let narrower = parts.iter().filter(|it| self.share(it) <= MAX_SHARE);
         (2 * narrower.count() >= parts.len()).then_some(parts)
     }
 
+    /// Splits into one part for each value of a slot. It chooses the slot for which the parts have the fewest possible keys in total.
     fn split_at_slot(&self) -> Option<Vec<Part>> {
         let (mut tried, mut best, mut least) = (Vec::new(), None, MAX_SHARE);
         for &slot in &self.footprint.ordered_reads {
@@ -198,7 +207,8 @@ impl Part {
         best
     }
 
-    /// A part for each of `0..count`, without those that do nothing. `None` if they would be too many.
+    /// One part for each value in `0..count`, which `fix` adds to the restriction. Parts that do nothing are left out. The result is
+    /// `None` if there would be too many parts.
     fn children(&self, count: i32, fix: &dyn Fn(&mut Restriction, u8)) -> Option<Vec<Part>> {
         let count = u8::try_from(count).ok().filter(|it| *it <= MAX_WIDTH)?;
         let allowance = self
@@ -216,7 +226,7 @@ impl Part {
                 allowance,
             )
         };
-        // A prelude can fail or record coverage, even if the guard is false.
+        // The prelude, which is the code that runs before the guard, can fail or record coverage even if the guard is false.
         let has_prelude = !self.compiled.system().commands[self.command]
             .guard
             .prelude

@@ -20,6 +20,10 @@
 //! - If an instant call to several servers changes a lock, it only grants to its caller, only clears, or only
 //!   revokes. It also has no `read` or `effect`, and the model has no `copy of` grant.
 //! - In ticks, no server's own state refers to a server.
+//!
+//! A *permutation* is such a swap of names in a state. The *monitors* are the code that checks the properties, and they have their
+//! own entries in the state. On the *instant network*, messages have no delay, so a call runs on all its servers within one step.
+//! A model is *in ticks* if it does not have real durations. A *snapshot* is a copy of data that a variable holds.
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::analysis::types::contains;
@@ -48,7 +52,9 @@ pub fn interchangeable(program: &Program) -> Interchangeable {
     }
 }
 
-/// The sets of two or more interchangeable clients. Each is alone on its node.
+/// The sets of two or more interchangeable clients. Only a client that is alone on its node can be in a set.
+///
+/// `unpermuted` lists the clients or servers that index a part of the state which permutations do not move.
 pub(crate) fn clients(
     program: &Program,
     monitors: &Monitors,
@@ -82,7 +88,8 @@ pub(crate) fn clients(
     sets
 }
 
-/// Whether snapshots or the monitors' rows of others have a flag for a client's request, which permutations do not move.
+/// Whether the state has a flag for this client's request in snapshots, or in the monitors' entries for other clients.
+/// Permutations do not move these flags.
 fn has_named_requests(program: &Program, client: &Client) -> bool {
     let requests = &program.annotations.requests;
     let mut values = program.data.keys();
@@ -93,6 +100,7 @@ fn has_named_requests(program: &Program, client: &Client) -> bool {
         && (requests.has_shared_marks() || values.any(|data| program.replicas(data).len() > 1))
 }
 
+/// Whether two clients run the same code, and all clock settings and faults apply to both in the same way.
 fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
     let adversary = &program.adversary;
     let both_or_neither =
@@ -120,7 +128,8 @@ fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
         })
 }
 
-/// Whether a client is named, or a sorted set exposes their order. An id identifies its creator.
+/// Whether anything makes the clients differ: for example, the code names a client, or a sorted set exposes the order of the
+/// clients. An id counts as a client here, because it identifies the client that created it.
 fn distinguishes_clients(program: &Program) -> bool {
     let has_client = |ty: &Type| {
         contains(ty, &|it| {
@@ -226,6 +235,8 @@ fn quorums_depend_on_order(program: &Program, id: ServiceId) -> bool {
     })
 }
 
+/// Whether anything makes the servers of a service differ: each server stores its own protected data, the code names a server, or
+/// a set or `first` exposes the order of the servers.
 fn distinguishes_servers(program: &Program, id: ServiceId) -> bool {
     let is_server = |ty: &Type| matches!(ty, Type::Server(it) | Type::Table(Domain::Server(it), _) if *it == id);
     program
@@ -265,7 +276,8 @@ fn orders_servers(program: &Program, id: ServiceId, service: &Service) -> bool {
     is_ordered && program.network.delay(id).is_none() || senders.any(|it| it.0 == id)
 }
 
-/// Code of the service as a whole must not read an inexact clock, because it would get the first server's.
+/// Whether all servers of a service have the same clock settings. In addition, code that runs for the service as a whole must not
+/// read an inexact clock, because it would get the clock of the first server.
 fn has_symmetric_clocks(program: &Program, id: ServiceId, service: &Service) -> bool {
     let (clocks, first) = (&program.adversary.clocks, ClockOwner::Server(id, 0));
     let actions = service

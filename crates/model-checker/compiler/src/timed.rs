@@ -1,4 +1,11 @@
-//! [`Timed`]: a compiled timed program, from which the zone engine builds the edges of a large automaton.
+//! [`Timed`]: the compiled form of a *timed* program, which is a program with real durations instead of whole ticks.
+//!
+//! The *zone engine* searches such programs. It builds an automaton of their states, and keeps the possible values of the timers
+//! separately, as ranges. When the automaton is large, the engine computes its edges with this compiled form.
+//!
+//! A *slot* is one integer of a state, and a *countdown* is anything in the model that measures time, such as a lease, a wait or
+//! the delay of a message. A *site* says what a countdown belongs to. A *rule* is a `when` block that a server runs by itself. The
+//! *monitors* are the code that checks the properties.
 //!
 //! Each countdown has a fixed slot, and holds the same values as in the interpreter: 0, the code of a duration that has
 //! just started, or a reference to a timer. A command therefore reports which timers it starts, copies and stops by
@@ -38,11 +45,12 @@ pub struct Timed {
     pub due_rules: Vec<usize>,
     /// Ends the timer whose countdown is in the slot [`Timed::expiring`].
     pub expiry: Procedure,
-    /// A slot that is 0 except in the source of an expiry.
+    /// A slot that is 0, except in the state to which `expiry` is applied.
     pub expiring: u16,
-    /// For each remainder of the program, a slot with one bit for each timer that has more than this time left.
+    /// One slot for each duration with which the program compares `left of`. The slot has one bit for each timer, which is set if the
+    /// timer has more than that duration left.
     pub remainders: Vec<u16>,
-    /// Delivers the replies that do not decide their call, if the program can have any.
+    /// Delivers the replies whose arrival does not determine whether their call succeeds. `None` if the program has no such replies.
     pub early_replies: Option<Procedure>,
     /// The slots in which each command leaves one of [`DEADLINES`]. The search resets them to 0.
     pub deadlines: Vec<(Site, u16)>,
@@ -65,7 +73,7 @@ pub struct CountdownSlot {
     pub site: Site,
     /// Whose clock drives it; `None` for true time.
     pub owner: Option<ClockOwner>,
-    /// The index of its shortest duration, if that is not stored in it.
+    /// The shortest time that it can take, as an index into the program's durations. `None` if the countdown itself encodes that time.
     pub min: Option<Ticks>,
 }
 
@@ -80,7 +88,7 @@ pub struct Thread {
     pub places: Vec<Place>,
 }
 
-/// What the zone engine's reductions need to know about a control location.
+/// What the zone engine's reductions need to know about a control location, which is a line at which a thread can be suspended.
 #[derive(Debug)]
 pub struct Place {
     /// The instruction.
@@ -95,7 +103,7 @@ pub struct Place {
     pub after_empty_wait: Option<u16>,
 }
 
-/// One entry of a link.
+/// The space for one message on a link, which is the connection between a sender and a server.
 #[derive(Debug)]
 pub struct Message {
     /// The id by which events name it.
@@ -128,7 +136,7 @@ impl Timed {
             && !program.has_ambiguous_snapshots()
     }
 
-    /// Compiles the program of a product for its monitors.
+    /// Compiles the program of a product, which is the interpreter together with the monitors of the properties to check.
     ///
     /// # Errors
     /// If the compiler does not [accept](Timed::accepts) the program, or its state does not fit into a vector.
@@ -239,6 +247,7 @@ impl Countdowns<'_> {
         }));
     }
 
+    /// Adds a countdown that can end at any time up to its limit, so its shortest duration is 0.
     fn deadline(&mut self, slot: u16, site: Site, owner: Option<ClockOwner>) {
         self.add(Some(slot), site, owner, Some(0));
     }
@@ -311,6 +320,7 @@ impl Countdowns<'_> {
         }
     }
 
+    /// Adds the timers in an operation's locals, which run on the server's clock, and in its results, which run on the caller's clock.
     fn payload(&mut self, state: &Continuation, server: ClockOwner, caller: ClockOwner) {
         self.variables(&state.locals, server);
         self.variables(&state.results, caller);

@@ -1,10 +1,14 @@
-//! Dependency analysis: the slots that a piece of IR may read and write (LTSmin's dependency matrix).
+//! Finds the slots that a piece of the intermediate representation (IR) may read and write, as LTSmin's dependency matrix does.
 //!
-//! This is forward abstract interpretation with a worklist. It tracks the possible values of each variable,
-//! refines them at branches, skips infeasible branches and analyses a callee at each call.
+//! A *slot* is one integer of a model's state. The search caches the transitions of a command by the values of the slots that the
+//! command reads, so a smaller read set gives more cache hits. A *derived* slot is not stored, but computed from a *key* slot and a
+//! *source* slot. The *monitors* are the code that checks the properties.
 //!
-//! Invariant: in two states that agree on the read set, the code takes the same paths and writes the same
-//! values. So a slot is not read if it was overwritten on every path, or if the expression that contains it
+//! The method is forward abstract interpretation with a worklist: it runs the code on sets of possible values instead of single
+//! values. It narrows these sets at branches, skips branches that cannot be taken, and analyses a callee at each call.
+//!
+//! The result guarantees that in two states that agree on the read set, the code takes the same paths and writes the same
+//! values. A slot therefore does not count as read if it was overwritten on every path, or if the expression that contains it
 //! has only one possible value. A derived slot is read through the slots that define it.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,7 +30,7 @@ pub struct Footprint {
     pub ordered_reads: Vec<u16>,
     /// Whether the guard can hold.
     pub is_enabled: bool,
-    /// A bound on the alternatives of the first choice that is not [forced](Restriction::choices); 0 if there is none.
+    /// An upper bound on the alternatives of the first choice that is not [forced](Restriction::choices), or 0 without such a choice.
     pub alternatives: i32,
 }
 
@@ -41,7 +45,7 @@ enum Need {
 /// A subset of a command's transitions.
 #[derive(Clone, Debug, Default)]
 pub struct Restriction {
-    /// Slots with their values in the source state.
+    /// Pairs of a slot and the value that it has in the state before the transition.
     pub slots: Vec<(u16, u16)>,
     /// The first choices, in the order of execution.
     pub choices: Vec<u8>,
@@ -57,12 +61,14 @@ pub fn unite(set: &mut Vec<u16>, slots: &[u16]) {
 /// Three value sets for each slot, scratch variable and local, indexed by the constants below. Plain words
 /// make copying and comparing fast in unoptimised builds too.
 type State = Vec<[u64; 3]>;
+/// The values that the variable can have at this point of the code.
 const NOW: usize = 0;
+/// The values that the variable can have had before the transition.
 const OLD: usize = 1;
-/// Whether the variable has been written.
+/// Whether the variable has been written. The set contains both true and false if it has been written on only some paths.
 const WRITTEN: usize = 2;
 
-/// The slots at the end of a command.
+/// The possible values of the slots at the end of a command.
 pub struct Exit(State);
 
 impl Exit {
@@ -86,7 +92,8 @@ fn join(state: &mut Option<State>, other: Option<State>) -> bool {
     }
 }
 
-/// Bisects, because two states differ in few words.
+/// Adds the bits of `other` to `words`, and returns whether any bit is new. It bisects, because two states differ in few words.
+/// The length at which the bisection stops is a tuning choice.
 fn join_words(words: &mut [u64], other: &[u64]) -> bool {
     if words.len() > 12 {
         let half = words.len() / 2;
@@ -102,6 +109,7 @@ fn join_words(words: &mut [u64], other: &[u64]) -> bool {
     added != 0
 }
 
+/// The analysis of one system, which can be reused for many pieces of its code.
 pub struct Analysis<'a> {
     system: &'a System,
     derived: Vec<Option<&'a Derived>>,
@@ -109,20 +117,23 @@ pub struct Analysis<'a> {
     is_key: Vec<bool>,
     /// The abstract state in which the analysis begins. Its last variable counts the choices that have been made so far.
     entry: State,
+    /// The alternatives that the first choices must take.
     forced: Vec<u8>,
     found: Footprint,
     /// The slots that have been read so far.
     reads: Vec<(u16, Need)>,
+    /// The position of the current procedure's first local in a `State`.
     frame: usize,
     /// The gotos taken since the current block began.
     jumps: Vec<(usize, State)>,
+    /// The procedures on the current call stack.
     active: Vec<usize>,
     /// The procedures that have been analysed without context.
     summarised: BTreeSet<usize>,
 }
 
 impl<'a> Analysis<'a> {
-    /// Slots outside `derived` are treated as stored.
+    /// Creates an analysis in which the slots that `derived` does not list are treated as stored.
     pub fn new(system: &'a System, derived: &'a [Derived]) -> Self {
         let maxima = system
             .slots
@@ -150,6 +161,7 @@ impl<'a> Analysis<'a> {
         analysis
     }
 
+    /// Creates an analysis that considers only the transitions which satisfy a restriction.
     pub fn restricted(system: &'a System, restriction: &Restriction) -> Self {
         let mut analysis = Analysis::new(system, &system.derived);
         for (slot, value) in &restriction.slots {
@@ -168,6 +180,7 @@ impl<'a> Analysis<'a> {
         let reads = self.run(guard, body).into_iter();
         self.found.reads.extend(reads.map(|(slot, _)| slot));
         self.found.ordered_reads.clone_from(&self.found.reads);
+        // Adding nothing sorts each set and removes its duplicates.
         unite(&mut self.found.reads, &[]);
         unite(&mut self.found.writes, &[]);
         std::mem::take(&mut self.found)
@@ -210,6 +223,7 @@ impl<'a> Analysis<'a> {
             .map(|(state, _)| Exit(state))
     }
 
+    /// The abstract state in which a guard holds, or `None` if the guard can never hold.
     fn guard(&mut self, guard: &Query) -> Option<State> {
         let mut state = self.entry.clone();
         state.resize(self.frame + guard.locals, [Values::FALSE.0; 3]);
@@ -218,7 +232,7 @@ impl<'a> Analysis<'a> {
         (feasible && self.assume(&guard.value, Values::TRUE, &mut state)).then_some(state)
     }
 
-    /// The state and the results on return.
+    /// Analyses a procedure, and returns the state and the results at its end. `None` means that the procedure never returns.
     fn procedure(
         &mut self,
         procedure: &Procedure,
@@ -272,6 +286,8 @@ impl<'a> Analysis<'a> {
             self.active.pop();
             return returned;
         }
+        // The call is recursive or nested too deeply. Analyse the callee once with unknown inputs to find its reads and writes, and
+        // assume that it may have written any value to any global variable.
         if self.summarised.insert(index) {
             let unknown = vec![[Values::ANY.0, Values::ANY.0, Values::BOOLEAN.0]; self.entry.len()];
             self.procedure(procedure, &vec![Values::ANY; args.len()], unknown);
@@ -364,6 +380,7 @@ impl<'a> Analysis<'a> {
 
     /// Counts a choice, and assigns the alternatives that it can take, if there are any.
     fn choose(&mut self, var: Var, count: i32, state: &mut State) -> Option<Values> {
+        // The counter holds how many choices can have come before this choice. It stops counting after the first unforced choice.
         let counter = &mut state[self.entry.len() - 1][NOW];
         let (before, first_free) = (Values(*counter), to_i32(self.forced.len()));
         *counter = Values::binary(BinOp::Min, before.shift(1), Values::of(first_free + 1)).0;
@@ -399,7 +416,7 @@ impl<'a> Analysis<'a> {
         end
     }
 
-    /// Monitors are opaque, and declare their own footprints.
+    /// Records the reads and writes of an event for the monitors. The monitors are not IR, so they declare their own footprints.
     fn observe(&mut self, event: &Event, state: &mut State) {
         let monitors = &self.system.monitors;
         let operand = |expr: &Expr| {
@@ -450,11 +467,14 @@ impl<'a> Analysis<'a> {
         (cell[NOW], cell[WRITTEN]) = (values.0, Values::TRUE.0);
     }
 
+    /// The possible values of a slot at `time`, which is `NOW` or `OLD`. The read is recorded unless it can only see a value that the
+    /// code itself has written.
     fn read(&mut self, slot: u16, state: &State, time: usize) -> Values {
         let cell = &state[usize::from(slot)];
         if time == OLD || cell[WRITTEN] != Values::TRUE.0 {
             match self.derived[usize::from(slot)] {
                 None => self.reads.push((slot, Need::Value)),
+                // `key` is a slot and a value. The derived slot copies `source` only while that slot has that value.
                 Some(Derived { key, source, .. }) => {
                     if self.read(key.0, state, OLD).contains(key.1.into()) {
                         self.reads
@@ -515,6 +535,7 @@ impl<'a> Analysis<'a> {
                 Values::boolean(can_differ && may_be_written(inner, state), true)
             }
         };
+        // An expression with only one possible value does not depend on the slots in it, so their reads are taken back.
         if values.is_constant() {
             self.reads.truncate(recorded);
         } else if ignores_remaining_time(expr) {

@@ -1,7 +1,10 @@
-//! A procedure without loops, calls or choices, as a list of operations that each run on many states at once.
+//! Turns a procedure without loops, calls or choices into a *circuit*: a list of operations that each run on many states at once.
+//!
+//! The search uses a circuit to evaluate a user's invariant in a batch of states. A state is a vector of integers called *slots*.
+//! A *gate* is one operation, a *wire* is the result of a gate, and a *lane* is the position of one state in the batch.
 //!
 //! Both sides of every branch are computed, and each assignment selects its new or its old value. That is safe, because
-//! expressions are pure and total. Equal subexpressions are computed once, which helps with nested quantifiers.
+//! expressions have no side effects and cannot fail. Equal subexpressions are computed once, which helps with nested quantifiers.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +13,10 @@ use super::{BinOp, Expr, Procedure, Stmt, System, Var, to_i32};
 /// The number of states on which a circuit runs at once.
 pub const LANES: usize = 64;
 
-/// One value for each of those states.
+/// One value for each of the states on which a circuit runs.
 pub type Lanes = [i32; LANES];
 
-/// Every thread keeps the results of all gates, which takes 16 MB for this many.
+/// The greatest number of gates in a circuit. Every thread keeps the results of all gates, which takes 16 MB for this many.
 const MAX_GATES: usize = 1 << 16;
 
 /// The result of a gate, as an index into [`Circuit::gates`].
@@ -51,8 +54,8 @@ pub struct Effects<'a> {
 }
 
 impl Circuit {
-    /// `None` if the procedure does more than branch, assign variables, report violations and stop, or if it is
-    /// very large.
+    /// Builds the circuit of a procedure. Returns `None` if the procedure does more than branch, assign variables, report violations
+    /// and stop, or if it is very large.
     pub fn of(system: &System, procedure: &Procedure) -> Option<Circuit> {
         let mut builder = Builder::new(system);
         let always = builder.gate(Gate::Const(1));
@@ -160,6 +163,7 @@ fn select(test: &Lanes, then: &Lanes, otherwise: &Lanes, out: &mut Lanes) {
 struct Builder<'a> {
     system: &'a System,
     gates: Vec<Gate>,
+    /// The wire of each gate that exists, so that an equal gate is not added again.
     known: BTreeMap<Gate, Wire>,
     /// The current value of each slot and each local that has been assigned.
     slots: BTreeMap<u16, Wire>,
@@ -301,6 +305,7 @@ impl Builder<'_> {
                 let mut result = self.expr(last)?;
                 for (position, alternative) in others.iter().enumerate() {
                     let value = self.expr(alternative)?;
+                    // The index itself serves as the test here, because `select` takes its last operand if the test is 0.
                     result = if position == 0 {
                         self.select(index, result, value)
                     } else {

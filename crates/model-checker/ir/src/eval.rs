@@ -2,6 +2,12 @@
 //!
 //! A command's choices are enumerated depth first, which is the order of transitions. At a choice, the evaluator saves its
 //! variables, and it restores them for the next alternative.
+//!
+//! A state is a vector of integers called *slots*. A transition leads from the *source* state to a *target* state. A *path* is one
+//! run of the command, with one alternative for each nondeterministic choice. The *monitors* are the code that checks the
+//! properties. *Marks* are flags on a transition, which the liveness check uses. A *cutoff* records that a transition was discarded
+//! because it exceeded a bound of the search. A *trace* records the lines, the choices and the monitors' inputs of a path, and the
+//! monitors do not run while the evaluator traces.
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,14 +33,15 @@ use crate::trace::{Input, Mark, Trace};
 pub struct Findings {
     pub coverage: Coverage,
     pub cutoffs: Cutoffs,
-    /// For each counter class, whether [`Stmt::Lag`](crate::Stmt::Lag) was executed.
+    /// For each class of counters, whether [`Stmt::Lag`](crate::Stmt::Lag) was executed. If so, it is not sound to store only the
+    /// order of these counters instead of their values.
     pub inexact_ranks: Vec<AtomicBool>,
-    /// Whether a derived slot differed from its definition.
+    /// Whether a derived slot, which is computed from other slots instead of being stored, has differed from its definition.
     pub underived: AtomicBool,
 }
 
 impl Findings {
-    /// For the processes of a cluster, which merge them.
+    /// The coverage as plain bits, which the processes of a cluster merge.
     pub fn coverage_bits(&self) -> &CoverageBits {
         let Coverage(bits) = &self.coverage;
         bits
@@ -73,9 +80,12 @@ struct Point {
 /// What a path has done so far, apart from its writes.
 #[derive(Clone, Copy, Default)]
 struct Path {
+    /// The number of choices that have been made.
     choices: usize,
+    /// The number of source lines that have been executed.
     lines: u32,
     kind: TransitionLabel,
+    /// One bit for each violated property, in the order of `System::violated`.
     violated: u16,
 }
 
@@ -83,7 +93,9 @@ struct Path {
 struct ChoicePoint {
     point: Point,
     path: Path,
+    /// The alternative to take next.
     alternative: i32,
+    /// The position in the trace to return to.
     mark: Mark,
     /// The lengths of the stack and the calls.
     stack: usize,
@@ -106,6 +118,7 @@ struct Memory {
 }
 
 thread_local! {
+    /// The buffers that this thread's last evaluator has left for the next evaluator.
     static SPARE: Cell<Option<Box<Memory>>> = const { Cell::new(None) };
 }
 
@@ -227,6 +240,7 @@ impl<'a> Evaluator<'a, '_> {
         Ok(())
     }
 
+    /// Resets the buffers for a new run from a state, and returns the point at which the code starts.
     fn enter(&mut self, code: &Code, state: &[u16]) -> Point {
         let (memory, frame) = (&mut *self.memory, self.system.scratch);
         memory.target.clear();
@@ -273,6 +287,7 @@ impl<'a> Evaluator<'a, '_> {
             },
             Alternatives::Where(tests) => (to_i32(tests.len()) + 1, &tests[..]),
         };
+        // An alternative is open if it can be taken. The extra alternative after the tests is open only if no test holds.
         let is_open = |index: &i32| match tests.get(index.cast_unsigned() as usize) {
             Some(test) => variables.holds(test),
             None => !tests.iter().any(|it| variables.holds(it)),
@@ -475,6 +490,7 @@ impl<'a> Evaluator<'a, '_> {
         }
     }
 
+    /// Passes an observation to the monitors. `is_new` is true only for a grant that completes the quorum of a client.
     fn run_monitors(&mut self, observation: &Observation, is_new: bool) {
         if let Some(trace) = &mut self.trace {
             return (trace.inputs).push(Input::Observation(observation.clone(), is_new));
@@ -502,7 +518,8 @@ impl<'a> Evaluator<'a, '_> {
 }
 
 impl Event {
-    /// The observation, if this is one, given the values of its operands; and whether it is a new grant.
+    /// Turns this event into an observation for the monitors, with `value` evaluating its operands. The flag says whether the event is
+    /// a grant that completes the quorum of a client. Returns `None` for signals and ticks.
     pub(super) fn observation(
         &self,
         mut value: impl FnMut(&Expr) -> i32,

@@ -1,5 +1,13 @@
 //! The intermediate representation (IR): guarded commands over integer variables and typed timers.
 //!
+//! A model is compiled (*lowered*) to this form for the search. A state is a vector of integers called *slots*. A *guarded command*
+//! is a condition on the state, together with the code that can run when the condition holds. Each run is a *transition* to another
+//! state. A *tick* is the transition in which one unit of time passes, and an *urgent* condition prevents the tick while it holds.
+//! The *monitors* are the code that checks the properties. They keep their own slots, and the commands report events to them.
+//!
+//! Counters and ids could grow without limit, so the search *normalises* them after each transition. It replaces each counter by its
+//! *rank*, which is its position among the counters that it can be compared with (its *class*), and it renumbers the ids.
+//!
 //! The form is Dijkstra's guarded commands. As in TChecker, one statement tree is executed, analysed for
 //! read and write sets, and printed. The IR knows nothing of threads, messages or faults.
 //!
@@ -46,9 +54,10 @@ pub use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
 pub use self::sort::{Sort, to_i32};
 pub use self::trace::{Input, Trace};
 
-/// How often one transition can raise a counter.
+/// How often one transition can increment a counter with `raise`.
 pub const MAX_RAISES: u16 = 8;
-/// A transition fails when it executes more [`Stmt::Line`]s than this. Every cycle of gotos contains one.
+/// A transition fails when it executes more [`Stmt::Line`]s than this. Every cycle of gotos contains such a statement, so this
+/// limit stops endless loops.
 pub const MAX_LINES: u32 = 10_000;
 /// A [`Stmt::Choose`] among more alternatives than this fails.
 pub const MAX_CHOICES: i32 = 255;
@@ -91,7 +100,7 @@ pub struct System {
     pub tick: Vec<Procedure>,
     /// What the liveness properties need to know about each thread.
     pub threads: Vec<ThreadStatus>,
-    /// The fact that no handler is ready, and its condition, if fairness needs that.
+    /// The bit that tells the fairness check that no handler is ready, and the condition for that bit. `None` if it is not needed.
     pub idle_handlers: Option<(u64, Query)>,
     /// The receivers of [`Stmt::Observe`].
     pub monitors: Monitors,
@@ -125,7 +134,7 @@ pub struct Command {
     /// How many statements at the end of the body update a deadline or a property's status. Each has no effect unless the
     /// transition has written a slot that it uses.
     pub updates: usize,
-    /// The fairness marks of the command's transitions.
+    /// The flags that the command's transitions carry for the fairness check, such as "this thread has taken a step".
     pub marks: u32,
     /// The client that acts: by its code or its messages, as the target of a fault, or as the first client that a rule
     /// or a declared fault binds.
@@ -133,7 +142,7 @@ pub struct Command {
 }
 
 impl Command {
-    /// A body is a single block: source code is always in a procedure of its own.
+    /// Appends a call of an update to the body. A body is a single block, because the model's own code is always in a separate procedure.
     pub fn add_update(&mut self, procedure: usize) {
         self.body.blocks[0].push(Stmt::call(procedure));
         self.updates += 1;
@@ -156,7 +165,7 @@ pub struct Query {
 /// A condition under which time cannot pass.
 #[derive(Debug)]
 pub struct Urgent {
-    /// Counts as true if it fails: a command's guard then reports the error.
+    /// The condition. It counts as true if its evaluation fails, and the guard of a command then reports the error.
     pub condition: Query,
     /// Whether it can become true repeatedly within one tick.
     pub recurs: bool,
@@ -176,12 +185,12 @@ pub struct ThreadStatus {
 
 /// A slot that equals `source` while slot `key.0` holds `key.1`, and 0 otherwise.
 ///
-/// This is a speculation, which the evaluator checks after every transition.
+/// The compiler only guesses that the slot always has this value, so the evaluator checks the guess after every transition.
 #[derive(Debug)]
 pub struct Derived {
     /// The computed slot.
     pub slot: u16,
-    /// A stored slot and a value.
+    /// A stored slot, and the value that it must hold for the computed slot to copy `source`.
     pub key: (u16, u16),
     /// The slot that it copies; `None` for the constant 1.
     pub source: Option<u16>,

@@ -1,11 +1,13 @@
-//! Expressions in the form that the evaluator runs.
+//! Expressions in the form that the evaluator runs, which is faster to evaluate than the tree of an `Expr`.
 //!
-//! A variable carries its constant addend, a comparison with a constant is one range test, and nested sums and conditions are flat.
-//! So most operands and conditions need no call.
+//! A variable carries the constant that is added to it, a comparison with a constant is one range test, and nested sums and
+//! conditions are flattened. Most operands and conditions can therefore be evaluated without a recursive call. A *slot* is one
+//! integer of the model's state, and a *scratch* variable is a global that lasts for one transition.
 
 use super::fold::selected;
 use super::{BinOp, Expr, FALSE, TRUE, Var};
 
+/// An expression. The simplest forms are stored inline, and all other forms are a `Node`.
 #[derive(Debug, PartialEq)]
 pub(super) enum Term {
     Const(i32),
@@ -24,11 +26,14 @@ pub(super) enum Node {
     /// A constant, plus terms, plus the number of tests that hold.
     Sum(i32, Vec<Term>, Vec<Test>),
     Binary(BinOp, Term, Term),
+    /// An index, and the alternatives among which it selects.
     Select(Term, Vec<Term>),
+    /// The value of a term in the state before the transition.
     Old(Term),
 }
 
-/// Whether a term is in a range, which may wrap around.
+/// Whether a term is in a range. The range may wrap around from the highest integer to the lowest, so the range from 1 to -1
+/// means "not 0".
 #[derive(Debug, PartialEq)]
 pub(super) struct Test {
     term: Term,
@@ -37,11 +42,12 @@ pub(super) struct Test {
     span: u32,
 }
 
-/// A condition as a branching program.
+/// A condition as a branching program: each test says which test to evaluate next, until a result is reached.
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct Decision {
-    /// Each with the position of the next one if it holds, and if it does not.
+    /// Each entry is a test, the position to continue at if the test holds, and the position to continue at if it does not.
     tests: Vec<(Test, usize, usize)>,
+    /// The position at which the evaluation starts.
     first: usize,
 }
 
@@ -56,7 +62,8 @@ impl Decision {
         decision
     }
 
-    /// Returns the position of a condition's first test.
+    /// Adds the tests of a condition, and returns the position of its first test. Evaluation continues at `then` if the condition
+    /// holds, and at `otherwise` if it does not.
     fn add(&mut self, condition: &Expr, then: usize, otherwise: usize) -> usize {
         match condition {
             Expr::Not(inner) => self.add(inner, otherwise, then),
@@ -67,7 +74,8 @@ impl Decision {
                 .iter()
                 .rfold(otherwise, |rest, it| self.add(it, then, rest)),
             _ => {
-                // A nested quantifier repeats a test for each inner member. Its result is then known.
+                // A nested quantifier repeats a test for each inner member. If the next test equals this test, its result is already
+                // known, so the jump goes directly to its successor.
                 let test = Test::new(condition);
                 let same = |at: usize| self.tests.get(at).filter(|it| it.0 == test);
                 let then = same(then).map_or(then, |it| it.1);
@@ -136,6 +144,7 @@ fn range(expr: &Expr) -> Option<(&Expr, i32, i32)> {
             _ => None,
         },
         Expr::Not(inner) => {
+            // The negation is the rest of the integers. An operand that is not a comparison is true from 1 around to -1.
             let (it, first, last) = range(inner).unwrap_or((inner, 1, -1));
             Some((it, last.wrapping_add(1), first.wrapping_sub(1)))
         }
@@ -163,7 +172,9 @@ impl Test {
 /// The variables that a term can read.
 #[derive(Clone, Copy)]
 pub(super) struct Variables<'a> {
+    /// The slots, with the writes of the current transition.
     pub(super) state: &'a [u16],
+    /// The slots before the transition.
     pub(super) source: &'a [u16],
     /// The scratch variables, then the locals of each active procedure.
     pub(super) stack: &'a [i32],
@@ -182,6 +193,7 @@ impl Variables<'_> {
         test.accepts(self.value(&test.term))
     }
 
+    /// The value of a term that does not need a recursive call. For any other term, it returns the node to evaluate.
     #[inline(always)]
     fn leaf<'t>(&self, term: &'t Term) -> Result<i32, &'t Node> {
         match term {

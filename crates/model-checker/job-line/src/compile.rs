@@ -1,4 +1,12 @@
-//! Builds the [`Program`] of some jobs.
+//! Compiles parsed jobs into the [`Program`] that the search executes.
+//!
+//! Each step of a job becomes a list of conditions, which decide whether the step happens, and a list of instructions. Sets of
+//! rows, of lock keys and of clocks are bit sets. A *unit of work* is one request, message or scheduled run, and an *attempt* is one
+//! try of a worker to run its job. A row or key is *per unit* if each unit of work has its own.
+//!
+//! A *clock* here does not measure time. It orders events of one kind: the fencing tokens, the acquisitions (*grants*) of one lock,
+//! or the versions of one row. A `write` is *blind* if the attempt has not read that row before. The clocks show whether a blind
+//! write replaces newer data. A *cell* is the place in a state for what one step adds to a row or sends in a call.
 
 use indexmap::IndexSet;
 
@@ -23,7 +31,7 @@ struct Compiler<'a> {
 }
 
 impl Program {
-    /// The jobs must be valid.
+    /// Compiles jobs, which the parser must have accepted.
     pub fn of(jobs: &[Job]) -> Program {
         let jobs = &as_executed(jobs);
         let operations = || jobs.iter().flat_map(Job::operations);
@@ -85,17 +93,19 @@ impl Compiler<'_> {
         indexes.fold(0, |set, index| set | 1 << index)
     }
 
-    /// Leaves out the clocks that the program does not need.
+    /// The bit set of these clocks, without the clocks that the program does not need.
     fn clock_set(&self, clocks: &[Clock]) -> Clocks {
         let indexes = (0..self.clocks.len()).filter(|index| clocks.contains(&self.clocks[*index]));
         indexes.fold(0, |set, index| set | 1 << index)
     }
 
+    /// The clocks of the locks that the job acquires before this position, whether or not it has released them again.
     fn grant_clocks(&self, job: &Job, position: Position) -> Vec<Clock> {
         Vec::from_iter(members(self.key_set(job.granted_keys(position.step))).map(Clock::Grants))
     }
 
-    /// The clocks by which the operation can be too old. Only a blind write has any.
+    /// The clocks by which an operation can be older than the write that it replaces. Only a blind write has such clocks: the grants
+    /// of the locks that the job has taken, and the versions of the rows that it has read and that some job changes.
     fn compared_clocks(&self, job: &Job, position: Position) -> Vec<Clock> {
         if job.overwritten_rows(position).is_empty() {
             return Vec::new();
@@ -107,6 +117,7 @@ impl Compiler<'_> {
         clocks
     }
 
+    /// Adds the clocks that some blind write compares, and records for each row which of these clocks matter for it.
     fn add_clocks(&mut self) {
         for job in self.jobs {
             for position in job.positions() {
@@ -179,6 +190,7 @@ impl Compiler<'_> {
             |row: &&String| job.last_read(row, position) < Some(Position::start_of(position.step));
         let compared = self.row_set(operation.written_rows().iter().filter(is_read_earlier));
         let is_try = operation.is_try();
+        // Each condition follows a flag that says whether the operation has that condition.
         let conditions = [
             (key != 0, Condition::KeyIsFree { key, is_try }),
             (operation.tests_record(), Condition::NotRecorded),
@@ -245,6 +257,7 @@ impl Compiler<'_> {
                 }
             }
             Operation::MarkDone | Operation::Claim => Instruction::Record,
+            // An entry with a TTL cannot stay stale, so it is not tied to any row.
             Operation::FillCache { with_ttl: true } => Instruction::FillCache(0),
             Operation::FillCache { .. } => {
                 Instruction::FillCache(self.row_set(job.known_rows(position)))
@@ -265,6 +278,7 @@ impl Compiler<'_> {
         let Operation::Change { verb, .. } = job.at(position) else {
             let compared = self.clock_set(&self.compared_clocks(job, position));
             let granted = self.clock_set(&self.grant_clocks(job, position));
+            // The write leaves in the row only those positions on its clocks that a blind write of this row compares.
             let stored = (compared | granted) & self.watched[row];
             return ChangeKind::Write { stored, compared };
         };
@@ -273,6 +287,8 @@ impl Compiler<'_> {
             "delete" => ChangeKind::Delete,
             "ensure" => ChangeKind::Ensure,
             _ => {
+                // A scheduled job polls a row with `read pending`. An `insert` into that row by a job that does not poll it adds
+                // work for later, which the polling job does not see in this execution.
                 let polls = |job: &Job| job.polled_rows().any(|name| name == self.rows[row]);
                 let is_later_unit = *verb == "insert" && !polls(job) && self.jobs.iter().any(polls);
                 cells.push(Cell::Item { row, is_later_unit });

@@ -1,18 +1,26 @@
 //! [`Operation`]: the smallest part of a job, such as `lock`, `read balance` or `call mail`.
 //!
 //! `Display` prints an operation in the syntax that `parse` reads.
+//!
+//! A *unit of work* is one request, message or scheduled run. The *record* is the deduplication record, which says that a unit of
+//! work has been done: `skip if done` tests it, `mark done` sets it, and `claim` does both. A *store* is the main database or
+//! another named storage system, such as `s3`. The *key* of a lock is its name, whereas the key of a call is an idempotency key.
 
 use std::fmt;
 
 use crate::place::{DATABASE, Place};
 
-/// The key of a plain `lock` is empty. Those of `lock per message` and `lock per request` are the two words, which no name
-/// can equal.
+/// One operation of a job. Operations that are joined by `and` form one step, which is a transaction.
+///
+/// The key of a plain `lock` is empty. The keys of `lock per message` and `lock per request` are `per message` and `per request`,
+/// which cannot clash with a user's name because they contain a space.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
     Lock {
         key: String,
+        /// Whether this is a `try lock`, which does not wait if the lock is taken.
         is_try: bool,
+        /// Whether this is an advisory lock of the database: `lock in database`.
         in_database: bool,
     },
     Unlock {
@@ -23,6 +31,7 @@ pub enum Operation {
     Read {
         rows: Vec<String>,
         place: Place,
+        /// Whether this is a `read pending`, which skips the attempt if the row has already been processed.
         is_pending: bool,
         from_replica: bool,
         with_token: bool,
@@ -30,6 +39,7 @@ pub enum Operation {
     Write {
         rows: Vec<String>,
         place: Place,
+        /// Whether the write uses optimistic locking: it is rejected if another attempt has changed the row since the read.
         if_unchanged: bool,
         with_token: bool,
     },
@@ -63,7 +73,7 @@ pub fn is_per_unit(key: &str) -> bool {
     key.starts_with("per ")
 }
 
-/// "lock", or "lock a".
+/// A word followed by a key unless the key is empty, as in "lock" or "lock a".
 pub fn with_key_name(word: &str, key: &str) -> String {
     format!("{word} {key}").trim_end().to_owned()
 }
@@ -111,6 +121,7 @@ impl Operation {
         }
     }
 
+    /// The rows of a `read pending`.
     pub fn pending_rows(&self) -> &[String] {
         match self {
             Operation::Read {
@@ -159,11 +170,12 @@ impl Operation {
         }
     }
 
-    /// Whether it is a `set`, an `insert` or another change with one of these verbs.
+    /// Whether this operation is a `Change` or a `Call` with one of these verbs.
     pub fn has_verb(&self, verbs: &[&str]) -> bool {
         matches!(self, Operation::Change { verb, .. } | Operation::Call { verb, .. } if verbs.contains(verb))
     }
 
+    /// Whether this is a call `at most once`, which is allowed never to happen.
     pub fn may_be_lost(&self) -> bool {
         matches!(
             self,
@@ -183,6 +195,7 @@ impl Operation {
         matches!(self, Operation::FillCache { .. })
     }
 
+    /// Whether the operation carries the lock's fencing token.
     pub fn has_token(&self) -> bool {
         matches!(
             self,
@@ -196,10 +209,12 @@ impl Operation {
         )
     }
 
+    /// Whether this is a call with an idempotency key.
     pub fn has_key(&self) -> bool {
         matches!(self, Operation::Call { with_key: true, .. })
     }
 
+    /// Whether this is a `write … if unchanged`.
     pub fn compares(&self) -> bool {
         matches!(
             self,
@@ -271,6 +286,7 @@ impl Operation {
         !self.changed_rows().is_empty()
     }
 
+    /// Whether the operation adds to a row instead of replacing it, so that executing it twice adds twice.
     pub fn is_additive(&self) -> bool {
         self.has_verb(&["insert", "increment", "decrement"])
     }

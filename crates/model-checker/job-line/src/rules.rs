@@ -1,4 +1,8 @@
-//! Rejects the steps that have no meaning where they stand, and jobs beyond the size limits.
+//! Validates parsed jobs. It rejects steps that have no meaning where they stand, and jobs that exceed the size limits.
+//!
+//! A *step* is one operation, or several operations that `and` joins into a transaction. The *place* of a row says which *store*
+//! has it, such as the main database or `s3`, and whether each request or message has its own row. The *key* of a lock is its name.
+//! Each check below looks at one operation, and returns the problem that it finds there.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -14,13 +18,14 @@ use crate::trigger::Trigger;
 const MAX_JOBS: usize = 8;
 pub(crate) const MAX_OPERATIONS: usize = 64;
 
+/// An error in the text of a job, and the operation at which it occurs. This is not the violation of a property.
 pub(crate) struct Violation {
     pub job: usize,
     pub position: Position,
     pub problem: Problem,
 }
 
-/// The first in the order of the lines.
+/// The first error in the jobs, in the order of their lines.
 pub(crate) fn first_violation(jobs: &[Job]) -> Option<Violation> {
     let (mut size, places, jobs) = (Size::default(), places_of_rows(jobs), &with_stores(jobs));
     for (index, job) in jobs.iter().enumerate() {
@@ -45,6 +50,7 @@ pub(crate) fn first_violation(jobs: &[Job]) -> Option<Violation> {
     None
 }
 
+/// What the operations so far have used of the size limits.
 #[derive(Default)]
 struct Size<'a> {
     operations: usize,
@@ -103,6 +109,7 @@ fn of_rows(places: &HashMap<&String, Place>, job: &Job, operation: &Operation) -
     })
 }
 
+/// Checks that an operation can be in one transaction with the operations before it in its step.
 fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
     let (step, operation) = (&job.steps[position.step], job.at(position));
     let so_far = step.operations[..=position.operation].iter();
@@ -140,7 +147,8 @@ fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
     }
 }
 
-/// The model has one lock for each key, but a lock in the database does not exclude one outside it.
+/// Rejects a key that is locked both in the database and outside it. The model has one lock for each key, but these would be two
+/// locks that do not exclude each other.
 fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
     let operation = job.at(position);
     let key = operation.locked_key()?;
@@ -155,6 +163,7 @@ fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
     )
 }
 
+/// Checks that an operation fits the job's trigger and its earlier steps: for example, `unlock` needs an earlier `lock`.
 fn in_order(job: &Job, position: Position) -> Option<Problem> {
     let (held, operation) = (job.held_keys(position.step), job.at(position));
     match operation {
@@ -220,7 +229,7 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
     }
 }
 
-/// Only the tokens of one key have an order.
+/// Checks the use of `with token`. Fencing tokens can be compared only if they come from the lock of a single key.
 fn of_token(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
     let operation = Some(job.at(position)).filter(|operation| operation.has_token())?;
     let keys = |job: &Job| BTreeSet::from_iter(job.granted_keys(job.steps.len()).map(String::from));

@@ -1,4 +1,12 @@
-//! [`Finding`]: the step, the rows or the keys that a violation is about.
+//! [`Finding`]: describes a violation of jobs in words, and identifies the step, the rows or the lock keys that it is about.
+//!
+//! The search has already decided which property (`Harm`) an execution violates. This file looks through that execution for the
+//! steps to blame, with one function for each kind of violation.
+//!
+//! A *unit of work* is one request, message or scheduled run, and a `Member` is a job together with a unit of work. A *serial order*
+//! runs the units of work one after another, and gives the results that are allowed. An *act* is an executed step that changes a row
+//! or makes a call. It has the versions of the rows that its attempt has read (`reads`), and the versions that it has created
+//! (`made`). A *thing* is anything that a step can touch: a row, a lock, the receiver of a call, a deduplication record or the cache.
 
 use fencepost_document::wording::joined;
 use fencepost_job::{Member, State};
@@ -15,8 +23,9 @@ const NO_ORDER: &str = "No serial order has this result.";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
     RepeatedCall,
-    /// A call that depends on old data, or that is never made.
+    /// A call that depends on stale data, or that is never made.
     WrongCall,
+    /// The damage is limited to the system's own rows, cache or locks.
     Internal,
 }
 
@@ -57,6 +66,7 @@ impl<'a> History<'a> {
         let state = &self.execution.states[end + 1];
         let acts = &self.acts[..self.acts.partition_point(|act| act.event <= end)];
         let found = match harm {
+            // Only a blind write that replaces newer data violates a property by itself. Other violations show in the state.
             _ if self.execution.events[end].effects.violated.contains(harm) => {
                 self.overwrite(harm, acts)
             }
@@ -104,7 +114,7 @@ impl<'a> History<'a> {
         wrong
     }
 
-    /// The first act with one of these rows, preferably a row that is wrong in the outcome.
+    /// The first act for which `rows` returns a row, together with that row. A row that is wrong in the outcome is preferred.
     fn first_with<'h>(
         &self,
         state: &State,
@@ -142,7 +152,7 @@ impl<'a> History<'a> {
         })
     }
 
-    /// A blind write that has replaced a newer write.
+    /// Describes a blind write, which is a write without a read of its row, that has replaced a newer write.
     fn overwrite(&self, harm: Harm, acts: &[Act<'a>]) -> Option<Finding> {
         let (last, earlier) = acts.split_last()?;
         let row = self.rows(last.member, last.effects.overwritten).next()?;
@@ -196,9 +206,13 @@ impl<'a> History<'a> {
         })
     }
 
-    /// Names each worker's last read that has missed a change of another unit of work. If there is no such read, it names a read of
-    /// work that was not complete.
+    /// Describes the steps that have acted on a stale or intermediate value, with at most one step for each worker and kind of read.
+    ///
+    /// In a *miss*, the read does not include a change by another unit of work. An *early* read has seen a change by another attempt
+    /// whose work may not have been complete.
     fn stale_decision(&self, acts: &[Act<'a>]) -> Option<Finding> {
+        // Finds at most one triple for each worker: its act, the row that it has read, and the other act that has changed the row.
+        // `is_cause` gets the act, the version that it has read, the other act, and the version that the other act has made.
         let pairs = |is_cause: &dyn Fn(&Act<'_>, usize, &Act<'_>, usize) -> bool| {
             let mut found = Vec::<(&Act<'a>, &Thing, &Act<'a>)>::new();
             for act in acts.iter().filter(|act| !act.effects.is_repeated_call) {
@@ -256,6 +270,7 @@ impl<'a> History<'a> {
         };
         // Two workers that miss each other's changes are a complete explanation.
         let early = &early[..if misses.len() > 1 { 0 } else { early.len() }];
+        // The flag beside each triple is true for a miss, and false for an early read.
         let mut causes = Vec::from_iter(
             misses
                 .iter()
@@ -431,6 +446,7 @@ impl<'a> History<'a> {
     }
 
     fn stale_cache(&self, end: usize) -> Option<Finding> {
+        // Replay only up to the violation, to get the cache and the row versions of that moment.
         let mut history = History::new(self.execution);
         let lines = Vec::from_iter((0..=end).map(|_| history.follow()));
         let (row, copied) = history

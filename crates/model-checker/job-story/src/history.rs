@@ -1,6 +1,11 @@
-//! [`History`]: numbers the versions of the rows along an execution, and words each event.
+//! [`History`]: replays an execution of jobs event by event, and turns each event into a line of the timeline.
 //!
-//! `v0` is the first value of a row, and each change makes the next version.
+//! It numbers the versions of the rows on the way. `v0` is the first value of a row, and each change makes the next version.
+//!
+//! A *unit of work* is one request, message or scheduled run, and a `Member` is a job together with a unit of work. The *team* gives
+//! each worker its member. An *attempt* is one try of a worker to run its job. A *late request* is still in flight after its attempt
+//! has failed. A *thing* is anything that a step can touch: a row, a lock, the receiver of a call, a deduplication record or the
+//! cache. A line has a `text` and *cells* for the timeline, one cell for each thing that it touches, and a `phrase` for sentences.
 
 use std::collections::BTreeMap;
 
@@ -45,7 +50,9 @@ pub(crate) struct History<'a> {
     pub team: &'a Team,
     /// The versions in each state so far.
     pub versions: Vec<Versions>,
+    /// For each worker, what its current attempt has read.
     pub attempts: BTreeMap<usize, Memory>,
+    /// For each worker with a late request, what the attempt that sent the request had read.
     late: BTreeMap<usize, Memory>,
     /// The versions in the cache's entry.
     pub cache: Versions,
@@ -81,6 +88,7 @@ impl<'a> History<'a> {
             .unwrap_or(0)
     }
 
+    /// The row that a member means by this name. If each unit of work has its own row, the row is labelled with a worker of that unit.
     pub(crate) fn row(&self, member: Member, name: &str) -> Thing {
         let is_per_unit = self
             .team
@@ -98,6 +106,7 @@ impl<'a> History<'a> {
         members(rows).map(move |index| self.row(member, &self.team.program.rows[index].name))
     }
 
+    /// The deduplication record of a member. It is labelled with a worker only if another member also has a record.
     pub(crate) fn record(&self, member: Member) -> Thing {
         let has_record = |other: &Member| {
             self.team
@@ -114,7 +123,7 @@ impl<'a> History<'a> {
         Thing::Record(has_other.then(|| names::worker(names::owner(self.team, member))))
     }
 
-    /// The key that this member means by this name, and its state.
+    /// The lock that a member means by this name, and a description of its state, such as "held by A" or "free".
     pub(crate) fn lock(&self, state: &State, member: Member, name: &str) -> (Thing, String) {
         let index = self
             .team
@@ -127,6 +136,7 @@ impl<'a> History<'a> {
             Some(holder) if state.workers[holder].held >> index & 1 == 1 => {
                 format!("held by {}", names::worker(holder))
             }
+            // An attempt has ended without releasing the lock, which has not expired yet.
             Some(_) => "stays taken".to_owned(),
             None => "free".to_owned(),
         };
@@ -159,7 +169,7 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Follows the next event.
+    /// Replays the next event, and returns its line of the timeline.
     pub(crate) fn follow(&mut self) -> Line {
         let (index, before) = (self.position(), self.state());
         let (event, after) = (
@@ -226,6 +236,7 @@ impl<'a> History<'a> {
                 format!("{}, but gets no answer in time", line.phrase),
             );
         }
+        // Show each lock whose state this event has changed.
         for name in &self.team.program.keys {
             let (key, text) = self.lock(after, member, name);
             if text != self.lock(before, member, name).1 {
@@ -281,6 +292,7 @@ impl<'a> History<'a> {
         later.map(|event| event.action).find(is_noticed) == Some(Action::LoseAnswer(worker))
     }
 
+    /// Describes a step that was executed, and updates the versions of the rows that it reads and changes.
     fn execute(
         &mut self,
         event: &Event,
@@ -291,6 +303,7 @@ impl<'a> History<'a> {
         let (index, state, worker) = (self.position() - 1, self.state(), line.worker);
         let (member, effects) = (state.workers[worker].member, event.effects);
         let changed = Vec::from_iter(self.rows(member, effects.changed));
+        // `basis` has the versions that the attempt has actually read, whereas `reads` also follows the step's own writes.
         let (mut phrases, mut made, mut basis) = (Vec::new(), Versions::new(), reads.clone());
         for operation in &step.operations {
             for name in operation.read_rows() {
@@ -461,7 +474,7 @@ impl<'a> History<'a> {
         })
     }
 
-    /// "row v1", or "empty".
+    /// The text of the cache's entry, such as "row v1" or "empty".
     pub(crate) fn cache_entry(&self) -> String {
         let copies = Vec::from_iter(
             self.cache
@@ -475,7 +488,7 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Words a step that is skipped or refused, and shows what has stopped it.
+    /// Describes a step that is skipped or rejected, and shows what has stopped it.
     fn stop(&self, member: Member, step: &Step, answer: Answer, line: &mut Line) {
         let rows = |names: &mut dyn Iterator<Item = &String>| {
             Vec::from_iter(names.map(|name| self.row(member, name)))

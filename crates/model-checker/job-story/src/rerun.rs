@@ -1,4 +1,9 @@
-//! [`Rerun`]: the schedule of a counterexample with corrected jobs, and the steps that turn out differently.
+//! [`Rerun`]: runs the corrected jobs along the schedule of a counterexample, and finds the steps that turn out differently.
+//!
+//! A report uses this to show why a fix works. The *original* is the execution that violates a property, and its *story* is its
+//! timeline and cause. The *rerun* lets the same workers take their steps in the same order, but with the fixed jobs. The
+//! *counterpart* of an original event is the range of events that stand for it in the rerun, and its *fate* says what has become of
+//! the event. A *row* here is a row of the rerun's table. A *thing* is anything that a step can touch, such as a lock or a receiver.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -26,7 +31,7 @@ pub struct Rerun {
     pub things: Vec<String>,
     /// The numbers of the original's steps that turn out differently. The last of them prevents the violation.
     pub differences: Vec<usize>,
-    /// What that step has become, as whole sentences.
+    /// What the last of these steps has become, as whole sentences.
     pub sentence: String,
 }
 
@@ -48,6 +53,7 @@ struct Pair<'a> {
     fate: Fate,
     /// Whether it has another result, and not just other words.
     has_other_outcome: bool,
+    /// Whether the original event matters for the violation.
     is_relevant: bool,
 }
 
@@ -60,7 +66,7 @@ struct Comparison<'a> {
 }
 
 impl Rerun {
-    /// `story` is that of the `original`. Returns `None` if no step turns out differently.
+    /// Reruns `original`, whose story is `story`, with the fixed jobs. Returns `None` if no step turns out differently.
     pub fn of(original: &Execution, story: &Story, fixed: &[Job]) -> Option<Rerun> {
         let team = Team::new(&Arc::new(Program::of(fixed)), &original.team.members)?;
         let mut follower = Follower {
@@ -115,6 +121,7 @@ fn decisive<'p, 'a>(pairs: &'p [Pair<'a>]) -> Option<&'p Pair<'a>> {
     let reworded = pairs.iter().filter_map(|pair| {
         let after = pair.after.as_ref()?;
         let adds_nothing = after.cells.len() <= pair.before.cells.len();
+        // The lowest rank wins: prefer a step that matters, then a step that touches more than before, then any step but a `lock`.
         let rank = (
             !pair.is_relevant,
             adds_nothing,
@@ -127,7 +134,7 @@ fn decisive<'p, 'a>(pairs: &'p [Pair<'a>]) -> Option<&'p Pair<'a>> {
     pairs.iter().find(prevents).or(best).or(other)
 }
 
-/// " In the end, `pay` has accepted 1 call.", if the violation is that a call is repeated or never made.
+/// A sentence such as " In the end, `pay` has accepted 1 call.", if the violation is that a call is repeated or never made.
 fn accepted_calls(story: &Story, rows: &[RerunRow]) -> Option<String> {
     let last = story.last_lines().first();
     let receiver = last
@@ -148,7 +155,7 @@ impl Pair<'_> {
 }
 
 impl<'a> Comparison<'a> {
-    /// `index` is that of the original's event.
+    /// Compares the original's event at `index` with its counterpart.
     fn pair(&self, index: usize, Counterpart { events, fate }: &Counterpart) -> Pair<'a> {
         let position = self.story.playback.starts + index;
         let (before, rerun) = (&self.story.playback.lines[position], self.history.execution);
@@ -175,6 +182,7 @@ impl<'a> Comparison<'a> {
                 let after = &self.lines[events.end - 1];
                 let is_on_the_way =
                     |act: &&Act<'_>| (events.start..events.end - 1).contains(&act.event);
+                // If the worker has to make another change or call before it gets to this step, the fix has changed their order.
                 let overtaken = self.history.acts.iter().rfind(is_on_the_way);
                 let order = overtaken.map(|act| format!(", and comes after `{}`", act.step));
                 let is_retried = |state: &State| state.workers[worker].attempt.is_some();
@@ -187,7 +195,7 @@ impl<'a> Comparison<'a> {
             }
         };
         Pair {
-            // The first step of a path starts the workers.
+            // Steps are numbered from 1, and step 1 starts the workers.
             number: index + 2,
             before,
             after,
@@ -223,7 +231,9 @@ impl<'a> Comparison<'a> {
         rows
     }
 
-    /// The sender of an outbox is not among the counterexample's workers. It runs at the end, once for each row of the outbox.
+    /// The lines for the job that sends the calls of an outbox, if the fix has added an outbox.
+    ///
+    /// That job is not among the counterexample's workers. It runs at the end, once for each row of the outbox.
     fn outbox_calls(&self) -> Vec<Line> {
         let (old, new) = (&self.original.team.program, &self.history.team.program);
         let worker = self.history.state().workers.len();

@@ -2,6 +2,11 @@
 //!
 //! An *attempt* is one try of a worker to run its job. A *late request* is a request that is still in flight after the worker has
 //! received an error for it.
+//!
+//! A *team* is the set of workers that is being searched, each with a job and a *unit of work*: one request, message or scheduled
+//! run. A *key* is the name of a lock, and sets of keys are bit sets. A key is *abandoned* if its attempt has ended without releasing
+//! it, and it stays taken until it expires. A job *polls* if it is scheduled and has a `read pending`, and the next run of such a job
+//! always happens. A *view* is the result of a read, and a worker's `past` has the older views that a replica can still return.
 
 use fencepost_job_line::program::{Keys, Step, members};
 use fencepost_job_line::{Fault, Trigger};
@@ -25,7 +30,9 @@ pub enum Action {
     Expire(usize, usize),
     /// All workers have ended, and the next run of a job that polls starts as this new worker.
     NextRun(usize),
+    /// The worker loses a lock without noticing. The second number is the index of the lock's key.
     LoseLock(usize, usize),
+    /// The worker crashes, which ends its attempt.
     Crash(usize),
     /// The worker gets an error. Either the response to its last request was lost, or its next request was lost.
     LoseAnswer(usize),
@@ -88,10 +95,11 @@ impl Team {
                 continue;
             };
             let step = self.next_step(worker);
+            // The last two arguments say that the request is not late, and does not read from a lagging replica.
             if step.is_none() || self.answer(state, index, attempt, false, None) != Answer::Waits {
                 actions.push(Action::Step(index));
             }
-            // A next run has no faults, and its replica is up to date.
+            // The workers after the team's members are next runs. A next run has no faults, and its replica is up to date.
             if index >= self.members.len() {
                 continue;
             }
@@ -123,7 +131,7 @@ impl Team {
         }
     }
 
-    /// Whether the state has an outcome.
+    /// Whether the execution is over: nothing runs or is in flight, and every job that polls has had its next run.
     pub fn has_ended(&self, state: &State) -> bool {
         state.is_quiet() && state.workers.len() == self.members.len() + self.pollers.len()
     }
@@ -146,6 +154,7 @@ impl Team {
                     .late
                     .take()
                     .expect("a request is in flight");
+                // The flag says that the request is late.
                 effects.answer = self.answer(state, worker, &late, true, None);
                 if effects.answer == Answer::Executed {
                     effects = Request::new(self, state, worker, &mut late, values).execute(None);
@@ -181,6 +190,7 @@ impl Team {
         effects
     }
 
+    /// Executes a worker's next step. `old` is the index of the stale view that a replica returns, if it returns a stale view.
     fn take_step(
         &self,
         state: &mut State,
@@ -226,9 +236,12 @@ impl Team {
         effects
     }
 
+    /// Ends a worker's attempt and frees its locks. After a failure or crash, a new attempt starts if the job's trigger retries.
     fn end_attempt(&self, state: &mut State, worker: usize, end: End) {
         let own = &mut state.workers[worker];
         let job = self.job(own.member);
+        // A crash leaves all locks behind, and any other end leaves the locks that the job never unlocks. Only a `try lock` can
+        // observe that such a lock has not expired yet, so the other keys are freed immediately.
         let kept = if end == End::Crash {
             Keys::MAX
         } else {
@@ -249,6 +262,7 @@ impl Team {
     /// A replica keeps only the oldest of equal views. A replay with full values drops the same views as the search,
     /// so that [`Action::ReadOld`] means the same in both.
     fn forget_repeated_views(&self, state: &mut State) {
+        // The search represents every value that no serial order makes as `OTHER`, so these values count as equal here.
         let known = |value| {
             if usize::from(value) > self.known.len() {
                 OTHER

@@ -2,6 +2,16 @@
 //!
 //! First the step's conditions, such as "the lock is free", decide the [`Answer`]. If they hold, a [`Request`] executes the
 //! step's instructions. An *attempt* is one try of a worker to run its job.
+//!
+//! A *unit of work* is one request, message or scheduled run, and a `Member` is a job together with a unit of work. Sets of rows, of
+//! lock keys and of clocks are bit sets. A *slot* is one stored row, and a row per message has one slot for each unit of work.
+//!
+//! Values are symbolic: a value is identified by the parts from which it was made. A row consists of the value that last replaced
+//! it, and the *items* that `insert`, `increment` and `decrement` have added since. Each item and each call is stored in a *cell*. A
+//! *view* is the result of a read, and a row in it is *current* if no other attempt has changed the row since.
+//!
+//! A *clock* orders events of one kind: the fencing tokens, the acquisitions of one lock, or the versions of one row. A *stamp* is a
+//! position in that order. A `write` is *blind* if the attempt has not read that row before.
 
 use fencepost_job_line::program::{
     Change, ChangeKind, Clock, Clocks, Condition, Instruction, Keys, MAX_ROWS, Rows, members,
@@ -13,13 +23,15 @@ use crate::state::{Attempt, CacheEntry, Member, NEWEST, State, View, Worker};
 use crate::team::Team;
 use crate::value::{Value, Values};
 
-/// The tokens have the first clock, if the program has any token.
+/// The index of the clock of the fencing tokens. It is the first clock, if the program uses tokens at all.
 const TOKEN: usize = 0;
 
-/// The first part of the value of a whole row, or of an item that was added twice. No id of a step is as high.
+/// The first part of the value of a whole row with its items. Other values begin with the id of a step, which is never this high.
 const WHOLE_ROW: Value = Value::MAX - 1;
+/// The first part of the value of an item that was added twice.
 const TWICE: Value = Value::MAX - 2;
 
+/// What happens when a worker tries to take a step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Answer {
     #[default]
@@ -31,6 +43,7 @@ pub enum Answer {
     Finished,
     /// The attempt fails.
     Refused,
+    /// The step cannot happen yet, because it is a `lock` whose key is taken.
     Waits,
 }
 
@@ -45,7 +58,7 @@ pub struct Effects {
     pub overwritten: Rows,
     /// The rows that it has added to or updated for the second time.
     pub repeated: Rows,
-    /// What that write violates.
+    /// The properties that a blind write violates by replacing a newer write.
     pub violated: Harms,
     /// Whether its unit of work has made this call before.
     pub is_repeated_call: bool,
@@ -66,11 +79,15 @@ impl Team {
         let is_finished =
             |index: usize| old.map_or(row(index).is_finished, |old| old.finished >> index & 1 == 1);
         let obstacle = |condition: &Condition| match *condition {
+            // The database rejects the step if the attempt has lost one of these advisory locks. A late request belongs to an
+            // attempt that has ended, and has therefore released them.
             Condition::Connected(keys) => {
                 (is_late || held & keys != keys).then_some(Answer::Refused)
             }
             Condition::KeyIsFree { key, is_try } => {
                 let holder = state.workers[self.holder(state, member, key)?].member;
+                // After a failed `try lock`, a message is acknowledged, and a scheduled run relies on a holder that has the same
+                // run. In all other cases the attempt fails.
                 Some(match job.trigger {
                     _ if !is_try => Answer::Waits,
                     Trigger::Message => Answer::Skipped,
@@ -98,7 +115,8 @@ impl Team {
             .unwrap_or_default()
     }
 
-    /// The worker that holds the key which this member means, or whose key has yet to expire.
+    /// The worker that holds a lock, or that has left it behind and whose lock has not expired yet. If each unit of work has its own
+    /// instance of the key, only the workers of `member` count.
     pub fn holder(&self, state: &State, member: Member, key: Keys) -> Option<usize> {
         let is_shared = self.program.per_unit_keys & key == 0;
         (state.workers.iter()).position(|other| {
@@ -132,6 +150,7 @@ impl Team {
                 .visible_items(member, index)
                 .map(|cell| state.cells[cell]);
             parts.extend(items.filter(|item| *item != 0));
+            // A shared row without any items is just its value.
             view.values[index] = match parts[1..] {
                 [value, 0, 0] => value,
                 _ => values.make(&parts),
@@ -144,11 +163,13 @@ impl Team {
         view
     }
 
-    /// A job that polls a row does not see the later units of work in it.
+    /// Whether a member sees an item of a row. A job that polls a row with `read pending` does not see the items that other jobs
+    /// insert, because these are later units of work.
     fn sees(&self, member: Member, row: usize, is_later_unit: bool) -> bool {
         !is_later_unit || self.job(member).polled_rows >> row & 1 == 0
     }
 
+    /// The cells of the items that a member sees in a row. Each entry of `items` is a cell, and whether it is a later unit of work.
     fn visible_items(&self, member: Member, row: usize) -> impl Iterator<Item = usize> {
         let items = self.items[self.slot(member, row)].iter();
         items
@@ -194,6 +215,7 @@ impl<'a, 'v> Request<'a, 'v> {
         }
     }
 
+    /// Executes the step's instructions. `old` is what a replica returns in place of the current rows.
     pub(crate) fn execute(mut self, old: Option<&View>) -> Effects {
         let (team, member) = (self.team, self.member);
         let step = &team.job(member).steps[self.attempt.step];
@@ -240,7 +262,8 @@ impl<'a, 'v> Request<'a, 'v> {
         self.effects
     }
 
-    /// The value that a step makes from the attempt's last read of every row.
+    /// The value that the step with this id makes from the attempt's last read of every row. If `depends_on_unit` is true, different
+    /// units of work make different values even from the same reads.
     fn value(&mut self, id: u16, depends_on_unit: bool) -> Value {
         let mut parts = [id; MAX_ROWS + 2];
         parts[1] = if depends_on_unit {
@@ -278,6 +301,7 @@ impl<'a, 'v> Request<'a, 'v> {
         }
     }
 
+    /// Changes one row. It also notes lost updates and repeated changes, which later determine what a violation is called.
     fn change(&mut self, change: Change) {
         let Change {
             id,
@@ -298,6 +322,7 @@ impl<'a, 'v> Request<'a, 'v> {
         let row = &mut self.state.rows[slot];
         let (mut replaces, mut must_not_repeat, mut is_later) = (true, false, false);
         match kind {
+            // A `set` or `delete` does nothing if the same step was the row's last change.
             ChangeKind::Set | ChangeKind::Delete
                 if row.last_set == id && row.ensured == 0 && !has_items =>
             {
@@ -326,6 +351,7 @@ impl<'a, 'v> Request<'a, 'v> {
             }
         }
         let row = &mut self.state.rows[slot];
+        // Once an attempt has read and then changed a row, `read pending` skips that row.
         row.is_finished |= follows_read && !is_later;
         if replaces {
             (row.value, row.ensured) = (value, 0);
@@ -381,7 +407,8 @@ impl<'a, 'v> Request<'a, 'v> {
         }
     }
 
-    /// Checks that a blind write is not older than the row's last write, and stores its stamps in the row.
+    /// Checks that a blind write is not older than the row's last write on the clocks in `compared`, and stores the attempt's stamps
+    /// for the clocks in `stored` in the row.
     fn compare_stamps(&mut self, index: usize, stored: Clocks, compared: Clocks) {
         let (program, own) = (&self.team.program, &self.attempt.reads.stamps);
         let row = &mut self.state.rows[self.team.slot(self.member, index)];
@@ -392,6 +419,7 @@ impl<'a, 'v> Request<'a, 'v> {
                 Clock::Versions(source) => (Harm::StaleDecision, program.rows[source].is_per_unit),
                 Clock::Tokens => continue,
             };
+            // If each unit of work has its own lock or source row, only stamps of the same unit can be compared.
             let is_comparable =
                 compared >> clock & 1 == 1 && (!is_per_unit || writer == Some(self.member.unit));
             if is_comparable && own[clock] < row.stamps[clock] {

@@ -1,4 +1,12 @@
 //! The rule: an execution must end as if each unit of work had run exactly once, one after another.
+//!
+//! A *unit of work* is one request, message or scheduled run, and a *team* is a set of workers with their jobs and units of work. A
+//! *serial order* runs the units one after another without faults. This file computes the end states of all serial orders, and
+//! compares the *outcome* of an execution with them: its rows, the calls that were received, and the requests that were skipped.
+//!
+//! The *next run* of a scheduled job may make up for a failed run. If the job *polls* with `read pending`, its next run always
+//! happens. A `Harm` is a property that can be violated. A *slot* is one stored row, and a *cell* holds what one step has added to a
+//! row or sent in a call, or 0 if the step has not happened. `docs/reference/job-rule.md` defines the rule exactly.
 
 use std::collections::HashSet;
 
@@ -12,7 +20,8 @@ use crate::state::{CacheEntry, Member, State, Worker};
 use crate::team::{Serial, Set, Team};
 use crate::value::{Table, Values};
 
-/// A team with more serial orders or values than this cannot be judged. That leaves room for the values of a replay.
+/// A team with more serial orders or values than this cannot be judged. A value is a 16-bit number, so this limit leaves room for
+/// the further values that the replay of a counterexample makes.
 const MAX_SERIAL: usize = 50_000;
 
 /// What the rule and the other properties say about a state.
@@ -28,6 +37,7 @@ impl Team {
     pub(crate) fn serial_orders(&self) -> Option<(Vec<Serial>, Table)> {
         let (mut table, mut all) = (Table::default(), Vec::new());
         let mut seen = HashSet::with_hasher(FixedState::default());
+        // Each entry is the bit set of the units that have run, and the state after them.
         let mut open = vec![(
             0,
             State {
@@ -78,6 +88,7 @@ impl Team {
         state
     }
 
+    /// The state after the next runs in the bit set `runs`.
     fn with_next_runs(&self, state: &State, runs: Set, values: &mut Values<'_>) -> State {
         self.run_alone(
             state,
@@ -86,6 +97,7 @@ impl Team {
         )
     }
 
+    /// Finds the properties that a state violates. The rule itself is applied only when the execution has ended.
     pub(crate) fn judge(&self, state: &State, values: &mut Values<'_>) -> Judgement {
         let mut judgement = Judgement {
             harms: state.violated,
@@ -117,7 +129,8 @@ impl Team {
         judgement
     }
 
-    /// The outcomes of the serial orders that leave out only what this execution may leave out, after these next runs.
+    /// The allowed outcomes, after the next runs in the bit set `next_runs`, which is 0 for none. A serial order may leave out a unit
+    /// of work only if all workers of that unit have failed.
     fn allowed(&self, state: &State, next_runs: Set) -> impl Iterator<Item = &State> + Clone {
         let required = state
             .workers
@@ -149,6 +162,7 @@ impl Team {
         helpful.fold(0, |runs, index| runs | 1 << index)
     }
 
+    /// Whether an execution has the same outcome as a serial order. A call `at most once` may be missing.
     fn is_same(&self, state: &State, serial: &State) -> bool {
         let is_missing = |&(cell, may_be_lost): &(usize, bool)| {
             !may_be_lost && state.cells[cell] != serial.cells[cell]
@@ -179,7 +193,7 @@ impl Team {
                 .all(|&(cell, _)| state.cells[cell] == serial.cells[cell])
     }
 
-    /// The orders with which the rows are compared: those whose calls fit, or all of them if none fits.
+    /// The serial orders with which the rows are compared: the orders whose calls fit, or all allowed orders if the calls fit none.
     fn comparable<'a>(&'a self, state: &'a State) -> impl Iterator<Item = &'a State> {
         let fits = self
             .allowed(state, 0)
@@ -188,7 +202,7 @@ impl Team {
             .filter(move |serial| !fits || self.calls_fit(state, serial))
     }
 
-    /// Describes an outcome that is not allowed. The result is never empty.
+    /// Chooses the properties that describe an outcome which is not allowed. The result is never empty.
     fn names(&self, state: &State) -> Harms {
         let are_rows_wrong = |is_compared: &dyn Fn(usize) -> bool| {
             !self.comparable(state).any(|serial| {
@@ -198,6 +212,7 @@ impl Team {
         };
         let (is_wrong, has_lost_work) =
             (are_rows_wrong(&|_| true), self.unfinished(state).is_some());
+        // Lost work explains all wrong rows, whereas a lost update or a repeated change explains only its own row.
         let is_unexplained = !has_lost_work
             && are_rows_wrong(&|slot| {
                 !state.rows[slot].has_lost_update && !state.rows[slot].has_repeat
@@ -248,6 +263,7 @@ impl Team {
                 .workers
                 .iter()
                 .all(|worker| worker.member != *member || worker.has_failed);
+            // A unit may do nothing at all if `read pending` has skipped it, or if all its workers have failed.
             let is_excused = unit.reached == 0 && (unit.was_skipped || has_failed);
             unit.reached < job.required_steps && !is_excused
         })

@@ -1,4 +1,8 @@
-//! [`Search`]: visits the states of a [`JobModel`], those with the fewest faults first.
+//! [`Search`]: visits the states of a [`JobModel`], starting with the states that need the fewest faults.
+//!
+//! A *team* is a set of workers, each with a job and a request, message or scheduled run to process. A *round* searches all teams
+//! of one size, and the rounds go from one worker upwards. A round's *allowance* is the number of states that it may add. A `Harm`
+//! is a property that can be violated. *Reductions* leave out orders of actions that cannot change the result.
 //!
 //! stateright's checker searches the same model. This search adds the order by faults, the reductions and the limits, and it
 //! compares whole states instead of their fingerprints.
@@ -22,6 +26,7 @@ const STRIDE: usize = 256;
 /// What to look for.
 #[derive(Clone, Copy, Debug)]
 pub struct Search {
+    /// The properties whose violations are recorded.
     pub wanted: Harms,
     /// After a violation of one of these properties, each number of workers gets only `states_after_failure` more states.
     pub decisive: Harms,
@@ -38,6 +43,7 @@ pub struct Findings {
     pub paths: BTreeMap<Harm, (usize, Path)>,
     /// Every state of the teams up to this size was visited. Other properties cannot be violated with so few workers.
     pub covered_workers: usize,
+    /// Whether some outcome is allowed only because the next run of a scheduled job makes up for a failed run.
     pub relies_on_next_run: bool,
     pub states: usize,
     pub transitions: usize,
@@ -55,6 +61,7 @@ type Cost = (usize, usize);
 /// A state that has been reached, and the cheapest way to it.
 struct Node {
     team: usize,
+    /// The index of the previous node, and the action that leads from there to this node.
     parent: Option<(usize, Action)>,
     cost: Cost,
 }
@@ -67,6 +74,7 @@ struct Round<'a> {
     nodes: Vec<Node>,
     /// The index of each node, by the bytes of its team and state.
     seen: HashMap<Box<[u8]>, usize, FixedState>,
+    /// For each cost, the nodes that still have to be expanded, as their indexes and states.
     queue: BTreeMap<Cost, VecDeque<(usize, State)>>,
     bytes: Bytes,
 }
@@ -116,6 +124,7 @@ impl Round<'_> {
         allowance: usize,
         goes_on: &mut dyn FnMut(usize) -> bool,
     ) -> bool {
+        // `last_state` is the total number of states at which this round gives up.
         let (model, mut last_state) = (self.model, self.findings.states.saturating_add(allowance));
         let mut may_go_on =
             |states: usize, last_state: usize| states <= last_state && goes_on(states);
@@ -129,6 +138,7 @@ impl Round<'_> {
                 return false;
             };
             self.findings.states += team.serial.len();
+            // A message that is delivered to a second worker counts as a fault from the start.
             let cost = (team.redeliveries(), 0);
             self.reach(
                 Node {
@@ -139,8 +149,10 @@ impl Round<'_> {
                 &team.initial(),
             );
         }
+        // `due` is the number of states at which the caller's limits are checked next.
         let (mut actions, mut next, mut due) = (Vec::new(), State::default(), 0);
         while let Some((cost, index, state)) = self.pop() {
+            // Stop if every wanted property has a violation, and no remaining state can give a violation with fewer faults.
             let paths = &self.findings.paths;
             if self.search.wanted.iter().all(|harm| {
                 paths
@@ -193,7 +205,8 @@ impl Round<'_> {
         true
     }
 
-    /// Executes the action and the deliveries that follow it at once, and shows each of them to `note`.
+    /// Executes an action. With reductions, it also delivers the late requests that can no longer have an effect. It passes each
+    /// executed action to `note`.
     fn advance(
         &self,
         team: &Team,
@@ -213,6 +226,7 @@ impl Round<'_> {
         state.violated = violated;
     }
 
+    /// Queues a state if it is new, or if this node reaches it at a lower cost than before.
     fn reach(&mut self, node: Node, state: &State) {
         self.bytes.0.clear();
         (node.team, state).hash(&mut self.bytes);
@@ -245,6 +259,7 @@ impl Round<'_> {
                 Some((index, state)) if self.nodes[index].cost == cost => {
                     return Some((cost, index, state));
                 }
+                // The node was queued again at a lower cost, so this entry is obsolete.
                 Some(_) => {}
                 None => drop(cheapest.remove()),
             }

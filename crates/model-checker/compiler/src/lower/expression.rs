@@ -1,7 +1,10 @@
-//! Lowers source expressions by syntax-directed translation.
+//! Translates (*lowers*) the expressions of a model into the intermediate representation (IR).
 //!
-//! Checks and choices are emitted as statements, in the interpreter's evaluation order and under the same
-//! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
+//! Error checks and nondeterministic choices are emitted as IR statements, in the interpreter's evaluation order and under the
+//! same short-circuit conditions. These statements do not write any *slot*, which is one integer of the model's state. The result
+//! of an expression is a symbolic `Value`: IR expressions without side effects, which are evaluated during the search.
+//!
+//! A variable is encoded as one or more integers, its *cells*. The *actor* is the client, thread or server that executes the code.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -15,7 +18,8 @@ use super::value::{Item, Number, Value};
 use crate::ir::{Expr, MAX_CHOICES, Sort, Stmt, TOO_MANY_CHOICES, TRUE, any, sum, to_i32};
 use crate::layout::{MAX_FRESH_IDS, Shape};
 
-/// A larger expression is saved in a local. Operands are duplicated, so nesting could otherwise cost exponential time.
+/// An expression with more nodes than this is saved in a local variable. Lowering duplicates operands, so nested expressions
+/// could otherwise cost exponential time.
 const MAX_NODES: usize = 100;
 
 /// A `where` clause: the local that names the member, and the condition.
@@ -26,6 +30,7 @@ impl Builder<'_> {
         self.value(scope, source, None).is_true()
     }
 
+    /// Lowers an expression that is used as a duration, and checks that the duration is not `none` and fits into a slot.
     pub(super) fn duration(&mut self, scope: &Scope, source: &Source) -> Number {
         let value = self.value(scope, source, None);
         let ticks = self.require_number(&value, "a duration is `none`");
@@ -40,8 +45,9 @@ impl Builder<'_> {
         Value::constant(&self.layout.shapes(self.program).constant(literal, ty))
     }
 
-    /// `ty` is the expected type, which some literals need.
+    /// Lowers an expression. `ty` is the expected type, which is needed to encode some literals.
     pub(super) fn value(&mut self, scope: &Scope, source: &Source, ty: Option<&Type>) -> Value {
+        // The recursion is as deep as the user's expression, so allocate 4 MB of new stack when less than 256 KB remain.
         let value = stacker::maybe_grow(256 << 10, 4 << 20, || self.translate(scope, source, ty));
         value.map(&mut |it| {
             if it.fits(&mut { MAX_NODES }) {
@@ -82,6 +88,7 @@ impl Builder<'_> {
                 let second = self.value(scope, right, type_of(left));
                 self.check_keys(left, &first, &second);
                 let (one, other) = ((&**left, &first), (&**right, &second));
+                // `in_time` is `Some` only if a timed model compares `left of` with a duration. The two are equal if neither is less.
                 let in_time = self
                     .is_less_in_time(one, other)
                     .zip(self.is_less_in_time(other, one));
@@ -132,7 +139,7 @@ impl Builder<'_> {
                 Value::boolean(self.cell(&address, 0).gt(0))
             }
             Source::LeftOf(place) => self.time_left(scope, place),
-            // A snapshot is abstracted to whether it is current.
+            // The state does not store the content of a snapshot, only whether the snapshot is current. The value 1 means current.
             Source::VersionOf(_) | Source::SnapshotOf(_) => Value::int(1),
             Source::IsStopped(thread) => {
                 let thread = self.sibling(actor, *thread);
@@ -145,6 +152,7 @@ impl Builder<'_> {
             }
             Source::LengthOf(place) => {
                 let address = self.address(scope, place);
+                // The first cell of a queue or set holds its length.
                 if let Shape::Queue(_, capacity) | Shape::Set(_, capacity) = *address.shape {
                     return Value::number(self.cell(&address, 0), 0, capacity.into());
                 }
@@ -201,6 +209,7 @@ impl Builder<'_> {
         actor.client.unwrap_or_default()
     }
 
+    /// The service of the executing server, and the server's number in that service.
     fn server(&mut self, actor: Actor) -> (ServiceId, u8) {
         self.fail_if(actor.server.is_none().into(), "there is no server here");
         actor.server.unwrap_or_default()
@@ -229,7 +238,9 @@ impl Builder<'_> {
         })
     }
 
-    /// `left of`: 0 for a free lock, and `none` for a grant without expiry.
+    /// Lowers `left of`, the remaining time of a timer or lease. It is 0 for a free lock, and `none` for a grant without expiry.
+    ///
+    /// Cell 0 of a lock's field holds the holder, or 0 if the lock is free. Cell 1 holds the remaining time of the lease.
     fn time_left(&mut self, scope: &Scope, place: &Place) -> Value {
         let address = self.address(scope, place);
         let Shape::Grant { max_lease, .. } = *address.shape else {
@@ -244,7 +255,9 @@ impl Builder<'_> {
         Value::select(&self.cell(&address, 0).gt(0), &[&Value::int(0), &lease])
     }
 
-    /// An id above all that a state can hold, so that no slot has to be read.
+    /// Lowers `fresh id`. The new id is higher than every id of its pool that a state can hold, so no slot has to be read to find it.
+    ///
+    /// Each client has its own pool of ids, and one more pool serves the code that runs without a client.
     fn fresh_id(&mut self, actor: Actor) -> Value {
         let pool = actor
             .client
@@ -273,6 +286,7 @@ impl Builder<'_> {
         self.condition(&scope, condition)
     }
 
+    /// Whether a member exists and satisfies the `where` clause, if there is a clause.
     fn passes(&mut self, scope: &Scope, exists: Expr, member: &Value, filter: &Filter) -> Expr {
         match filter {
             Some((local, condition)) => self.and_then(exists, |b| {
@@ -282,6 +296,7 @@ impl Builder<'_> {
         }
     }
 
+    /// The first member of a collection that satisfies the filter, or `none`.
     fn first(&mut self, scope: &Scope, collection: &Value, filter: &Filter) -> Value {
         if filter.is_none() && collection.is_dense() {
             let (exists, head) = collection.item(0);
@@ -301,6 +316,7 @@ impl Builder<'_> {
         member_at(&found.get(), items)
     }
 
+    /// A nondeterministically chosen member that satisfies the filter, or `none` if no member satisfies it.
     fn pick(&mut self, scope: &Scope, items: &[Item], filter: &Filter) -> Value {
         let eligible: Vec<Expr> = items
             .iter()
@@ -378,7 +394,7 @@ pub(super) fn member_type(place: &Place) -> Option<&Type> {
     }
 }
 
-/// For a sum that counts the conditions that hold: those conditions, in order.
+/// If an expression is a sum that counts how many conditions hold, returns these conditions in order.
 fn counted(sum: &Source) -> Option<Vec<&Source>> {
     let number = |it| Source::Value(Literal::Number(it));
     let (mut conditions, mut addends) = (Vec::new(), vec![sum]);

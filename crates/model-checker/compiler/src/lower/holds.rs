@@ -1,8 +1,16 @@
-//! Lowers `want`, `hold`, `drop` and `under`.
+//! Translates (*lowers*) the annotations `want`, `hold`, `drop` and `under` into the intermediate representation.
 //!
-//! `hold while TIMER` begins a belief, and reports to the monitors whether the timer runs. Any transition that starts
-//! or stops the timer must report it again. So the state says which timer limits the belief, and a scratch variable
-//! says what the current transition has reported last.
+//! These annotations tell the *monitors*, the code that checks the properties, what a client intends. `want` asks for a lock,
+//! `hold` and `drop` begin and end acting as its holder, and `under` relies on the lock that the client already has.
+//!
+//! A *belief* is the time during which a client or thread believes that it holds a lock, whatever the servers think. A
+//! *contender* is a thread with its own `want`. It has *rivals* if other threads of its client want the same lock or a
+//! conflicting lock. A contender has two variables in the state: `depth` counts its nested holds, and `mode` says what its next
+//! `hold` and `drop` mean.
+//!
+//! `hold while TIMER` begins a belief that lasts only while the timer runs, and reports to the monitors whether the timer runs.
+//! Any transition that starts or stops the timer must report it again. A slot of the state therefore says which timer limits the
+//! belief, and a scratch variable, which lasts for one transition, says what the current transition has reported last.
 
 use std::sync::Arc;
 
@@ -28,12 +36,13 @@ fn limited_by(timer: usize) -> usize {
     NO_TIMER + 1 + timer
 }
 
-/// The value of [`Scratch::LastReport`] after a report. Each timer has two values: one for over, and one for running.
+/// The value of [`Scratch::LastReport`] after a report. Each timer has two values, which mean "expired" and "running".
 fn reported(timer: usize, is_running: &Expr) -> Expr {
     is_running.plus(UNREPORTED + 1 + 2 * timer)
 }
 
 impl<'a> Builder<'a> {
+    /// The executing thread and its variables, if that thread is a contender for the lock.
     fn contender(&self, scope: &Scope, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
         let thread = scope.actor.agent()?.thread()?;
         Some((thread, self.program.contender(thread, lock)?))
@@ -44,6 +53,7 @@ impl<'a> Builder<'a> {
         self.layout.clients[self.program.client_of(thread)][variable].first
     }
 
+    /// Tells the monitors whether a contender acts as holder. They are told only about contenders that have rivals.
     fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: Expr) {
         if self.program.is_rival(thread, lock) {
             self.switch(acts, [false, true], |b, it| {
@@ -52,7 +62,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Whether a contender acts as holder.
+    /// Whether a contender acts as holder: it has an open `hold`, and the timer of that `hold`, if there is a timer, still runs.
     fn acts(&self, thread: ThreadId, lock: LockId, own: &Contender) -> Expr {
         let mut beliefs = self.layout.beliefs.iter();
         let belief = beliefs.find(|it| (it.of, it.lock) == (Believer::Contender(thread), lock));
@@ -63,11 +73,13 @@ impl<'a> Builder<'a> {
         self.get(self.slot_of(thread, own.depth)).gt(0).and(runs)
     }
 
+    /// Whether any contender of a client acts as holder.
     fn any_acts(&self, client: ClientId, lock: LockId) -> Expr {
         let contenders = self.program.contenders(client, lock);
         contenders.fold(FALSE, |any, it| any.or(self.acts(it.0, lock, it.1)))
     }
 
+    /// Lowers `want`. If a contender that can nest holds already acts as holder, its next `hold` opens a nested critical section.
     pub(super) fn want(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let Some((thread, own)) = self.contender(scope, lock) else {
             return self.change_work(scope, pc, lock);
@@ -91,6 +103,7 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Lowers `hold`. `timer` is the operand of `while`, and `token` is the fencing token after `with`.
     pub(super) fn hold(
         &mut self,
         scope: &Scope,
@@ -99,6 +112,7 @@ impl<'a> Builder<'a> {
         token: Option<&Source>,
     ) {
         let client = self.client(scope.actor);
+        // A negative number tells the monitors that there is no token.
         let token = token.map_or((-1).into(), |it| self.token(scope, lock, it));
         let timer = timer
             .map(|it| self.address(scope, it))
@@ -118,6 +132,7 @@ impl<'a> Builder<'a> {
         }
         self.set_belief(client, Believer::Client, lock, timer.as_ref());
         for (thread, it) in self.program.contenders(client, lock) {
+            // A contender's `hold` affects only that contender. A `hold` in other code renews every contender's open hold.
             let is_open = self.get(self.slot_of(thread, it.depth)).gt(0);
             self.when(own.map_or(is_open, |own| (own.0 == thread).into()), |b| {
                 b.set_belief(client, Believer::Client, lock, None);
@@ -134,6 +149,7 @@ impl<'a> Builder<'a> {
         });
     }
 
+    /// Updates a contender's count of open holds for a `hold`. `max` is the greatest nesting depth that the state can count.
     fn open_section(&mut self, thread: ThreadId, own: &Contender, max: i32) {
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
         self.branch(
@@ -150,6 +166,7 @@ impl<'a> Builder<'a> {
         );
     }
 
+    /// Lowers `drop`.
     pub(super) fn drop_hold(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let client = self.client(scope.actor);
         let Some((thread, own)) = self.contender(scope, lock) else {
@@ -161,6 +178,7 @@ impl<'a> Builder<'a> {
         let gives_up_nesting = self.get(mode).is(Mode::Nesting.number()).and(is_inner);
         let ends_inner_hold = self.get(depth).gt(1);
         let ends_shared_hold = self.get(mode).is(Mode::Sharing.number());
+        // The first case that holds applies, and the `match` gets its index. If no case holds, the contender ends its outermost hold.
         let cases = [gives_up_nesting, ends_inner_hold, ends_shared_hold];
         self.first_match(&cases, &mut |b, case| match case {
             Some(0) => {}
@@ -181,6 +199,7 @@ impl<'a> Builder<'a> {
         self.set(mode, Mode::Own.number());
     }
 
+    /// Ends all holds of one contender.
     fn close_sections(&mut self, thread: ThreadId, lock: LockId, own: &Contender) {
         self.set(self.slot_of(thread, own.depth), 0);
         self.set_belief(
@@ -201,7 +220,7 @@ impl<'a> Builder<'a> {
         self.observe(Observation::Dropped(client, lock));
     }
 
-    /// Reports that the timer of a belief has started or stopped.
+    /// Reports that the timer of a belief has started or stopped. `now` is true if the timer has started.
     pub(super) fn report_belief(&mut self, belief: &Belief, now: bool) {
         let (client, lock) = (belief.client, belief.lock);
         match belief.of {
@@ -254,7 +273,8 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Reports a belief if its timer has started or stopped since `hold` or the last report, or else since the source state.
+    /// Reports a belief if its timer has started or stopped. The timer is compared with the last report of this transition, which
+    /// may be that of a `hold`. If there has been no report, the timer is compared with the state before the transition.
     pub(super) fn update_belief(&mut self, belief: &Belief) {
         let last_report = self.scratch(Scratch::LastReport(belief.slot));
         for (index, timer) in belief.timers.iter().enumerate() {

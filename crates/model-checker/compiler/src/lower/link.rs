@@ -1,7 +1,14 @@
-//! Lowers the sender's side of the delayed network: enqueueing requests and collecting replies.
+//! Generates the sender's side of a network with message delays: the code that queues requests and collects replies.
 //!
-//! A link is a bounded array of messages, oldest first and without gaps. A request turns into its reply in
-//! place. Unused entries hold their initial values, and at most one message on a link is awaited.
+//! A *link* connects one sender with one server. It is a bounded array of messages in the model's state, oldest first and without
+//! gaps. A request turns into its reply in the same entry, and unused entries hold their initial values.
+//!
+//! The *stage* of a message says how far the message has got: for example, it is a request, a reply in flight, or a reply that has
+//! arrived. Its *role* says what the message is to its sender. A message is *awaited* if a thread waits for its reply, and
+//! *detached* if no thread does. At most one message on a link is awaited.
+//!
+//! A call is *decided* when the caller need not wait for more replies, for example because enough positive replies have arrived. A
+//! *tick* is the unit of time, except in a *timed* model, which has real durations and continuous time.
 
 use fencepost_language::program::{Call, Delay, Link, Sender, ServerId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
@@ -38,7 +45,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// A message and those behind it on its link.
+    /// A message and all later entries of its link.
     pub(super) fn tail(&self, message: &MessageSlots) -> &'a [MessageSlots] {
         &self.layout.messages_on(message.link)[self.link_of(message).position_of(message.id)..]
     }
@@ -98,12 +105,13 @@ impl<'a> Builder<'a> {
         );
     }
 
+    /// Discards the transition because a link is full, and records that the search has reached this bound.
     pub(super) fn overflow(&mut self, link: usize) {
         let cutoff = Cutoff::of_full(&self.program.network, link);
         self.emit(Stmt::Discard(Some(cutoff)));
     }
 
-    /// Appends a request to the link of each addressed server.
+    /// Appends a request to the link of each addressed server. `awaited` is true for a call, and false for a `send`.
     pub(super) fn enqueue(&mut self, sender: Actor, request: &Request<'_>, awaited: bool) {
         let invocation = self.invocation(sender, request.call);
         self.signal_all(invocation.map(Signal::CallBegins));
@@ -126,6 +134,7 @@ impl<'a> Builder<'a> {
         self.signal_all(invocation.map(Signal::CallEnds));
     }
 
+    /// Writes a request into a free entry of a link.
     fn fill(
         &mut self,
         message: &MessageSlots,
@@ -149,6 +158,7 @@ impl<'a> Builder<'a> {
                 role::DETACHED
             },
         );
+        // Requests between the same two servers are numbered in order, across all links that connect these servers.
         let last = self
             .layout
             .sequence_slots(message.link)
@@ -213,7 +223,7 @@ impl<'a> Builder<'a> {
             .map(|it| self.has_role(it, role::AWAITED)))
     }
 
-    /// Whether the replies that have arrived decide a call, as [`Call::is_decided_by`].
+    /// Whether the replies that have arrived decide a call. This is the compiled form of [`Call::is_decided_by`].
     pub(super) fn is_decided(&self, thread: ThreadId, call: &Call) -> Expr {
         self.is_decided_with(thread, call, &[stage::NO])
     }
@@ -223,6 +233,7 @@ impl<'a> Builder<'a> {
         self.is_decided_with(thread, call, &[stage::NO, stage::LOST])
     }
 
+    /// `negative` lists the stages in which a message counts as a rejection. `call.enough` is the call's quorum.
     fn is_decided_with(&self, thread: ThreadId, call: &Call, negative: &[u16]) -> Expr {
         let positive = self.count_replies(thread, call, stage::YES);
         let negative = negative
@@ -236,8 +247,9 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Takes the replies that have arrived, and stops waiting for the others. The replies that are not positive get a status
-    /// only if the caller tests why its call failed.
+    /// Takes the replies that have arrived, and stops waiting for the other replies. The result has one entry for each server.
+    ///
+    /// A reply that is not positive gets a status only if the caller tests why its call failed.
     pub(super) fn collect_replies(&mut self, thread: ThreadId, call: &Call) -> Vec<Reply> {
         let timed_out = self.save(&self.is_decided(thread, call).not());
         let links = self.call_messages(thread, call);
@@ -274,6 +286,7 @@ impl<'a> Builder<'a> {
         links.into_iter().map(collect).collect()
     }
 
+    /// Emits `body` for the awaited message of a link, if the link has an awaited message.
     fn with_awaited(&mut self, messages: &[MessageSlots], body: impl Fn(&mut Self, &MessageSlots)) {
         let awaited: Vec<_> = messages
             .iter()
@@ -284,7 +297,9 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Stops waiting for a message. A request stays in flight; a reply is dropped.
+    /// Stops waiting for a message. A request stays in flight, whereas a reply is dropped.
+    ///
+    /// If `closes_connection` holds, the request becomes the last request of a closed connection, so later requests can overtake it.
     fn detach(&mut self, message: &MessageSlots, closes_connection: &Expr) {
         let role = closes_connection
             .and(self.is_request(message))

@@ -1,4 +1,8 @@
-//! Lowers variable accesses: address resolution, loads, and range-checked stores.
+//! Translates (*lowers*) accesses to variables into the intermediate representation: addresses, loads and range-checked stores.
+//!
+//! A variable is encoded as a sequence of integers, its *cells*, and its *shape* says how. The cells are either *slots*, which are
+//! part of the model's state, or locals of the generated procedure, which last for one transition. *Bound* cells are read-only
+//! expressions, such as a constant argument. The *actor* is the client, thread or server that executes the code.
 //!
 //! A store writes the canonical encoding: unused cells are 0, and sets are sorted (by bubble sort) without
 //! duplicates. Equal values therefore give equal states.
@@ -42,6 +46,8 @@ impl<'a> Builder<'a> {
         })
     }
 
+    /// Gives each local variable of a routine an address. For a variable that is neither in slots nor a constant argument,
+    /// `allocate` gets the variable's index and its initial cells, and says where the variable is stored.
     fn scope_with(
         &mut self,
         code: CodeId,
@@ -83,6 +89,7 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// The address of a variable or of a part of it. If the actor cannot access the variable, this emits a model error.
     pub(super) fn address(&mut self, scope: &Scope, place: &Place) -> Address {
         self.resolve(scope, place).unwrap_or_else(|| {
             self.fail("a variable is not accessible here");
@@ -93,6 +100,7 @@ impl<'a> Builder<'a> {
     fn resolve(&mut self, scope: &Scope, place: &Place) -> Option<Address> {
         let layout = self.layout;
         let client = scope.actor.client;
+        // The index of the executing service, and the index of the server in that service.
         let server = scope
             .actor
             .server
@@ -116,7 +124,8 @@ impl<'a> Builder<'a> {
                 address.record = Some(address.clone().into());
             }
             address.shape = match (step, &*address.shape) {
-                // The cells of an absent member are 0, as are those of a record that is `none`.
+                // The members follow the cell that holds the length. The cells of an absent member are 0, and so are the cells of
+                // a record that is `none`.
                 (PathStep::Field(at), Shape::Queue(member, _) | Shape::Set(member, _)) => {
                     address.offset += 1 + u16::from(*at) * member.size();
                     member.clone()
@@ -153,6 +162,7 @@ impl<'a> Builder<'a> {
         index.expr.minus(low)
     }
 
+    /// Returns a value as a number that cannot be `none`. The generated code fails with `error` if the value is anything else.
     pub(super) fn require_number(&mut self, value: &Value, error: impl ToString) -> Number {
         let Value::Number(number) = value else {
             self.fail(error);
@@ -206,7 +216,7 @@ impl<'a> Builder<'a> {
         (0..*clients).map(holder).collect()
     }
 
-    /// Splits on the indices, and emits `body` for each resulting constant address.
+    /// Emits a branch for each possible value of the address's table indices, and `body` with the constant address in each branch.
     pub(super) fn with_target(
         &mut self,
         address: &Address,
@@ -221,6 +231,7 @@ impl<'a> Builder<'a> {
                 indices: rest.to_vec(),
                 ..address.clone()
             };
+            // Each entry of a table of locks is a separate lock with its own id.
             if let Shape::Grant { .. } = *address.shape {
                 let skipped = position * rest.iter().map(|it| it.count).product::<u16>();
                 element.lock = b.program.lock_at(address.lock, skipped.into());
@@ -231,6 +242,7 @@ impl<'a> Builder<'a> {
 
     pub(super) fn store(&mut self, address: &Address, value: &Value) {
         let mut cells = self.encode(&address.name, &address.shape, value);
+        // With several writes, the new cells are evaluated first, because they may read the cells that are overwritten.
         if cells.len() > 1 || address.record.is_some() {
             cells = cells.iter().map(|it| self.save(it)).collect();
         }
@@ -281,6 +293,7 @@ impl<'a> Builder<'a> {
                     cells.extend(self.encode(name, element, value.item(index).1));
                 }
             }
+            // A set of clients is one cell, with a bit for each client.
             Shape::ClientSet { clients, capacity } => {
                 let mut bits = ZERO;
                 for (exists, member) in value.items() {
@@ -300,6 +313,7 @@ impl<'a> Builder<'a> {
                 cells.push(bits);
             }
             Shape::Queue(member, capacity) | Shape::Set(member, capacity) => {
+                // Each member becomes a row: a cell that says whether the member exists, followed by the member's own cells.
                 let rows = value.items().iter().map(|(exists, it)| {
                     [
                         vec![exists.clone()],
@@ -323,6 +337,7 @@ impl<'a> Builder<'a> {
         cells
     }
 
+    /// Encodes a value only where `exists` holds. Otherwise the value is not checked, and its cells are 0.
     fn encode_if(&mut self, exists: &Expr, name: &str, shape: &Shape, value: &Value) -> Vec<Expr> {
         match self.when(exists.clone(), |b| b.encode(name, shape, value)) {
             Some(cells) => cells.iter().map(|it| exists.if_else(it, 0)).collect(),
@@ -330,6 +345,10 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Checks the range of a scalar, and returns its cell. The cell 0 stands for the lowest value, or for `none` if that is allowed.
+    ///
+    /// A clock reading or counter that is too high exceeds a bound of the search, so the transition is discarded. Any other value
+    /// that is too high is an error in the model.
     fn encode_scalar(&mut self, name: &str, scalar: &Scalar, value: &Value) -> Expr {
         let Value::Number(number) = value else {
             self.fail_if(

@@ -1,7 +1,14 @@
-//! Lowers a program to the guarded-command IR, with one submodule for each feature of the language.
+//! Translates (*lowers*) a program into the intermediate representation (IR), with one submodule for each feature of the language.
 //!
-//! Invariant: commands and choices come in the order in which the reference interpreter lists its events.
-//! Counterexamples and Explorer links are paths of such positions.
+//! In the IR, a state is a vector of integers called *slots*. A *guarded command* is a condition on the state, together with the
+//! code that can run when the condition holds. The *monitors* are the code that checks the properties, and have their own slots.
+//!
+//! Time normally passes in whole *ticks*, and an *urgent* condition keeps the next tick from happening while it holds. A *timed*
+//! program has real durations instead of ticks. A *rule* is a `when` block that a server runs by itself, and the rule's *deadline*
+//! is the timer by whose end the rule must run.
+//!
+//! Commands and choices must come in the order in which the reference interpreter lists its events, because counterexamples and
+//! Explorer links identify each transition by its position in that order.
 
 mod action;
 mod builder;
@@ -53,6 +60,7 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
     if program.timing.is_some() {
         return Err("it sets `time.step`, and only models in ticks can be compiled".to_owned());
     }
+    // For each service, `weights` says how many of the model's servers each server of the compiled program represents.
     let (program, weights) = if options.merges_servers {
         merge::merge_servers(program)
     } else {
@@ -79,6 +87,7 @@ pub fn lower(program: &Arc<Program>, asked: CheckSet, options: Options) -> Resul
         property::add_status_update(&mut system, update);
     }
 
+    // The deadlines and the property's status follow from the rest of the state, so compute them for the initial state too.
     let (mut initial, findings) = (system.initial.clone(), Findings::new(&system.program));
     Evaluator::with(&system, &findings, &[], |evaluator| {
         for update in deadlines.iter().map(|it| it.1).chain(status_update) {
@@ -146,7 +155,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The system with all that has been generated. It has no tick, and records no violations.
+    /// Collects everything that has been generated into a system. That system does not yet have a tick or record violations.
     fn finish(mut self, program: &Arc<Program>, asked: CheckSet) -> System {
         let (layout, shapes) = (self.layout, self.layout.shapes(self.program));
         let threads = program.threads.keys();
@@ -179,6 +188,7 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Generates all commands, in the order of the interpreter's events.
     fn commands(&mut self) {
         self.condition_command();
         for client in self.clients() {
@@ -203,7 +213,8 @@ impl<'a> Builder<'a> {
         self.partition_commands();
         self.initial_command();
         self.jump_commands();
-        // The search tests these in order, and it is usually a thread that blocks the tick.
+        // The search tests the urgent conditions in order, and it is usually a thread that blocks the tick. The conditions of
+        // threads have `recurs` set to false, so this puts them among the first.
         self.out.urgent.order_by(|it| it.recurs);
     }
 
@@ -228,6 +239,8 @@ impl<'a> Builder<'a> {
 }
 
 /// Computes each command's read and write sets, and makes it update the deadlines whose condition it can change.
+///
+/// Each entry of `deadlines` is the slot of a deadline and the index of the procedure that updates that slot.
 fn add_dependencies(system: &mut System, deadlines: &[(u16, usize)]) {
     let mut analysis = Analysis::new(system, &system.derived);
     let conditions: Vec<_> = deadlines

@@ -1,7 +1,10 @@
-//! Lowers notifications from servers to clients, and their handlers.
+//! Generates the intermediate representation for notifications (*notices*) from servers to clients, and for their handlers.
 //!
-//! A client has a bounded FIFO queue of mailboxes for each kind of notification. A handler runs atomically,
-//! and blocks the tick while the head of its queue is delivered and its node is not paused.
+//! A *mailbox* is the space for one notification in the model's state. It is empty, holds a notification that is still in flight,
+//! or holds a notification that has been delivered. A client has a bounded FIFO queue of mailboxes for each kind of notification.
+//!
+//! A *handler* is the client's `on notice` code, which runs atomically. While the head of its queue is delivered and its node is
+//! not paused, time cannot advance to the next *tick* until the handler has run.
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
@@ -35,6 +38,10 @@ impl<'a> Builder<'a> {
             .map_or(FALSE, |it| self.get(it.state).is(mailbox::DELIVERED))
     }
 
+    /// Lowers `notify`: puts a notification into the first free mailbox of the client's queue. `delay` is the longest time to arrive.
+    ///
+    /// If the queue is full, the notification replaces the last entry if the queue merges notifications. Otherwise the transition is
+    /// discarded, because it exceeds a bound of the search.
     pub(super) fn notify(
         &mut self,
         scope: &Scope,
@@ -93,7 +100,7 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Pops a delivered notification, and returns its value. One without a value yields `yes`.
+    /// Pops a delivered notification, and returns its value. The value of a notification without a payload is `yes`.
     pub(super) fn take_notification(
         &mut self,
         client: ClientId,
@@ -104,6 +111,7 @@ impl<'a> Builder<'a> {
             return Value::None;
         };
         self.observe(Observation::TookNotice(client, notice));
+        // This slot exists only in a model with real durations, where it tells the search that the handler's deadline starts again.
         self.set(head.stepped, 1);
         let value = head
             .value
@@ -126,12 +134,14 @@ impl<'a> Builder<'a> {
         value
     }
 
+    /// Whether a handler can run: its notification has been delivered, and its client is not paused.
     pub(super) fn can_handle(&self, client: ClientId, handler: &Handler) -> Expr {
         let unpaused = self.none_paused(&self.program.pauses_of_client(client));
         self.has_notification(client, handler.notice)
             .and(self.all_hold(&unpaused))
     }
 
+    /// The bit that tells the fairness check that no handler can run, and the condition for that bit. `None` if it is not needed.
     pub(super) fn idle_handlers(&mut self) -> Option<(u64, Query)> {
         let fact = idle_handlers_fact(self.program)?;
         let query = self.query(|builder| {
@@ -145,6 +155,7 @@ impl<'a> Builder<'a> {
         Some((fact, query))
     }
 
+    /// Generates one command for each handler of a client.
     pub(super) fn handler_commands(&mut self, client: ClientId) {
         let declared = &self.program.clients[client];
         for (number, handler) in (0..).zip(&self.kind_of(client).handlers) {
@@ -174,12 +185,13 @@ impl<'a> Builder<'a> {
                 },
             );
             if !self.program.mode.has_slow_handlers && !self.is_timed() {
+                // Time waits for the handler. The flag says that this condition can become true several times in one tick.
                 self.urgent(true, |b| b.can_handle(client, handler));
             }
         }
     }
 
-    /// Runs the code of a handler or, without one, of `on restart`.
+    /// Runs the code of a handler. If `handler` is `None`, the code is that of `on restart`.
     pub(super) fn run_handler(
         &mut self,
         client: ClientId,
@@ -234,6 +246,7 @@ impl<'a> Builder<'a> {
                 |_| state.gt(mailbox::DELIVERED),
                 |b| b.set(entry.state, mailbox::DELIVERED),
             );
+            // The state is `IN_FLIGHT` plus the remaining delay, so here no delay remains and the notification must arrive.
             self.urgent(true, |_| state.is(mailbox::IN_FLIGHT));
         }
     }

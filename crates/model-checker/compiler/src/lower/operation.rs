@@ -1,8 +1,12 @@
-//! Lowers server code: operations, internal actions, declared faults and `on restart`.
+//! Translates (*lowers*) server code into the intermediate representation: operations, internal actions, declared faults and
+//! `on restart`.
 //!
-//! Each entry point becomes a procedure that returns a [`Reply`]. An operation that waits is a stackless
-//! coroutine, whose state is a [`Continuation`]. A `send` is buffered until the code ends or waits, so server
-//! code is never interrupted.
+//! Each entry point becomes a procedure that returns a [`Reply`]. An operation that waits is a stackless coroutine. Its state, a
+//! [`Continuation`], is part of the model's state, and its `stage` says at which line the operation waits. `Code::rests` lists
+//! the lines at which it can wait. A `send` is buffered until the code ends or waits, so server code is never interrupted.
+//!
+//! The *actor* says which server executes the code, and for which caller. The *monitors* are the code that checks the
+//! properties, and a *protected value* is data whose reads and writes they track.
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
@@ -18,6 +22,7 @@ use super::value::Value;
 use crate::ir::{Expr, FALSE, MAX_LINES, Sort, Stmt, Var, any};
 use crate::layout::{Constant, Continuation, Shape, location_at, status};
 
+/// How deeply the sends between servers can nest within one transition. Deeper nesting is reported as an endless loop in the model.
 const MAX_SEND_DEPTH: i32 = 64;
 
 /// The buffer of one `send` line.
@@ -60,6 +65,7 @@ impl<'a> Builder<'a> {
         else {
             return None;
         };
+        // A snapshot or version changes when its data is written, so it cannot be treated as a constant.
         let can_go_stale = matches!(scalar.sort, Sort::Copy(_) | Sort::Version(_));
         let number = value
             .as_number()
@@ -113,7 +119,8 @@ impl<'a> Builder<'a> {
         );
     }
 
-    /// Whether a waiting operation can resume or, if `urgently`, must do so in this tick.
+    /// Whether a waiting operation can resume. If `urgently` is true, the result says whether it must resume in the current tick,
+    /// which is never so for a `wait` without an upper bound.
     pub(super) fn can_resume(
         &mut self,
         actor: Actor,
@@ -145,6 +152,8 @@ impl<'a> Builder<'a> {
             }))
     }
 
+    /// Calls the procedure for some server code, and generates that procedure on first use. `resume` is the line of the wait to
+    /// continue from. `constants` has the arguments for which the procedure is specialised, and `args` the cells of the other arguments.
     fn run(
         &mut self,
         code: CodeId,
@@ -164,6 +173,7 @@ impl<'a> Builder<'a> {
                 status: status.number_or(0),
                 values: values.clone(),
             },
+            // A recursive call does not have results.
             _ => Reply::empty(status::SILENCE),
         }
     }
@@ -228,7 +238,7 @@ impl<'a> Builder<'a> {
         ]
     }
 
-    /// The values that a `return` or the end of the code replies with. Those that it omits are `none`.
+    /// The values that a `return` or the end of the code replies with. The values that it omits are `none`.
     fn returned_values(
         &mut self,
         scope: &Scope,
@@ -271,6 +281,7 @@ impl<'a> Builder<'a> {
             .lines
             .iter()
             .any(|it| matches!(it, Instruction::Refuse | Instruction::NoAnswer));
+        // An operation that waits may have written in an earlier transition, which a generated local variable records.
         let earlier = code.written_flag().map_or(FALSE, |it| {
             self.load(&scope.locals[usize::from(it)]).number_or(0)
         });
@@ -280,6 +291,7 @@ impl<'a> Builder<'a> {
             .and(self.flag(Flag::Wrote).or(earlier).not())
     }
 
+    /// Saves the line at which an operation waits and the length of the wait. It resets the locals that are no longer needed there.
     fn suspend(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
         let ticks = match line {
             Instruction::Wait { least, most } => self.wait_length(scope, least, most.as_ref()),
@@ -332,7 +344,7 @@ impl<'a> Builder<'a> {
             return;
         }
         let send = |b: &mut Self, outbox: &Outbox<'a>| {
-            // The zone engine compares the executed lines with the interpreter's, which has this line twice.
+            // The search of models with real durations compares the executed lines with the interpreter's, which lists this line twice.
             if b.is_timed() {
                 b.emit(Stmt::Line(scope.code, outbox.pc));
             }
@@ -351,6 +363,7 @@ impl<'a> Builder<'a> {
             }
         };
         let code = &self.program.codes[scope.code];
+        // Without a loop, each line has sent at most one request, and the lines have run in the order of the code.
         if back_edges(code).next().is_none() {
             for outbox in outboxes {
                 self.when(outbox.head_position.get().gt(0), |b| send(b, outbox));
@@ -367,6 +380,7 @@ impl<'a> Builder<'a> {
     }
 }
 
+/// Whether any line of the code assigns this local variable.
 fn assigns(code: &Code, local: usize) -> bool {
     let mut places = code.lines.iter().flat_map(Instruction::written_places);
     places.any(|place| matches!(place.base, Base::Local(it) if usize::from(it) == local))

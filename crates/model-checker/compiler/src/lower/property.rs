@@ -1,8 +1,14 @@
-//! Lowers the monitor of the selected user property to ordinary IR.
+//! Generates the code that checks a user's `[property.NAME]`, as ordinary intermediate representation. A search checks one such
+//! property, the *selected* property.
 //!
-//! The status of an invariant or goal is 1 while the state is a counterexample or witness. That of a
-//! response is 0 unless it is pending, and then 1 plus the ticks that remain. The update of the
-//! statuses is idempotent, so only transitions that can change a condition run it.
+//! An *invariant* must hold in every state, and a *goal* must hold in some reachable state. A *response* property says that
+//! whenever its *trigger* holds, its condition must hold eventually, possibly within a number of ticks. A property has one
+//! *instance* for each value of its `for-each`. A *ghost*, or history variable, remembers something that the model's own
+//! variables do not: whether a client acts as the holder of a lock, or which label a thread has entered last.
+//!
+//! Each instance has a *status* in the state. The status of an invariant is 1 while the state violates it, and the status of a
+//! goal is 1 while the state satisfies it. The status of a response is 0 unless the response is pending, and then it is 1 plus the
+//! ticks that remain. The update of the statuses is idempotent, so only transitions that can change a condition run it.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::properties::{
@@ -18,6 +24,7 @@ use super::value::Value;
 use crate::ir::{Analysis, Event, Expr, FALSE, Procedure, Stmt, System, any, unite};
 
 impl Builder<'_> {
+    /// Reports a violation of the selected property. For a goal, this means that the goal has been reached.
     pub(super) fn violate(&mut self) {
         self.frame
             .block
@@ -63,6 +70,8 @@ impl Builder<'_> {
     }
 
     /// The value of a condition for each instance.
+    ///
+    /// A condition reads only its own locals. Each *probe* says which part of the global state one of these locals stands for.
     fn instances(&mut self, condition: &Condition) -> Vec<Expr> {
         let mut scope = self.read_only_scope(condition.code, Actor::default(), &[]);
         for (local, probe) in &condition.probes {
@@ -97,6 +106,7 @@ impl Builder<'_> {
             .collect()
     }
 
+    /// Makes a local a read-only name for a condition.
     fn bind(&mut self, local: &mut Address, condition: Expr) {
         local.cells = Cells::Bound(
             self.encode(&local.name, &local.shape, &Value::boolean(condition))
@@ -104,7 +114,8 @@ impl Builder<'_> {
         );
     }
 
-    /// Emits `body` with the triggers and conditions, once the initial values are chosen.
+    /// Emits `body`, which gets the trigger and then the condition of each instance. It runs only after the model's nondeterministic
+    /// initial values have been chosen.
     fn with_conditions(
         &mut self,
         property: &NamedProperty,

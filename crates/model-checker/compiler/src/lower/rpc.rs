@@ -1,7 +1,12 @@
-//! Lowers remote calls: choosing servers, calling them on the instant network, and combining replies.
+//! Translates (*lowers*) remote calls into the intermediate representation: choosing servers, calling them and combining replies.
 //!
-//! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
-//! all replies of its call are kept in the caller's slots until the caller resumes.
+//! A service without message delays is on the *instant network*: a call runs the server's operation and gets its reply within
+//! the caller's own step. This file executes such calls, and `link.rs` queues the requests to services with delays. A call
+//! succeeds if at least `call.enough` servers, its quorum, reply positively. The *monitors* are the code that checks the
+//! properties, and a *signal* tells them what has happened.
+//!
+//! Everything is unrolled over the servers in order, with one [`Reply`] for each server. If an operation waits, all replies of its
+//! call are kept in the model's state, in one `Continuation` for each server, until the caller resumes.
 
 use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{
@@ -27,7 +32,7 @@ pub(super) struct Request<'a> {
 }
 
 impl Request<'_> {
-    /// As [`Value::map`].
+    /// Replaces every expression that is not a constant, as [`Value::map`] does.
     pub(super) fn map(&self, replace: &mut dyn FnMut(&Expr) -> Expr) -> Self {
         Request {
             call: self.call,
@@ -43,7 +48,7 @@ impl Request<'_> {
 
 /// The outcome of a call at one server.
 pub(super) struct Reply {
-    /// One of [`status`].
+    /// One of the constants in [`status`]: not called, rejected, no reply, accepted or still waiting.
     pub(super) status: Expr,
     /// A record of the results, meaningful only if the status is [`status::YES`].
     pub(super) values: Value,
@@ -57,6 +62,7 @@ impl Reply {
         }
     }
 
+    /// Whether the server has sent a reply, either positive or negative.
     pub(super) fn is_answer(&self) -> Expr {
         self.status.is(status::YES).or(self.status.is(status::NO))
     }
@@ -75,6 +81,7 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Evaluates the arguments of a call, and chooses the servers that it addresses.
     pub(super) fn request<'c>(&mut self, scope: &Scope, call: &'c Call) -> Request<'c> {
         let code = &self.program.codes[self.program.callee(call).code];
         let args = call
@@ -129,7 +136,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// How the monitors know a call, if a client makes it.
+    /// The description by which the monitors identify a client's call. It is `None` if a server makes the call.
     pub(super) fn invocation(&self, caller: Actor, call: &Call) -> Option<Invocation> {
         caller
             .server
@@ -146,6 +153,7 @@ impl<'a> Builder<'a> {
     ) -> Vec<Reply> {
         let (caller, call) = (scope.actor, request.call);
         let thread = caller.thread(self.program);
+        // On the instant network, only the messages of a client can be lost, and not the messages between servers.
         let at_risk = |it: &Expr| it.and(caller.server.is_none());
         let sent: Vec<_> = (0..).zip(request.targets.iter().map(at_risk)).collect();
         let lost = self.lose(
@@ -157,13 +165,16 @@ impl<'a> Builder<'a> {
         );
         self.signal_all(self.invocation(caller, call).map(Signal::CallBegins));
         let code = self.program.callee(call).code;
-        // Folding computed arguments would unroll a recursion that counts.
+        // The callee is specialised for its constant arguments. Computed arguments are excluded, because specialising for them
+        // would unroll a recursion that counts.
         let may_fold = |index| {
             !matches!(
                 call.args[index],
                 Source::Plus(..) | Source::Minus(..) | Source::Choose(..)
             )
         };
+        // If the call writes a value, the client's local snapshots of that value become outdated. The callee cannot reach these
+        // locals, so it sets a flag for the value, which is cleared here and tested after the call.
         let snapshots = scope
             .local_snapshots()
             .into_iter()
@@ -202,7 +213,7 @@ impl<'a> Builder<'a> {
         replies
     }
 
-    /// `replies` are those of consecutive servers from `first`.
+    /// Lets the network lose replies, which then count as silence. `replies` belong to consecutive servers, starting with `first`.
     fn lose_replies(
         &mut self,
         thread: ThreadId,
@@ -273,6 +284,7 @@ impl<'a> Builder<'a> {
             let result = match call.answer {
                 ReplyMode::YesNo => Value::boolean(has_quorum.clone()),
                 ReplyMode::Count => {
+                    // If equal servers have been merged, one reply stands for the replies of several servers.
                     let weight = i32::from(self.weights[usize::from(call.service)]);
                     Value::number(
                         sum(positive.iter().map(|it| it.if_else(weight, 0))),
@@ -397,13 +409,15 @@ impl<'a> Builder<'a> {
                     |b| b.can_resume(actor, state, false),
                     |b| b.resume(actor, state, finish),
                 );
+                // Time cannot pass while the operation must resume, which can happen several times in one tick.
                 self.urgent(true, |b| b.can_resume(actor, state, true));
             }
         }
     }
 }
 
-/// As [`Call::failure_of`]. An operation that still waits is silent.
+/// Why a call has failed: it was rejected or it timed out. This is the compiled form of [`Call::failure_of`]. An operation that
+/// still waits counts as a server that has not replied.
 fn failure(call: &Call, replies: &[Reply]) -> Value {
     let count = |status: u16| sum(replies.iter().map(|it| it.status.is(status)));
     let waiting = sum(replies.iter().map(|it| it.status.lt(status::WAITING).not()));
@@ -419,6 +433,7 @@ fn failure(call: &Call, replies: &[Reply]) -> Value {
         .only_if(&positive.lt(call.enough).and(has_reason))
 }
 
+/// The actor that executes a call at one server. `line` is the line of the call, if the caller can wait there.
 fn callee(caller: Actor, call: &Call, server: ServerId, line: Option<Pc>) -> Actor {
     Actor {
         server: Some((call.service, server)),

@@ -1,6 +1,12 @@
-//! Lowers control flow, and the statements that mean the same in threads, handlers and operations.
+//! Translates (*lowers*) control flow into the intermediate representation, together with the statements that mean the same in
+//! threads, handlers and operations.
 //!
-//! A worklist turns each reachable line into a block. Every block ends in a goto or a failure.
+//! A worklist turns each reachable line of the model into a block. Every block ends in a goto or a failure.
+//!
+//! A *step* is the code that a thread runs atomically. Whether a label ends the step depends on the step's *progress*: so far it
+//! has done nothing, has only tested something, or has had an effect. A line therefore gets one block for each progress with which
+//! it can be reached. `observe` and `signal` report events to the *monitors*, the code that checks the properties. A *protected
+//! value* is data whose reads and writes the monitors track, and a *snapshot* is a copy of such a value in a variable.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::analysis::steps::Progress;
@@ -28,7 +34,7 @@ pub(super) struct Point {
     pub(super) progress: Progress,
 }
 
-/// A line has one block for each of these.
+/// A line can have one block for each of these values. The label of the block is `STAGES.len() * pc + progress`.
 const STAGES: [Progress; 3] = [Progress::Idle, Progress::Tested, Progress::Effective];
 
 impl<'a> Builder<'a> {
@@ -59,6 +65,7 @@ impl<'a> Builder<'a> {
         lower: &mut dyn FnMut(&mut Self, Point, &'a Instruction),
     ) {
         let lines = &self.program.codes[scope.code].lines;
+        // Nothing jumps to the entry block, so it gets a label that no line has.
         let mut next = Some((EXIT - 1, start));
         while let Some((label, point)) = next {
             self.emit(Stmt::Line(scope.code, point.pc));
@@ -136,12 +143,14 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Lowers a statement that always continues at the next line.
     fn effect(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
         let (actor, program) = (scope.actor, self.program);
         let thread = || actor.thread(program);
         match line {
             Instruction::Step => {}
             Instruction::Set(place, to) if matches!(place.ty, Type::Grant(_)) => {
+                // A plain assignment to a lock's field grants the lock without a lease, and does not replicate an existing grant.
                 self.grant(scope, place, to, [&None, &None], false);
             }
             Instruction::Grant {
@@ -163,7 +172,7 @@ impl<'a> Builder<'a> {
                 let service = scope.actor.server.map(|(service, _)| usize::from(service));
                 let unread = service.and_then(|service| self.unread.get(service));
                 if unread.is_some_and(|unread| unread.contains(&place.base)) {
-                    // The choices and errors of the assignment stay.
+                    // Nothing reads this variable, so the value is not stored. The assignment must still make its choices and checks.
                     self.encode(&address.name, &address.shape, &value);
                 } else {
                     self.store(&address, &value);
@@ -198,6 +207,7 @@ impl<'a> Builder<'a> {
                 let value = value
                     .as_ref()
                     .map_or(Value::None, |it| self.value(scope, it, None));
+                // If the recipient is `nobody`, the index -1 selects no client, and nothing is sent.
                 self.switch(client.number_or(-1), self.clients(), |b, client| {
                     b.notify(scope, client, *notice, *within, &value);
                 });
@@ -287,6 +297,7 @@ impl<'a> Builder<'a> {
     fn removed(&mut self, collection: &Value, member: &Value) -> Value {
         let (mut found, mut items) = (FALSE, Vec::new());
         for (index, (exists, item)) in collection.items().iter().enumerate() {
+            // In a dense collection, the members have no gaps between them, so the members after the removed one move up.
             items.push(if collection.is_dense() {
                 found = self.save(&found.or(item.equals(member)));
                 let (has_next, next) = collection
@@ -304,7 +315,7 @@ impl<'a> Builder<'a> {
         Value::collection(items, collection.is_dense())
     }
 
-    /// Splits on which protected value a place denotes.
+    /// Emits a branch with `body` for each protected value that a place can refer to.
     fn with_data(&mut self, scope: &Scope, place: &DataPlace, body: impl FnMut(&mut Self, DataId)) {
         let server = scope.actor.server.filter(|_| place.of_each_server);
         let first = place.first + server.map_or(0, |(_, server)| server * place.count);
@@ -321,6 +332,7 @@ impl<'a> Builder<'a> {
         self.switch(index, (0..place.count).map(|it| first + it), body);
     }
 
+    /// Lowers a `write` of a protected value. `basis` is the earlier read from which the new value is computed, if there is any.
     fn write_data(&mut self, scope: &Scope, data: DataId, basis: &Basis) {
         let thread = scope.actor.thread(self.program);
         let wrote = |b: &mut Self, from| b.observe(Observation::Wrote { thread, data, from });
@@ -350,6 +362,7 @@ impl<'a> Builder<'a> {
         self.assign(wrote, true);
     }
 
+    /// Lowers `effect`, a side effect that should happen once for each value of `job`.
     fn external_effect(&mut self, scope: &Scope, effect: u8, job: Option<&Source>) {
         let thread = scope.actor.thread(self.program);
         let sort = job.and_then(|it| self.sort_of(it)).unwrap_or(Sort::Number);
@@ -390,7 +403,8 @@ fn pushed(collection: &Value, member: &Value) -> Value {
     Value::collection(items, collection.is_dense())
 }
 
-/// The countdown of a wait between two durations, as the interpreter's `interval` computes it.
+/// Encodes a wait between two durations as one number, as the interpreter's `interval` does. This is used in models with real
+/// durations, where `min` and `max` are indexes into the program's table of durations.
 fn interval(min: &Expr, max: &Expr) -> Expr {
     let shortest = min.select((0..=MAX_DURATIONS).map(|it| (it + 1) * RADIX));
     min.is(max).if_else(max, shortest.plus(max))

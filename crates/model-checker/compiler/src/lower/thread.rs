@@ -1,7 +1,16 @@
-//! Lowers client threads, with one command for each control location.
+//! Translates (*lowers*) client threads into guarded commands, with one command for each control location.
 //!
-//! A step runs atomically from one location to the next, as between PlusCal labels. In lockstep, a thread steps at most
-//! once per tick, not counting a step that only tests, and a ready thread blocks the tick unless its pace is `any`.
+//! A *control location* is a line at which a thread can be suspended, such as a label, a wait or a call. `Code::rests` lists them.
+//! A *step* runs atomically from one location to the next, as between the labels of PlusCal. A *slot* is one integer of the
+//! model's state. Each thread has slots for its location, for the time that it still waits, and for whether it has stepped.
+//!
+//! Time passes in whole *ticks*, except in a *timed* model, which has real durations. In *lockstep*, a thread takes at most one
+//! step per tick, not counting a step that only tests something. The next tick cannot happen while a thread is ready to step,
+//! unless the thread has `pace = "any"`, which allows it to be arbitrarily slow.
+//!
+//! A call on the *instant network* has no message delay, and gets its replies within the caller's step unless the operation waits
+//! or a message is lost. A call is *decided* when further replies cannot change whether it succeeds. `fails_at_any_time` is true
+//! for a call that can be lost, if the search chooses the moment at which the caller gives up.
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
@@ -22,7 +31,8 @@ use super::value::Value;
 use crate::ir::{Expr, FALSE, TRUE, ThreadStatus, ZERO, all, any, sum};
 use crate::layout::{Continuation, Storage, ThreadSlots, location_at, status};
 
-/// The value of a thread's slot `stepped` after a step that ends at a label which takes no time.
+/// In a timed model, the value of a thread's slot `stepped` after a step that ends at a label which takes no time. The end of the
+/// event adds 1, which gives the index of `Deadline::Immediate` in `DEADLINES`.
 const CONTINUES: u16 = 2;
 
 impl<'a> Builder<'a> {
@@ -38,6 +48,7 @@ impl<'a> Builder<'a> {
         self.get(self.slots_of(thread).location)
     }
 
+    /// Whether a thread is stopped. The index after the last control location stands for a stopped thread.
     pub(super) fn is_stopped(&self, thread: ThreadId) -> Expr {
         self.location(thread)
             .is(self.program.thread_code(thread).rests.len())
@@ -55,13 +66,14 @@ impl<'a> Builder<'a> {
             .unwrap_or(&Instruction::End)
     }
 
-    /// The thread is not paused, and has not stepped in this tick.
+    /// The slots and values which say that a thread is not paused, and has not stepped in this tick.
     pub(super) fn schedulable(&self, thread: ThreadId) -> Equalities {
         let has_not_stepped = (!self.is_timed()).then_some((self.slots_of(thread).stepped, 0));
         [Vec::from_iter(has_not_stepped), self.unpaused(thread)].concat()
     }
 
     pub(super) fn thread_commands(&mut self, thread: ThreadId) {
+        // A mark is a flag on a transition. This mark tells the fairness check that a thread with `pace = "any"` has stepped.
         let mark = marks::acted(thread).filter(|_| self.has_any_pace(thread));
         for (index, location) in (0..).zip(&self.program.thread_code(thread).rests) {
             let name = location
@@ -103,11 +115,12 @@ impl<'a> Builder<'a> {
             command.marks = mark.unwrap_or(0);
         }
         if !self.has_any_pace(thread) && !self.is_timed() {
+            // Time cannot pass while the thread is ready. The flag says that this does not become true repeatedly within one tick.
             self.urgent(false, |b| b.is_ready(thread));
         }
     }
 
-    /// A condition that depends on the line where a thread waits; false if it is stopped.
+    /// Builds a condition that depends on the line at which a thread waits. The condition is false if the thread is stopped.
     pub(super) fn by_location(
         &mut self,
         thread: ThreadId,
@@ -136,6 +149,7 @@ impl<'a> Builder<'a> {
         })
     }
 
+    /// Whether a thread that waits at this line can continue when its countdown reaches 0.
     pub(super) fn has_timeout(&self, line: &Instruction) -> bool {
         match line {
             Instruction::Wait { .. }
@@ -174,11 +188,13 @@ impl<'a> Builder<'a> {
         })
     }
 
+    /// The status of a call on the instant network at each server.
     fn statuses(&self, states: &[Continuation]) -> Vec<Expr> {
         states.iter().map(|state| self.get(state.stage)).collect()
     }
 
-    /// Whether the caller knows its result, which it cannot tell from a lost answer.
+    /// Whether the replies that the caller can see decide its call. If the call can fail at any time, a lost message counts as an
+    /// operation that still waits, because the caller cannot distinguish the two.
     fn is_answered(&self, call: &Call, statuses: &[Expr]) -> Expr {
         if !fails_at_any_time(self.program, call) {
             return statuses_decide(call, statuses);
@@ -200,8 +216,10 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Whether the caller waits on the instant network. A lost call can also fail at once, and
-    /// must if it has no tick left.
+    /// Whether a thread is suspended at the call that it has just made on the instant network.
+    ///
+    /// If a lost message has decided the call, the search chooses whether the call fails immediately or the thread waits. The call
+    /// must fail immediately if its timeout does not leave a tick to wait.
     fn waits_for(&mut self, scope: &Scope, call: &Call, statuses: &[Expr]) -> Expr {
         let can_end = statuses_decide(call, statuses);
         if !fails_at_any_time(self.program, call) {
@@ -251,6 +269,7 @@ impl<'a> Builder<'a> {
             line @ Instruction::Call(call) if call.service == service => {
                 let timed_out = b.is_zero(b.slots_of(thread).wait).and(b.has_timeout(line));
                 let is_decided = b.is_decided(thread, call);
+                // A surplus reply arrives after the quorum is complete, and can still change the value that the call returns.
                 let has_surplus = is_decided.and(b.program.uses_surplus_replies(call));
                 (is_decided.not().and(timed_out)).or(has_surplus.and(is_delayed.or(!b.is_timed())))
             }
@@ -261,10 +280,12 @@ impl<'a> Builder<'a> {
         })
     }
 
+    /// Whether a thread can be suspended at a call: its messages have delays, or the call has slots to wait on the instant network.
     fn is_blocking(&self, thread: ThreadId, pc: Pc, call: &Call) -> bool {
         self.is_delayed(call) || self.slots_of(thread).calls.contains_key(&pc)
     }
 
+    /// Describes a thread for the liveness check: where it is, whether it is paused, and when fairness does not require it to step.
     pub(super) fn thread_status(&mut self, thread: ThreadId) -> ThreadStatus {
         let unpaused = self.all_hold(&self.unpaused(thread));
         let will_step = |b: &mut Self, pc| match b.line_of(thread, pc) {
@@ -288,6 +309,7 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Lowers the step that a thread takes when it resumes at the line `pc`.
     fn step(&mut self, thread: ThreadId, pc: Pc) {
         let declared = &self.program.threads[thread];
         let scope = &self.scope(declared.code, self.thread_actor(thread), &[]);
@@ -309,11 +331,13 @@ impl<'a> Builder<'a> {
         );
     }
 
+    /// Lowers one line of a thread. The lines that can end a step are handled here, and `statement` handles the other lines.
     fn thread_line(&mut self, scope: &Scope, point: Point, line: &Instruction) {
         let thread = scope.actor.thread(self.program);
         let declared = &self.program.threads[thread];
         match line {
             Instruction::Step if point.progress != Progress::Idle => {
+                // A step that has only tested something takes no time, so the thread can step again in the same tick or instant.
                 if point.progress == Progress::Tested {
                     let stepped = if self.is_timed() { CONTINUES } else { 0 };
                     self.set(self.slots_of(thread).stepped, stepped);
@@ -352,6 +376,7 @@ impl<'a> Builder<'a> {
                         b.signal_notice(thread, *notice, &value);
                     },
                     |b| {
+                        // The wait has timed out. Cells that are all 0 encode its result, which is `none` or `no`.
                         into.iter().for_each(|it| {
                             b.store(
                                 it,
@@ -389,8 +414,10 @@ impl<'a> Builder<'a> {
             .if_else(0, ticks)
     }
 
+    /// Lowers a call at which a thread can be suspended. The code either collects the replies to the pending call, or makes the call.
     fn blocking_call(&mut self, scope: &Scope, point: Point, call: &Call) {
         let thread = scope.actor.thread(self.program);
+        // `states` has the call's slots for each server on the instant network. It is `None` if the messages have delays.
         let states = self.slots_of(thread).calls.get(&point.pc);
         // A thread that waits at a call has made it, unless the thread starts there.
         let is_pending = match states {
@@ -461,7 +488,7 @@ impl<'a> Builder<'a> {
         self.yield_at(scope.actor.thread(self.program), pc, ticks);
     }
 
-    /// Ends the step at a line, and resets the locals that are dead there.
+    /// Ends the step at a line, where the thread then waits for `ticks`. It resets the locals that the thread can no longer use.
     fn yield_at(&mut self, thread: ThreadId, pc: Pc, ticks: Expr) {
         let (code, slots) = (self.program.thread_code(thread), self.slots_of(thread));
         let Some(location) = location_at(code, pc) else {
@@ -529,7 +556,7 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Resets either the locals that [outlive their thread](outlives_thread), or the others.
+    /// Resets the locals that [outlive their thread](outlives_thread) if `outliving` is true, and the other locals if it is false.
     pub(super) fn reset_locals(&mut self, thread: ThreadId, outliving: bool) {
         let program = self.program;
         let locals = (0..).zip(&self.slots_of(thread).locals);

@@ -1,4 +1,9 @@
-//! Lowers what only a timed program has: the expiry of a timer, the work after every event, and comparisons of `left of`.
+//! Generates the code that only a *timed* program needs, which is a program with real durations instead of whole ticks. That code
+//! handles the expiry of a timer, the bookkeeping after every event, and comparisons of `left of` with a duration.
+//!
+//! A *slot* is one integer of the model's state. A *countdown* is a slot that measures time. It does not hold the remaining time,
+//! but 0, the code of a duration that has just started, or a reference to one of the search's timers. A thread or handler that is
+//! ready must step within the model's *step time*, and a *deadline* is the timer for that. A *rule* is a server's `when` block.
 //!
 //! [`crate::timed`] explains how the commands and the search divide the work.
 
@@ -36,7 +41,8 @@ impl Builder<'_> {
                 b.emit(Stmt::call(update));
             }
             for (site, slot) in b.deadline_slots() {
-                // Whether the thread or handler has stepped determines the code of its deadline.
+                // The slot says whether the thread or handler has just stepped. If it must step next, adding 1 turns that into an
+                // index into `DEADLINES`. The index 0 means that it has no deadline.
                 let report = |b: &mut Self, is_due: Expr| {
                     b.branch(
                         is_due,
@@ -154,8 +160,8 @@ impl Builder<'_> {
         });
     }
 
-    /// Delivers the replies that do not decide their call, as the interpreter's `deliver_early_replies` does. It is
-    /// `None` if no call has such replies.
+    /// A procedure that delivers the replies whose arrival does not determine whether their call succeeds, as the interpreter's
+    /// `deliver_early_replies` does. It is `None` if no call has such replies.
     pub(super) fn early_replies(&mut self) -> Option<Procedure> {
         let procedure = self.procedure(|b| {
             for thread in b.program.threads.keys() {
@@ -181,6 +187,7 @@ impl Builder<'_> {
         for message in Vec::from_iter(self.layout.messages.iter().filter(is_own)) {
             let has_timer = self.get(message.delay).gt(0);
             self.when(self.is_reply(message).and(has_timer), |b| {
+                // Deliver the reply tentatively, and undo the delivery if it changes whether the call is decided.
                 let was_decided = b.save(&b.is_decided(thread, call));
                 let in_flight = b.save(&b.get(message.stage));
                 b.set(
@@ -198,7 +205,8 @@ impl Builder<'_> {
         }
     }
 
-    /// In a timed program, compares `left of` with a duration. The result is `None` for all other operands.
+    /// In a timed program, whether `one` is less than `other`, if they are a `left of` and a duration. The result is `None` for all
+    /// other operands. Each operand is given as its source expression and its lowered value.
     pub(super) fn is_less_in_time(
         &self,
         one: (&Source, &Value),
@@ -210,6 +218,7 @@ impl Builder<'_> {
             let times = timing.durations.iter();
             duration.select(times.map(|it| self.outlasts(timing, countdown, it - less)))
         };
+        // Less than a duration is left exactly if no more than that duration minus one nanosecond is left.
         match (one.0, other.0) {
             (Source::LeftOf(_), _) => Some(outlasts(low, high, 1).not()),
             (_, Source::LeftOf(_)) => Some(outlasts(high, low, 0)),
@@ -218,6 +227,9 @@ impl Builder<'_> {
     }
 
     /// Whether a countdown has more than this time left.
+    ///
+    /// A countdown that has just started holds its duration, which is compared directly. For a running timer, the search provides the
+    /// answer: each time that the program compares with (a *remainder*) has a 16-bit slot, with one bit for each timer.
     fn outlasts(&self, timing: &Timing, countdown: &Expr, time: Nanos) -> Expr {
         let has_just_started = countdown.lt(FIRST_HANDLE);
         let is_longer = countdown.select(timing.durations.iter().map(|it| *it > time));

@@ -1,7 +1,11 @@
-//! Symbolic values: a value of the modelling language as a tree of integer expressions.
+//! Symbolic values, with which the compiler represents a value of the modelling language as a tree of integer expressions.
 //!
-//! This is scalar replacement of aggregates. Numbers carry an interval, which removes most range checks.
-//! Values are ordered as in the interpreter: `none` first, aggregates lexicographically.
+//! The expressions are evaluated later, during the search. Records and collections (*aggregates*) are broken up into one expression
+//! for each number in them, which compilers call scalar replacement of aggregates. Each number carries the interval in which it
+//! lies, which makes most range checks unnecessary. In a variable, a value is stored as integers, its *cells*, and its *shape*
+//! says how.
+//!
+//! Values are ordered as in the interpreter: `none` comes first, and aggregates are ordered lexicographically.
 
 use crate::ir::{BinOp, Expr, FALSE, TRUE, all, any, selected};
 use crate::layout::{Constant, Scalar, Shape};
@@ -15,12 +19,12 @@ pub(super) enum Value {
         /// False if the value is `none`.
         present: Expr,
         items: Vec<Item>,
-        /// Whether the items that exist form a prefix.
+        /// Whether the items that exist come first, without gaps. A set of clients has gaps, because it has an item for each client.
         dense: bool,
     },
 }
 
-/// Whether a field or member exists, and its value if so.
+/// A field or member of an aggregate: first the condition that it exists, and then its value if it does.
 pub(super) type Item = (Expr, Value);
 
 /// A scalar in `low..=high`. If it is optional, `low - 1` represents `none`.
@@ -126,6 +130,7 @@ impl Value {
                     (0..*clients).map(|it| (cells[0].binary(BinOp::Bit, it), Value::int(it)));
                 Value::collection(items.collect(), false)
             }
+            // The first cell holds the length, and the members follow it.
             Shape::Queue(member, capacity) | Shape::Set(member, capacity) => {
                 let items = (0..*capacity)
                     .map(|it| (cells[0].gt(it), part(member, 1 + it * member.size())));
@@ -184,6 +189,7 @@ impl Value {
         }
     }
 
+    /// The condition that the item at an index exists, and its value. An item past the end does not exist.
     pub(super) fn item(&self, index: usize) -> (&Expr, &Value) {
         self.items()
             .get(index)
@@ -242,11 +248,13 @@ impl Value {
         }
     }
 
+    /// Whether this value is less than another value.
     pub(super) fn precedes(&self, other: &Value) -> Expr {
         if let (Value::Number(a), Value::Number(b)) = (self, other) {
             let none = a.low.min(b.low) - 1;
             return self.number_or(none).lt(other.number_or(none));
         }
+        // The expression is built from the last item to the first, so that the first item that differs decides.
         let mut less = FALSE;
         for index in (0..self.items().len().max(other.items().len())).rev() {
             let ((in_a, a), (in_b, b)) = (self.item(index), other.item(index));
@@ -267,7 +275,8 @@ impl Value {
         Value::select(condition, &[&Value::None, self])
     }
 
-    /// The alternative at a run-time index, as [`Expr::Select`].
+    /// The value at an index that is known only at run time, as in [`Expr::Select`]. A condition as the index selects the first
+    /// value if it is false, and the second value if it is true.
     pub(super) fn select(index: &Expr, values: &[&Value]) -> Value {
         if let Some(index) = index.constant() {
             return values[selected(index, values.len())].clone();

@@ -1,6 +1,10 @@
 //! Parses jobs from their one-line form, such as `on request: lock; read row; write row; unlock`.
 //!
 //! The parser ignores letter case and extra spaces, and accepts a line break in place of `;`.
+//!
+//! A line begins with its *trigger*, which says what starts the job. A *step* is one operation, or several operations that `and`
+//! joins into a transaction. A *clause* is an optional phrase such as `with token`. A *unit of work* is one request, message or
+//! scheduled run. An *omission* is something that a valid line leaves unsaid, and that keeps its check from passing.
 
 pub(crate) mod help;
 
@@ -43,12 +47,12 @@ pub fn parse(lines: &[&str]) -> Result<Vec<Job>, LineError> {
     }
 }
 
-/// What lines that [`parse`] accepts must still say before their check can pass.
+/// Finds what is missing from lines that [`parse`] accepts, and must be added before their check can pass.
 pub fn omissions(lines: &[&str]) -> Vec<LineError> {
     located(lines, crate::omissions::all)
 }
 
-/// The words in lines that [`parse`] accepts which probably do not mean what their author has intended.
+/// Finds the words that probably do not mean what their author intended, in lines that [`parse`] accepts.
 pub fn ambiguities(lines: &[&str]) -> Vec<LineError> {
     located(lines, crate::omissions::ambiguities)
 }
@@ -84,6 +88,7 @@ impl Lines {
         Ok(Lines { jobs, spans })
     }
 
+    /// Turns a problem of an operation into an error that points to the operation's text.
     fn locate(&self, found: Violation) -> LineError {
         let earlier = self.jobs[found.job].positions();
         let index = earlier.take_while(|other| *other < found.position).count();
@@ -115,13 +120,14 @@ fn is_name(word: &str) -> bool {
     word.starts_with(is_in_name) && word != "." && !RESERVED.contains(&word)
 }
 
-/// The last token is empty.
+/// Splits a line into tokens. The last token is empty, and marks the end of the line.
 fn tokens(text: &str) -> Vec<Token> {
     let (mut tokens, mut end) = (Vec::new(), 0);
     loop {
         let rest = text[end..].trim_start();
         let (start, first) = (text.len() - rest.len(), rest.chars().next());
         let word = &rest[..rest.len() - rest.trim_start_matches(is_in_name).len()];
+        // A name can contain dots, but a dot at its end is a separate token.
         let word = word.trim_end_matches('.').len();
         let length = word.max(first.map_or(0, char::len_utf8));
         let starts_line = text[end..start].contains('\n');
@@ -156,6 +162,7 @@ impl Parser {
         &self.tokens[self.next]
     }
 
+    /// Consumes the next token if it is this word, and returns whether it was.
     fn take(&mut self, word: &str) -> bool {
         let is_next = self.peek().text == word;
         self.next += usize::from(is_next);
@@ -249,6 +256,7 @@ impl Parser {
         Err(self.error(title, help))
     }
 
+    /// Parses one operation. `joined` is the operation before the `and`, if there is one, and only affects the help of an error.
     fn operation(&mut self, joined: Option<&Operation>) -> Parsed<Operation> {
         let Some(form) = FORMS.iter().find(|form| self.take(form.verb)) else {
             return Err(self.unknown_step(joined));
@@ -274,7 +282,7 @@ impl Parser {
                 }
             }
             "read" => {
-                // Alone, it is the name of a row.
+                // If no name follows it, `pending` is itself the name of a row.
                 let is_pending = self.is_before_name() && self.take("pending");
                 let (rows, place) = (self.rows(form)?, self.place()?);
                 let has_token = self.clause("with", "token")?;
@@ -382,7 +390,7 @@ impl Parser {
         }
     }
 
-    /// The words after the first, of an operation that has no name in it.
+    /// Parses the remaining words of an operation that has a fixed text, such as `skip if done`, after its first word.
     fn rest_of(&mut self, operation: Operation) -> Parsed<Operation> {
         let usage = operation.to_string();
         if usage.split(' ').skip(1).all(|word| self.take(word)) {
@@ -395,6 +403,7 @@ impl Parser {
         Err(self.error("the step has other words", help))
     }
 
+    /// Parses an optional clause of two words, and returns whether it is there. The first word without the second is an error.
     fn clause(&mut self, first: &str, second: &str) -> Parsed<bool> {
         let is_there = self.take(first);
         if is_there && !self.take(second) {
@@ -410,7 +419,10 @@ impl Parser {
         after.is_some_and(|token| !token.starts_line && is_name(&token.text))
     }
 
-    /// A step that follows without `;` is no key, unless it stands there alone.
+    /// Parses the key after `lock` or `unlock`, and returns an empty key if there is none.
+    ///
+    /// A verb such as `read` can be a key too. It begins the next step instead if it is on a new line or a name follows it. Similarly,
+    /// `in` before a name begins the clause `in database`. A word on the same line that is followed by `in` is always the key.
     fn key(&mut self) -> Parsed<String> {
         let word = self.peek().text.clone();
         let is_followed = self.is_before_name();

@@ -1,8 +1,13 @@
-//! Static estimate of link capacity: how many messages can be in flight from a sender to a server.
+//! Estimates the capacity of each *link*, the connection from a sender to a server: how many messages can be in flight on it.
 //!
-//! The capacity is the number of messages that can be sent during the lifetime of one, found by
-//! dynamic programming over a thread's yield points. It is capped, and operations can wait longer
-//! than estimated, so execution must still detect a full link.
+//! A state has a fixed amount of space for each link. The capacity is the number of messages that can be sent during the lifetime
+//! of one message. It is found by dynamic programming over a thread's *yield points*, the lines at which the thread can be
+//! suspended (`Code::rests`). A *step* is the code from one yield point to the next. The estimate is capped, and operations can wait
+//! longer than estimated, so execution must still detect a full link.
+//!
+//! Time passes in whole *ticks*, except in a *timed* program, which has real durations. In *lockstep*, a thread takes one step per
+//! tick, whereas with *fast steps* it can take any number. The *weight* of an operation is the number of messages that one call of
+//! the operation causes on the link in question.
 
 use std::collections::BTreeMap;
 
@@ -19,17 +24,18 @@ use crate::program::{
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
-/// The capacities to which a search enlarges full links. A timed program begins with the first, because its threads can
+/// The capacities to which a search enlarges full links. A timed program begins with the first capacity, because its threads can
 /// take any number of steps at one instant, so that no estimate follows from the delay.
 pub(crate) const CAPACITIES: [u8; 3] = [4, 8, MAX_IN_FLIGHT];
 
-/// With fast steps, a loop can send without end in one tick. It begins with room for this many more messages than in lockstep.
+/// With fast steps, a loop can send endlessly in one tick. Its link then begins with room for this many more messages than in
+/// lockstep.
 const BURST: u8 = 2;
 
 /// The estimated duration of a wait without a constant bound.
 const ESTIMATED_WAIT: Ticks = 2;
 
-/// Messages caused by one call of each operation; zero if absent.
+/// The weight of each operation, by its service and its number. The weight of an operation that is not listed is 0.
 type Weights = BTreeMap<(ServiceId, u8), u8>;
 
 /// The capacity of the link from a sender to each server of a service.
@@ -37,6 +43,7 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
     let Some(delay) = program.network.delay(service) else {
         return 0;
     };
+    // `asked` has the operations that the link can carry, and `more` is a number of extra ticks in a message's lifetime.
     let (asked, more) = match from.server {
         None => (unit_weights(program, service), 0),
         // A server may forward a new message before an earlier one is delivered in the same tick.
@@ -59,10 +66,11 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
     let all = sent_in(ticks);
     let least = program.network.least_room;
     let timed = is_timed.then_some(least.max(CAPACITIES[0]));
+    // The model can set the capacity itself, with `under-way`. A link on which nothing is sent needs no space.
     if let Some(room) = delay.under_way.or(timed) {
         return if all > 0 { room } else { 0 };
     }
-    // A duplicate stays in flight for one more delay.
+    // `doubles` is how many messages the network may duplicate. A duplicate stays in flight for one more delay.
     let copies = match program.adversary.doubles(service) {
         Some(0) => 0,
         doubles => usize::from(doubles.unwrap_or(u16::MAX)).min(sent_in(ticks + delay.most)),
@@ -78,6 +86,7 @@ fn capped(messages: usize) -> u8 {
     u8::try_from(messages).unwrap_or(u8::MAX).min(MAX_IN_FLIGHT)
 }
 
+/// All operations of a service, each with weight 1.
 fn unit_weights(program: &Program, service: ServiceId) -> Weights {
     let operations = &program.services[service].operations;
     let operations = (0..).zip(operations);
@@ -168,6 +177,7 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     let restarts = program.is_started(kind, it.number)
         || program.adversary.can_restart(Machine::Node(client.node));
     let with_steps_of = |step| max_sent(program, thread, weights, ticks, restarts, step);
+    // `with_steps_of` takes the shortest duration of a step: 0 ticks with fast steps, and 1 tick in lockstep.
     let own = match program.mode.has_fast_steps.then(|| with_steps_of(0)) {
         None => with_steps_of(1),
         Some(MAX_IN_FLIGHT) => with_steps_of(1) + BURST,
@@ -176,6 +186,7 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
 }
 
+/// The total weight of a routine, if each of its lines runs once.
 fn sent_by(program: &Program, code: CodeId, weights: &Weights) -> usize {
     let lines = program.codes[code].lines.iter();
     lines.map(|line| weight(line, weights)).sum()
@@ -266,6 +277,8 @@ pub(crate) fn min_targets(program: &Program, call: &Call) -> u8 {
     }
 }
 
+/// The greatest weight that a thread's own code can send within `ticks`, if each step takes at least `shortest_step` ticks.
+/// `restarts` says whether the thread can be sent back to its beginning at any time.
 fn max_sent(
     program: &Program,
     thread: ThreadId,
@@ -316,7 +329,8 @@ fn max_sent(
 
 /// The possible ends of a step, each with the maximum weight sent on a path to it.
 fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
-    // (instruction, whether resuming from it, whether the step has acted or passed a label)
+    // A place is the index of an instruction, whether the thread is resuming from that instruction, and whether the step has
+    // already acted or passed a label.
     type Place = (usize, bool, bool);
     let mut max: BTreeMap<Place, u8> = [((usize::from(from), true, false), 0)].into_map();
     let mut todo: Vec<Place> = max.keys().copied().collect();

@@ -2,6 +2,10 @@
 //!
 //! The analysis follows a parameter through locals, arguments, and variables that keep their initial value. It assumes that every
 //! other condition can be true or false, so [`accesses`] contains every access that can run.
+//!
+//! A *parameter* is a constant that the model file or the command line sets. An *access* is a `read`, `write` or `effect`. A *code* is
+//! one routine, such as a thread or an operation, and a *run* is a routine together with its owner and what is known of its
+//! arguments. The analysis repeats until it finds no new *event*, which is a fact that makes more lines reachable.
 
 use std::collections::{BTreeSet, HashSet};
 use std::mem::discriminant;
@@ -22,7 +26,7 @@ pub(super) enum Known {
 }
 
 impl Known {
-    /// Whether two values, which different clients have computed, can be equal.
+    /// Whether two values, which different clients have computed, can be equal. Constants of different kinds count as possibly equal.
     pub(super) fn may_equal(&self, other: &Known) -> bool {
         match (self, other) {
             (Known::Constant(one), Known::Constant(other)) => {
@@ -80,11 +84,11 @@ pub fn enabled_accesses(program: &Program) -> Vec<Access> {
     analyse(program, Follow::Parameters)
 }
 
-/// Which values may decide a condition.
+/// Which known values the analysis uses to decide a condition.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Follow {
     Constants,
-    /// Only the constants that may come from a parameter, and also those in answers.
+    /// Only the constants that may come from a parameter, including such constants in the responses to calls.
     Parameters,
 }
 
@@ -113,8 +117,11 @@ enum Owner {
 /// Something that a reachable line does, and that can make other lines reachable.
 #[derive(PartialEq, Eq, Hash)]
 enum Event {
+    /// The variable can get a value other than its initial value.
     Changes(Owner, Base),
+    /// The client's thread with this number can be started.
     Starts(Owner, u8),
+    /// The notification with this number can be sent.
     Notifies(u8),
 }
 
@@ -137,7 +144,7 @@ struct Analysis<'a> {
 }
 
 impl Analysis<'_> {
-    /// Follows all code, given the events so far, and adds those that it finds.
+    /// Follows all code, given the events so far. It records the new events that it finds, and returns the reachable accesses.
     fn pass(&mut self) -> Vec<Access> {
         let (program, mut todo) = (self.program, self.roots());
         let (mut done, mut found) = (BTreeSet::new(), Vec::new());
@@ -204,13 +211,13 @@ impl Analysis<'_> {
         }
     }
 
-    /// Whether only parameters are followed, and the code names none.
+    /// Whether the literals of a routine count as unknown: only parameters are followed, and the routine does not name a parameter.
     fn ignores_literals(&self, code: CodeId) -> bool {
         let uses = &self.program.parameter_uses;
         self.follow == Follow::Parameters && !uses.codes.contains(&code)
     }
 
-    /// The result of a call at this position, if a parameter decides it.
+    /// The value that a call returns at this position among its results, if a parameter decides that value.
     fn answer(&self, run: &Run, locals: &[Known], call: &Call, position: usize) -> Option<Known> {
         let (positive, negative) = match call.answer {
             ReplyMode::YesNo => (Some(Literal::YesNo(true)), Literal::YesNo(false)),
@@ -222,6 +229,7 @@ impl Analysis<'_> {
         let mut answers = BTreeSet::new();
         let lines = &self.program.code(callee.code).lines;
         for (line, locals) in lines.iter().zip(self.locals_by_line(&callee)) {
+            // Only parameters decide conditions here, so an unreachable line counts as turned off by a parameter.
             let Some(locals) = locals else {
                 is_by_parameter = true;
                 continue;
@@ -244,7 +252,7 @@ impl Analysis<'_> {
             }
             answer => answer,
         };
-        // A timeout takes the same branch as a negative answer, but not as a positive one.
+        // A timeout takes the same branch as a negative response. A positive response is therefore certain only without a timeout.
         let is_negative = matches!(
             answer,
             Known::Constant(Literal::None | Literal::YesNo(false))
@@ -347,6 +355,7 @@ impl Analysis<'_> {
         all
     }
 
+    /// Records the events that a reachable line causes.
     fn record(&mut self, run: &Run, line: &Instruction, locals: &[Known]) {
         match line {
             Instruction::StartThread(thread) => {
@@ -423,7 +432,7 @@ impl Analysis<'_> {
             Known::Constant(Literal::Number(number)) => Some(number),
             _ => None,
         };
-        // Servers can send to each other in a cycle, so only a few sums are followed.
+        // Servers can send to each other in a cycle, with a new number each time, so only results from 0 to 255 are followed.
         let small = |sum: i32| u8::try_from(sum).ok().map(|_| Literal::Number(sum));
         let literal = || match expr {
             Expr::Caller | Expr::MeClient => run.client.map(Literal::Client),

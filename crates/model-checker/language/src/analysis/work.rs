@@ -2,7 +2,8 @@
 //!
 //! Being at work means being in the lock's critical section. The rules refer to annotations in a client's code: `want` asks for a
 //! lock, `hold` and `drop` begin and end acting as its holder, and `under` relies on the client's grant. A *contender* is a
-//! thread with its own `want`.
+//! thread with its own `want`. A *section* is the code from a `want` to its `drop`, and an *inner* section is nested in another
+//! hold. A *starter* is the code that starts a thread. A *handler* runs when a notification arrives or the client restarts.
 //!
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
 //! `drop` or next `want`, the end of its own `while` timer, or its end. After an inner section, the outer work goes on.
@@ -74,7 +75,7 @@ pub struct Worker {
     pub holder: ClientId,
 }
 
-/// Whether a thread's first statement is a `want` that ends its work. It then has none to inherit from its starter.
+/// Whether a thread's first statement is a `want` that ends its work. Such a thread does not inherit any work from its starter.
 #[must_use]
 pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bool {
     let (id, work) = (program.threads[thread].code, &program.annotations.work);
@@ -85,7 +86,8 @@ pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bo
 }
 
 impl Program {
-    /// Fills in [`Work`](crate::program::work::Work). It follows [`Program::add_contenders`], whose beliefs come first.
+    /// Fills in [`Work`](crate::program::work::Work). This runs after [`Program::add_contenders`], because the `hold while` timers of
+    /// the workers are numbered after the timers of the locks and of the contenders.
     pub(crate) fn add_workers(&mut self) {
         let mut work = self.annotations.work.clone();
         let first_belief = self.locks.len() + self.annotations.contenders.len();
@@ -121,7 +123,7 @@ impl Program {
         lines.any(|it| it.holds(lock))
     }
 
-    /// The clients that a client can work for: itself if it has a `hold`, or else those on its node that have one.
+    /// The clients that a client can work for: itself if it has a `hold`, and otherwise the clients on its node that have a `hold`.
     pub(super) fn holders_for(&self, client: ClientId, lock: LockId) -> Vec<ClientId> {
         if self.has_hold(client, lock) {
             return vec![client];
@@ -168,11 +170,13 @@ impl Program {
         self.code(id).lines.iter().any(|it| it.holds(lock)) || self.joins(id, lock)
     }
 
+    /// Whether a routine has an `under` that can begin work under this lock.
     pub(super) fn joins(&self, id: CodeId, lock: LockId) -> bool {
         self.changes(id, lock).any(|(_, it)| it.is_under())
     }
 
-    /// In a client that holds, the threads that have no annotation and are no [jobs](Program::jobs).
+    /// The threads of which it is unclear whether they work under a lock: their client has a `hold`, but they have no annotation and
+    /// are not [jobs](Program::jobs).
     pub(super) fn undeclared_threads(&self, kind: &ClientKind) -> Vec<CodeId> {
         let locks: Vec<LockId> = self.locks.keys().collect();
         let mut lines = kind.codes().flat_map(|it| &self.code(it).lines);
@@ -183,7 +187,8 @@ impl Program {
                 && !self.is_background(*id)
                 && !locks.iter().any(|it| self.declares_work(*id, *it))
         });
-        // With a variable index, it is only certain that the starter holds one of all locks.
+        // Try each lock alone, and then all locks together. If the lock has a variable index, it is only certain that the starter
+        // holds one of all the locks.
         for locks in locks.chunks(1).chain([&locks[..]]) {
             if !threads.is_empty() {
                 let jobs = self.jobs(kind, locks);
@@ -193,7 +198,8 @@ impl Program {
         threads
     }
 
-    /// The threads that only holders of one of these locks start, and that have no second section.
+    /// The *jobs*: the threads that only holders of one of these locks start, and that do not have a second section. They are not
+    /// related to the jobs of `--job`.
     pub(super) fn jobs(&self, kind: &ClientKind, locks: &[LockId]) -> BTreeSet<CodeId> {
         let drops =
             |line: &Instruction| matches!(line, Instruction::Drop(it) if locks.contains(it));
@@ -211,6 +217,7 @@ impl Program {
             .map(|it| it.code);
         let mut jobs: BTreeSet<CodeId> = stopped.filter(has_one_section).into_set();
         loop {
+            // Remove each thread that can be started without a hold. That thread's own starts may then be without a hold too, so repeat.
             let before = jobs.len();
             for id in kind.codes() {
                 let is_outside = self.may_not_hold(kind, id, locks, jobs.contains(&id));
@@ -226,7 +233,8 @@ impl Program {
         }
     }
 
-    /// For each line of a routine, whether it can be reached while the routine holds none of these locks.
+    /// For each line of a routine, whether it can be reached while the routine holds none of these locks. If `is_job` is true, a thread
+    /// counts as holding at its beginning.
     pub(super) fn may_not_hold(
         &self,
         kind: &ClientKind,
@@ -235,7 +243,8 @@ impl Program {
         is_job: bool,
     ) -> Vec<bool> {
         let lines = &self.code(id).lines;
-        // Other code has only its client's hold, which a timer or another thread can end.
+        // Only a thread that is not `background` can be at work. Other code has only its client's hold, which a timer or another
+        // thread can end.
         let can_work = kind.threads.iter().any(|it| it.code == id) && !self.is_background(id);
         let changes = locks.iter().flat_map(|it| self.changes(id, *it));
         let joins: Vec<usize> = changes
@@ -305,8 +314,10 @@ pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
         })
 }
 
-/// Whether a thread is at work from its start if its client holds, even if its starter is not at work. A contender
-/// says `hold` for itself, and one with rivals passes on only its own.
+/// Whether a thread is at work from its start if its client holds the lock, even if its starter is not at work.
+///
+/// That is not so for a contender, which has its own `hold`. It is also not so if the starter is a contender that competes with
+/// other threads of its client, because such a starter passes on only its own hold.
 pub fn inherits_hold(
     program: &Program,
     starter: Option<ThreadId>,

@@ -1,5 +1,9 @@
 //! [`Construct`]: the parts of the language, and the faults, that a program uses.
 //!
+//! An *abstraction* is a simpler version of a model that is cheaper to search, such as the model without its timing. It is *sound*
+//! if a proof for the simpler version also holds for the model. A *grant* is a server's record that a client has a lock, and a *rule*
+//! is a `when` block that a server runs by itself. The *adversary* is the list of the faults that the model allows.
+//!
 //! An abstraction is sound only for the constructs that its argument covers, so each abstraction lists the constructs
 //! that it accepts. The patterns in this file name every variant and every field. A new instruction, expression, fault
 //! or setting therefore does not compile until it is classified here, and a new construct does not compile until every
@@ -125,7 +129,7 @@ constructs! {
     RuleWithDeadline,
     /// A rule that reads a timer.
     TimerInRule,
-    /// Rules that are not known to come to rest, and so may stop time.
+    /// Rules that may keep enabling each other forever, and so may prevent time from passing.
     RuleCycle,
     /// `action`.
     Action,
@@ -162,7 +166,7 @@ constructs! {
     UnboundedDelay,
     /// Requests that overtake each other.
     Reordering,
-    /// `under-way`.
+    /// `under-way`, which limits the number of messages in flight on a connection.
     InFlightBound,
     /// A machine whose clock can differ from true time in any way.
     SeparateClock,
@@ -521,7 +525,7 @@ impl Collector {
     }
 }
 
-/// The value of an assignment of one timer to another, unless that value can be too long for the target.
+/// If a line assigns one timer to another, returns the assigned expression, unless the source timer can be too long for the target.
 fn copied_timer(line: &Instruction) -> Option<&Expr> {
     let Instruction::Set(target, value @ Expr::Load(source)) = line else {
         return None;

@@ -7,6 +7,11 @@
 //! A *tick* is the unit of time in a model without real durations. A *protected value* is data whose reads and writes the
 //! built-in properties track. A *binder* is a variable that a construct such as `for any client c` introduces. A value is *dead*
 //! where the code can no longer use it.
+//!
+//! A *timed* program has real durations instead of ticks. A *service* is a group of servers that offer *operations* to clients. A
+//! *grant* is a server's record that a client has a lock, and a client's *belief* is the time in which it acts as the lock's holder.
+//! A *snapshot* is a copy of a protected value. The *adversary* is the list of the faults that may happen, and a *budget* limits how
+//! often a fault happens. On the *instant network*, messages have no delay.
 
 pub mod annotations;
 pub mod call_failure;
@@ -69,7 +74,7 @@ pub struct Program {
     pub codes: TiVec<CodeId, Code>,
     /// The locks: `grant` fields, one for each index if they have any.
     pub locks: TiVec<LockId, Lock>,
-    /// Which clients may have them at the same time.
+    /// Which clients may hold these locks at the same time.
     pub sharing: Sharing,
     /// The protected values: `data` fields, one for each index if they have any.
     pub data: TiVec<DataId, DataField>,
@@ -87,18 +92,18 @@ pub struct Program {
     pub network: Network,
     /// The properties that the model states.
     pub properties: Properties,
-    /// What the text says about marks, contenders and work.
+    /// What the model's annotations, such as `want`, `hold`, `under` and `indefinitely`, say about the clients' intentions.
     pub annotations: annotations::Annotations,
-    /// How a search has varied the program.
+    /// The changes that a search has made to the program's meaning, such as allowing several steps in one tick.
     pub mode: mode::SearchMode,
-    /// For remarks on code that never runs.
+    /// Where the code uses parameters. Reports need this for their remarks on code that never runs.
     pub parameter_uses: parameter_uses::ParameterUses,
     /// The storage, if the library has appended the clients' work on it. The user has not seen that code, so reports
     /// describe it in other words.
     pub storage: Option<ServiceId>,
 }
 
-// A derived `clone` is inline, so each optimised crate would compile its own.
+// This is not derived, because a derived `clone` is marked inline, so each optimised crate would compile its own copy.
 impl Clone for Program {
     fn clone(&self) -> Program {
         Program {
@@ -603,7 +608,7 @@ pub struct Notification {
 pub struct CounterClass {
     /// The names of the variables in it, for messages.
     pub members: Vec<String>,
-    /// Whether values may be normalised to ranks; otherwise they are bounded.
+    /// Whether the search may replace the values by their ranks, which keeps only their order. Otherwise `bound` limits the values.
     pub ranks: bool,
     /// The highest value explored without normalisation.
     pub bound: u16,
@@ -678,9 +683,9 @@ pub enum Instruction {
     },
     /// `owner = nobody`: clears the field.
     Clear(Place),
-    /// `revoke owner`: clears the field, as the contract of the service.
+    /// `revoke owner`: clears the field, in a way that the service's contract with its clients allows.
     Revoke(Place),
-    /// A new number, higher than all of its class.
+    /// `raise`: sets a counter to a new value that is higher than all counters of its class.
     Raise(Place),
     /// Starts a timer with this duration.
     StartTimer(Place, Expr),
@@ -688,7 +693,7 @@ pub enum Instruction {
     Push(Place, Expr),
     /// Removes a value from a queue or set, if present.
     Remove(Place, Expr),
-    /// Reads a protected value: the snapshot of the calling thread.
+    /// Reads a protected value, which becomes the calling thread's last read of that value.
     Read(DataPlace),
     /// Replaces a protected value.
     Write(DataPlace, Basis),
@@ -807,7 +812,7 @@ pub enum Basis {
     LastRead,
     /// A snapshot kept as a value.
     Copy(Expr),
-    /// None: a blind write.
+    /// No snapshot: a blind write.
     Blind,
 }
 
@@ -844,7 +849,8 @@ pub struct Call {
 }
 
 impl Call {
-    /// Whether the result goes to a `state` variable. Others can see it there, so a label after a late reply starts a step.
+    /// Whether the result goes to a `state` variable. Other code can see it there, so if the thread has waited for the reply, the
+    /// next label starts a new step.
     #[must_use]
     pub fn stores_in_state(&self) -> bool {
         self.results
@@ -1067,7 +1073,8 @@ pub struct Link {
     pub service: ServiceId,
     /// The server.
     pub server: ServerId,
-    /// The id of its first message slot. The others are consecutive.
+    /// The id of its first message slot. The other slots follow consecutively. A message has a `ThreadId`, because the checks of the
+    /// properties treat it as a thread.
     pub first: ThreadId,
     /// The capacity: the number of message slots.
     pub room: u8,
@@ -1089,7 +1096,7 @@ pub struct Adversary {
 }
 
 impl Adversary {
-    /// The total duplication budget of a service.
+    /// How many requests to a service the network may duplicate in total. `None` means that there is no limit.
     #[must_use]
     pub fn doubles(&self, service: ServiceId) -> Bound {
         let rules = self.losses.iter();
@@ -1115,7 +1122,7 @@ impl Adversary {
         self.may(machine, |_| true)
     }
 
-    /// Whether this can be down for a while.
+    /// Whether the machine can crash and stay down for a while.
     #[must_use]
     pub fn can_be_down(&self, machine: Machine) -> bool {
         self.may(machine, |rule| rule.stays_down)
@@ -1203,6 +1210,6 @@ pub enum LossKind {
     Request,
     /// The reply: the operation has taken effect.
     Answer,
-    /// Duplication: a request is delivered twice.
+    /// Nothing is lost. Instead, a request is delivered twice.
     Nothing,
 }

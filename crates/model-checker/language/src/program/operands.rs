@@ -1,5 +1,9 @@
 //! The only traversal of the operands of instructions and expressions. Every analysis of operands is built on it.
 //!
+//! An *operand* is a part of an instruction that refers to variables or code. A *place* is a variable or a part of a variable. A
+//! *protected value* is data whose reads and writes the properties track. A *filter* is a `where` clause, and its *binder* is the
+//! local variable that names the member being tested.
+//!
 //! The patterns in this file name every variant and every field, so a new variant or field does not compile until it is
 //! classified here. Never use `..` or a wildcard arm in these patterns: an operand that is left out can make a proof false.
 
@@ -18,7 +22,7 @@ pub enum Access {
     Update,
 }
 
-/// Defines the traversal for one kind of reference.
+/// Defines the traversal once for shared references (`Operand`) and once for mutable references (`OperandMut`).
 macro_rules! traversal {
     ($visibility:vis $Operand:ident $(, $mut:tt)?) => {
         /// A part of an instruction that refers to variables or code.

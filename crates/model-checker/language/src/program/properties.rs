@@ -2,6 +2,10 @@
 //!
 //! Each property is checked in a separate search, on the program that [`Program::select`] returns. The variables that one
 //! property reads therefore do not weaken the state-space reductions of the other searches.
+//!
+//! The property of the current search is the *selected* property. An *invariant* must hold in every state, and a *goal* must hold in
+//! some reachable state. A *response* property says that whenever its trigger holds, its condition must hold eventually. A *history
+//! variable*, or ghost, remembers something for a property that the model's own variables do not.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,13 +56,13 @@ pub struct NamedProperty {
     /// The invariant, the goal, or the condition of `eventually`.
     pub condition: Condition,
     /// The condition of `whenever`, or the premise of an invariant that is an implication. A proof is
-    /// vacuous if it is never true.
+    /// vacuous, which means that it shows nothing, if this condition is never true.
     pub trigger: Option<Condition>,
     /// One instance for each value of `for-each`, or a single instance if the property does not have `for-each`.
     pub instances: Vec<Instance>,
     /// The clients that the property distinguishes from their copies.
     pub named_clients: BTreeSet<ClientId>,
-    /// The services whose servers it tells apart.
+    /// The services whose servers the property distinguishes from each other.
     pub named_servers: BTreeSet<ServiceId>,
 }
 
@@ -162,7 +166,7 @@ impl Program {
     pub fn select(&self, selection: Selection) -> Program {
         let mut program = self.clone();
         program.properties.selected = Some(selection);
-        // What the property reads is live everywhere.
+        // The search resets variables that the code no longer needs. It must not reset the variables that the property reads.
         for (thread, declared) in self.threads.iter_enumerated() {
             let observed = program.observed_variables(thread);
             let probes: Vec<Probe> = program.selected_probes().cloned().collect();

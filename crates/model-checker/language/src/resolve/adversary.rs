@@ -1,4 +1,8 @@
 //! Resolves the names in pause, loss, crash, partition and fault rules to indexes.
+//!
+//! The *adversary* is the list of the faults that a model allows. Each *rule* names its targets and has a *budget*, which says how
+//! often the fault may happen. A *node* is the host on which clients run, and a *machine* is a node or a server. A `place` identifies
+//! a rule's location in the model file, for error messages.
 
 use fencepost_document::wording::{listed, quoted};
 
@@ -25,6 +29,7 @@ pub(super) fn adversary(
         partition: env.partition.clone(),
         ..Adversary::default()
     };
+    // `apart` lists the threads that have their own pause rule. The pauses of their client or node do not apply to them.
     let apart = decl.adversary.apart.iter();
     let apart: Vec<PauseTarget> = apart
         .filter_map(|name| paused(name, env, threads))
@@ -38,6 +43,7 @@ pub(super) fn adversary(
                 None => unknown_pause(name, rule.place, env, report),
             }
         }
+        // A rule without targets applies to every client, and to every node that has a client.
         if rule.of.is_empty() {
             of = (0..env.nodes.len())
                 .filter(|node| env.clients.iter().any(|client| client.node == *node))
@@ -83,7 +89,7 @@ pub(super) fn adversary(
                 found.map(to_id)
             }
         };
-        // The first matching budget is spent, so an operation's rule precedes its service's.
+        // A fault uses the budget of the first rule that matches, so the rule for an operation precedes the rule for its whole service.
         let at = adversary.losses.iter().position(|it| {
             (it.service, it.operation, it.what) == (service, None, rule.what) && it.budget.is_some()
         });
@@ -117,7 +123,7 @@ fn service_named(
     found
 }
 
-/// Resolved before any code, because the lowering of `is up` depends on it.
+/// Resolves the crash rules. This happens before any code is resolved, because the translation of `is up` depends on them.
 pub(super) fn crashes(decl: &ModelDecl, env: &Env<'_>, report: &mut Diagnostics) -> Vec<CrashRule> {
     report.source = None;
     let mut rules = Vec::new();
@@ -132,7 +138,7 @@ pub(super) fn crashes(decl: &ModelDecl, env: &Env<'_>, report: &mut Diagnostics)
         }
         of.sort_unstable();
         of.dedup();
-        // The first matching budget is spent, so a rule precedes those that cover more machines.
+        // A fault uses the budget of the first rule that matches, so a rule precedes the rules that cover more machines.
         let at = rules.iter().position(|it: &CrashRule| {
             it.stays_down == rule.stays_down && of.iter().all(|machine| it.of.contains(machine))
         });
@@ -148,7 +154,7 @@ pub(super) fn crashes(decl: &ModelDecl, env: &Env<'_>, report: &mut Diagnostics)
     rules
 }
 
-/// Resolved before any code, like [`crashes`].
+/// Resolves the partition rule. Like [`crashes`], this happens before any code is resolved.
 pub(super) fn partition(
     decl: &ModelDecl,
     env: &Env<'_>,
@@ -228,7 +234,8 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
     nodes.map(to_id::<u8>).collect()
 }
 
-/// As [`Program::client_pause`](crate::program::Program::client_pause).
+/// The target that pauses one client: its node if the client is alone there. This matches
+/// [`Program::client_pause`](crate::program::Program::client_pause).
 fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
     let node = env.clients[client].node;
     match env.clients.iter().filter(|it| it.node == node).count() {
@@ -237,6 +244,7 @@ fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
     }
 }
 
+/// The targets that a name in a pause rule stands for: clients, a node, or threads such as `worker.heart`. `None` if it is unknown.
 fn paused(
     name: &str,
     env: &Env<'_>,
@@ -267,7 +275,8 @@ fn paused(
     (!found.is_empty()).then_some(found)
 }
 
-/// If some threads of a node or client have their own rule, the others are paused individually.
+/// Removes the threads in `apart`, which have their own rule, from a target. If a node or client has such a thread, the target is
+/// replaced by its other threads, which are then paused individually.
 fn without(
     of: PauseTarget,
     apart: &[PauseTarget],
@@ -319,6 +328,7 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnostics
         .note(format!("it can be {}", listed(&known, "or")));
 }
 
+/// How often a `fault` block of a service may run. The budget is 0 if the model does not enable that fault.
 pub(super) fn budget(decl: &ModelDecl, service: &str, fault: &str) -> Bound {
     let rule = decl
         .adversary
@@ -328,7 +338,7 @@ pub(super) fn budget(decl: &ModelDecl, service: &str, fault: &str) -> Bound {
     rule.map_or(Some(0), |rule| rule.budget)
 }
 
-/// Every allowed fault has to be declared.
+/// Checks that each fault which the model enables is declared in the code of its service.
 pub(super) fn check_faults(
     decl: &ModelDecl,
     services: &TiSlice<ServiceId, Service>,

@@ -1,4 +1,11 @@
-//! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
+//! Type-checks calls, `send` and `retry`, and translates (*lowers*) them into instructions.
+//!
+//! A call goes to one or more servers of a service. It succeeds if `enough` of them, its *quorum*, reply positively. An *aggregate*
+//! (`gather` in the syntax tree), such as `highest of` or `count of`, combines the replies into one value. The *targets* of an
+//! assignment are the variables that receive the result. A *snapshot* is a copy of data that the checker tracks.
+//!
+//! The types of replies are inferred, so the code is lowered repeatedly until nothing changes. In an early pass, an operation's reply
+//! type may still be unknown. Code is *dead* if constants make it unreachable, and dead code does not take part in the inference.
 
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::{counted, listed, quoted};
@@ -47,7 +54,7 @@ impl Prepared {
 }
 
 impl Lower<'_, '_> {
-    /// The expression as a call, if it is one: `store.read` parses as a field.
+    /// Returns the expression as a call, if it is a call. A call without arguments, such as `store.read`, is parsed as a field access.
     pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
             ast::Expr::Call(_) if constant::function_call(expr).is_some() => None,
@@ -141,7 +148,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Checks everything about a call except the use of its reply.
+    /// Checks everything about a call except the use of its reply. `waiting` is true for a call, and false for a `send`.
     fn prepared(&mut self, call: &ast::Call, span: &Span, waiting: bool) -> Option<Prepared> {
         let service = self.called_service(call)?;
         let operation = self.called_operation(service, call)?;
@@ -258,6 +265,7 @@ impl Lower<'_, '_> {
             .clone();
         let lenient = self.env.services[service].lenient;
         let left_out = params.get(call.args.len()..).unwrap_or_default();
+        // A library service is lenient: a call may leave out trailing arguments if they can be `none`.
         let may_be = lenient && left_out.iter().all(|param| can_be_none(&param.ty));
         if params.len() < call.args.len() || !(left_out.is_empty() || may_be) {
             let takes = match params.len() {
@@ -383,7 +391,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// The quorum size; `Some(None)` if it depends on the state.
+    /// The quorum size. The result is `Some(None)` if the size depends on the state, and `None` after an error.
     fn quorum(
         &mut self,
         enough: &Quorum,
@@ -446,7 +454,9 @@ impl Lower<'_, '_> {
             && !operation.unreachable_values.is_empty()
     }
 
-    /// The reply mode and result types. A value that is always `none` has no type.
+    /// How the replies of a call are combined, and the type of each result. A value that is always `none` has no type.
+    ///
+    /// `targets` is the number of variables that receive results. `snapshot` is set if the caller expects a copy of that data.
     fn answer(
         &mut self,
         prepared: &Prepared,
@@ -523,6 +533,7 @@ impl Lower<'_, '_> {
         Some((ReplyMode::Value, types.collect()))
     }
 
+    /// Notes that a caller keeps the snapshot which an operation without return values reads, so that the reply must carry it.
     fn keep_snapshot(&mut self, service: usize, operation: usize) {
         let operation = &mut self.env.services[service].operations[operation];
         if !operation.kept && operation.answers.as_ref().is_some_and(Vec::is_empty) {
@@ -531,6 +542,8 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// The reply mode and result type of a call with `count of`, `each of`, `highest of`, `lowest of` or `same of`. `values` has the
+    /// types that the operation returns, if they have been inferred yet.
     fn aggregate(
         &mut self,
         prepared: &Prepared,
@@ -605,7 +618,8 @@ impl Lower<'_, '_> {
         })
     }
 
-    /// Lowers a call with assignment targets. Returns the success condition.
+    /// Lowers a call whose results are assigned to `targets`. Returns the condition that the call has succeeded, or `None` after an
+    /// error. That condition is meaningful only if `tested` is true, as it is for `retry`.
     pub(super) fn call_into(
         &mut self,
         targets: &[SpannedExpr],
@@ -698,6 +712,8 @@ impl Lower<'_, '_> {
                 return None;
             }
             self.infer(&found, &Ty::Is(ty.clone()));
+            // A failed attempt returns `none`. If the target of a `retry` cannot hold `none`, the result goes to a temporary
+            // variable, and is moved to the target after the call has succeeded.
             let direct = can_be_none(&found.place.ty) || yes_no || !can_be_none(&ty) || !tested;
             let place = if direct {
                 found.place.clone()
@@ -724,6 +740,8 @@ impl Lower<'_, '_> {
         Some(test.unwrap_or(Expr::Value(program::Literal::YesNo(true))))
     }
 
+    /// Lowers a call whose result is not assigned. If `tested` is true, the result goes to a temporary variable for the test of success.
+    /// `value` is the type of that result if the test needs the returned value, and `None` if yes or no is enough.
     fn untargeted(
         &mut self,
         prepared: Prepared,
@@ -814,7 +832,8 @@ impl Lower<'_, '_> {
     }
 }
 
-/// The success condition, in terms of the first result.
+/// The condition that a call has succeeded, given the place of its first result. If `yes_no` is true, that result is the condition
+/// itself. Otherwise the call has succeeded if the result is not `none`.
 fn positive(place: &Place, yes_no: bool) -> Expr {
     let value = Expr::Load(place.clone());
     if yes_no {

@@ -1,7 +1,10 @@
-//! Resolves `[clock]` tables, keeping only the deviations that the program can observe.
+//! Resolves the `[clock]` tables of a model, and keeps only the clock errors that the program can observe.
 //!
-//! A rate matters only for clocks that drive a timer, lease or wait; an offset only for clocks read
-//! by `now`.
+//! A clock can run too fast or too slowly (its *rate*), be ahead of or behind true time (its *offset*), and *jump*. A rate matters
+//! only for a clock that drives a timer, lease or wait. An offset matters only for a clock that the code reads with `now`.
+//!
+//! The *owner* of a clock is a server, a node on which clients run, or the shared state of a service. A *timed* program has real
+//! durations instead of whole ticks. Each setting is paired with its `place`, which is its location in the model file.
 
 use fencepost_document::help::Help;
 use fencepost_document::wording::{listed, quoted};
@@ -25,6 +28,7 @@ pub(super) fn max_backward_jump(decl: &ModelDecl) -> Ticks {
 
 /// The maximum skew between simultaneous readings.
 pub(super) fn max_skew(decl: &ModelDecl) -> Ticks {
+    // How far one clock can be from true time. Two clocks can be that far in opposite directions, so the result is doubled.
     let far = |clock: &ClockDecl| {
         let offset = match clock.offset.as_ref().map(|(offset, _)| offset) {
             Some(Offset::Apart(ticks)) => *ticks,
@@ -65,6 +69,7 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
     let is_timed = program.timing.is_some();
     let phases = if is_timed { constant_phases } else { beats };
     let mut clocks = Clocks::default();
+    // The jump rules, each with the location of its setting. The clocks that get their jumps from the same setting share a rule.
     let mut jumping: Vec<(u32, JumpRule)> = Vec::new();
     let readers: Vec<&Owner> = owners.iter().filter(|owner| owner.reads).collect();
     let apart = readers.iter().map(|owner| match offset_of(decls, owner) {
@@ -97,13 +102,15 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs && !is_timed) {
             report_unbounded_drift(report, *place, &owner.name);
         }
+        // `ahead` lists the initial offsets that the search tries, and `apart` is the greatest skew, if the model gives a skew.
         let (ahead, apart) = match offset {
             None => (vec![0], None),
             Some((Offset::OneOf(all), _)) => (all.clone(), None),
             Some((Offset::Apart(ticks), _)) => {
                 let own = i16::try_from(*ticks).unwrap_or(i16::MAX);
                 let all = widest.map_or(-own..=own, |widest| 0..=widest);
-                // These are indexes of durations. A second search covers the offsets between the extremes.
+                // In a timed program, these numbers are indexes of durations, and only 0 and the extremes are listed. A second
+                // search covers the offsets between the extremes.
                 let is_listed = |it: &i16| [0, widest.unwrap_or(own)].contains(&it.abs());
                 (
                     all.filter(|it| !is_timed || is_listed(it)).collect(),
@@ -198,6 +205,7 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
         ));
 }
 
+/// Lists everything that has a clock, and finds out how the program uses each clock.
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
     for (service, known) in program.services.iter_enumerated() {
@@ -209,12 +217,14 @@ fn owners(program: &Program) -> Vec<Owner> {
             .filter_map(|fault| fault.condition.as_ref());
         let reads = codes.iter().any(|code| reads_clock(program, *code))
             || conditions.chain(guards).any(is_read);
+        // Whether the service's shared variables (if `shared`) or each server's own variables include a timer or lease.
         let runs = |shared: bool| {
             let variables = if shared { &known.shared } else { &known.state };
             let grants = |code: &CodeId| has_leases(program, *code, shared);
             has_timers(variables) || codes.iter().any(grants)
         };
         let is_single = known.servers == 1;
+        // The rules with `within`, whose deadline also runs on a clock.
         let mut late = known.acts.iter().filter(|act| act.within > 0);
         let of_shared = runs(true) || late.clone().any(|act| !act.of_each_server);
         let runs = runs(false)
@@ -284,7 +294,7 @@ fn code(program: &Program, code: CodeId) -> &Code {
     &program.codes[code]
 }
 
-/// Whether the code grants an expiring lease in a shared, or else per-server, field.
+/// Whether the code grants an expiring lease in a shared field (if `shared` is true) or in a field of one server (if it is false).
 fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
     let mut lines = code(program, id).lines.iter();
     lines.any(|line| match line {
@@ -295,7 +305,9 @@ fn has_leases(program: &Program, id: CodeId, shared: bool) -> bool {
     })
 }
 
-/// Whether code has timers of its own, or waits for more ticks than this.
+/// Whether a routine has timers of its own, has a timeout, or waits for more than `pace` ticks.
+///
+/// `pace` is 0 for servers. It is 1 for clients, because their `wait 1` means the next tick, however their clock runs.
 fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
     // In continuous time, drift affects every wait.
     let pace = if program.timing.is_some() { 0 } else { pace };

@@ -2,6 +2,10 @@
 //!
 //! The loader builds a [`ModelDecl`] after applying variants and overrides. Names are still
 //! strings; [`crate::resolve()`] checks them.
+//!
+//! A *service* is a group of servers, and a *node* is a host on which clients run. A *kind* of client is declared once, and has one
+//! or more *copies*. A *location key*, in the fields named `place`, is a number by which the loader finds a declaration in the model
+//! file when it reports an error. A *tick* is the unit of time in a model without real durations.
 
 use fencepost_document::fraction::Fraction;
 
@@ -70,7 +74,8 @@ pub enum Constant {
     Number(i64),
     /// Yes or no.
     YesNo(bool),
-    /// A word of its list ([`Parameter::one_of`]), or a literal: see [`Constant::amount`].
+    /// One of the words that the parameter allows ([`Parameter::one_of`]), or the text of a duration or fraction: see
+    /// [`Constant::amount`].
     Word(String),
 }
 
@@ -353,7 +358,7 @@ pub struct LocatedDiagnostic {
     pub depends_on: Option<Dependency>,
 }
 
-/// Code whose repair may remove an error elsewhere.
+/// Other code on which an error depends, so that fixing that code may remove the error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Dependency {
     /// The operation of this name.

@@ -1,4 +1,9 @@
-//! The declaration pass: builds the symbol table before any routine is lowered.
+//! The declaration pass, which builds the symbol table (`Env`) before the code of any routine is translated.
+//!
+//! It collects the services with their operations, the clients, the nodes on which clients run, and all their variables. A *kind* is
+//! the code and the parameters that several copies of a client share. A field of type `grant` is a lock, and a field of type `data`
+//! is a *protected value*, whose reads and writes the properties track. A `per` clause makes a field a table, whose indexes form a
+//! *domain*. Each entry of such a table is a separate lock or protected value with its own id.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -83,8 +88,10 @@ pub(super) fn declare<'p>(
     }
     for service in &decl.services {
         let mut text = source_scope(decl, service.source, &service.parameters, report);
+        // A service is lenient if it comes from the library.
         if service.lenient {
-            // The names in a library component must not clash with the model's parameters.
+            // The names in a library component must not clash with the model's parameters, so the component sees only its own
+            // parameters and the model's step time.
             let step = decl
                 .parameters
                 .iter()
@@ -110,6 +117,7 @@ pub(super) fn declare<'p>(
     if report.has_exceeded_limit() {
         return env;
     }
+    // For each lock, the longest lease (or guaranteed lease) found so far, and whether some lease never expires.
     env.lengths = vec![(0, false); env.locks.len()];
     env.promises = vec![(0, false); env.locks.len()];
     for service in 0..env.services.len() {
@@ -182,6 +190,7 @@ fn report_duplicate(name: &ast::Name, what: &str, report: &mut Diagnostics) {
     report.error(&name.span, title);
 }
 
+/// Declares the clients, groups their copies into kinds, and numbers their nodes. A client without `on` has a node of its own name.
 fn clients<'p>(env: &mut Env<'p>, decl: &'p ModelDecl, report: &mut Diagnostics) {
     let mut nodes: Vec<String> = Vec::new();
     let mut node = |name: &str| {
@@ -297,7 +306,7 @@ fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
     report.error(&head(&item.span), format!("this {why}"));
 }
 
-/// The locks and protected values of a service.
+/// Declares the locks and protected values of a service.
 fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     let decl = env.decl;
     let source = decl.services[service].source;
@@ -371,6 +380,7 @@ fn entries(env: &Env<'_>, domains: &[Domain]) -> usize {
     sizes.fold(1, usize::saturating_mul)
 }
 
+/// How many servers must grant a lock. A shared field exists only once for all servers, so its quorum is 1.
 fn quorum(env: &Env<'_>, service: usize, shared: bool) -> u8 {
     let servers = env.services[service].servers;
     match env.decl.services[service].quorum {
@@ -423,6 +433,7 @@ fn names_of(
     names
 }
 
+/// Declares the variables of a service, and puts the ids of its locks and protected values into their types.
 fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     let decl = env.decl;
     let source = decl.services[service].source;
@@ -477,6 +488,7 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     }
 }
 
+/// The position of a service's first lock or protected value, given the service of each lock or value.
 fn first_of(mut services: impl Iterator<Item = usize>, service: usize) -> usize {
     services.position(|one| one == service).unwrap_or(0)
 }
@@ -511,6 +523,7 @@ fn variable(
     check_shadowing(env, owner, &field.name, report);
     let mut ty = match field.ty.node {
         ast::TypeExpr::SharedGrant { .. } => {
+            // A lock with several holders has one entry for each client. The id is 0 here, and `service_state` fills it in.
             Type::Table(Domain::Client, Box::new(Type::Grant(LockId(0))))
         }
         _ => type_exprs::type_of(env, owner, &field.ty, &field.name.node, report)?,
@@ -534,6 +547,7 @@ fn variable(
     let value = match &field.initial {
         None => initial(&ty),
         Some(expr) => {
+            // Start with an empty set, to learn whether this initial value uses a parameter.
             let mut used_before = std::mem::take(&mut env.used);
             let value = type_exprs::initial_value(env, owner, &ty, expr, report);
             if !env.used.is_empty() {
@@ -576,6 +590,7 @@ fn words_of(ty: &ast::Spanned<ast::TypeExpr>) -> Option<Vec<String>> {
     }
 }
 
+/// Records which lock guards each protected value. A table of values has either a single lock, or one lock for each entry.
 fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
     let decl = env.decl;
     for service in 0..env.services.len() {

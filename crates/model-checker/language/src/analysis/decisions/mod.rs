@@ -1,7 +1,14 @@
-//! The static part of `stale-decision`: which threads read a value as holders, which of their calls rely on that read,
-//! and where the read ends. `docs/internals/data-rules.md` has the rules.
+//! The static analysis for the property `stale-decision`, which detects check-then-act races.
 //!
-//! The monitor and the oracle share this analysis. A handler counts as the first thread of its client.
+//! The property is violated if a lock's holder reads a value, another holder replaces that value, and the first holder then acts on
+//! its read. This analysis finds which threads read a value as holders, which of their calls *rely* on that read, and where the read
+//! *ends*, so that later actions no longer count as based on it. `docs/internals/data-rules.md` has the rules.
+//!
+//! A *hold* is the time from a client's `hold` to its `drop`, in which the client acts as the lock's holder, and `want` asks for the
+//! lock. An *effect* is an external side effect. A write is *blind* if it is not computed from a read of the value. A *code* is one
+//! routine, and the *siblings* of a thread are all threads of its client. A handler counts as the first thread of its client.
+//!
+//! The monitor, which checks the property during the search, shares this analysis with the oracle, which confirms counterexamples.
 
 mod answers;
 mod operations;
@@ -48,7 +55,7 @@ pub struct Decider {
 /// When a thread is under a hold.
 #[derive(Clone, Debug)]
 pub struct Holding {
-    /// Whether it always is, because it works for a holder and never takes a lock itself.
+    /// Whether the thread is always under a hold, because it works for a holder and never takes a lock itself.
     pub is_constant: bool,
     /// The locks that its client can work under. Empty if the thread never works under a lock.
     pub locks: Vec<HeldLock>,
@@ -65,6 +72,7 @@ pub struct HeldLock {
     pub is_inherited: bool,
 }
 
+/// A predicate that selects instructions.
 type Test<'a> = &'a dyn Fn(&Instruction) -> bool;
 
 impl Program {
@@ -74,8 +82,10 @@ impl Program {
         let mut all = Vec::new();
         for data in self.data.keys() {
             let (program, replicas) = (self, self.replicas(data));
+            // A replicated value is handled once, at its first replica.
             if replicas[0] == data {
                 let value = Value { program, replicas };
+                // The operations that rely on a read: at index 0 if the client ignores the response to that read, and at 1 if it uses it.
                 let relying = [false, true]
                     .map(|is_used| self.operations_where(|code| value.is_relied_on(code, is_used)));
                 all.extend(self.threads.keys().filter_map(|thread| {
@@ -99,6 +109,7 @@ impl Program {
             let is_inherited =
                 is_started && !self.is_background(id) && !begins_by_asking(self, thread, lock);
             let after_drop = reach(&code.lines, &|line| *line == drop, &|line| *line == want);
+            // A `drop` that can follow another `drop`, without a `want` between them, closes an outer hold.
             let drops_twice = code
                 .lines
                 .iter()
@@ -120,6 +131,8 @@ impl Program {
         }
     }
 
+    /// The locks that a thread can work under: the locks that its client holds or names in an `under`. For a `background` thread,
+    /// only the code that runs as that thread counts.
     fn locks_of_work(&self, thread: ThreadId) -> Vec<LockId> {
         let names = |code: CodeId, lock| {
             let lines = &self.codes[code].lines;
@@ -172,19 +185,19 @@ impl Program {
         found
     }
 
-    /// Whether some of this code, or an operation that it calls, has such a line.
+    /// Whether one of these routines, or an operation that they call, has a line that satisfies `test`.
     fn can_reach(&self, codes: BTreeSet<CodeId>, test: Test<'_>) -> bool {
         let mut all = self.with_callees(codes).into_iter();
         all.any(|code| self.codes[code].lines.iter().any(test))
     }
 
-    /// Whether a line is a call that can execute such a line.
+    /// Whether a line is a call or `send` whose operation can execute a line that satisfies `test`.
     fn requests(&self, line: &Instruction, test: Test<'_>) -> bool {
         (line.request()).is_some_and(|call| self.can_reach([self.callee(call).code].into(), test))
     }
 
-    /// Whether a thread, or a thread that it starts, can get from one line to another without passing a barrier or
-    /// beginning a new hold.
+    /// Whether a thread, or a thread that it starts, can get from a line that satisfies `from` to a line that satisfies `to`, without
+    /// passing a line that satisfies `barrier` or beginning a new hold.
     fn can_follow(
         &self,
         thread: ThreadId,
@@ -221,7 +234,10 @@ impl Program {
         })
     }
 
-    /// `is_used` is the result of [`Program::uses_read`].
+    /// Describes how a thread can act on its read of a value. Returns `None` if its client never reads the value or never acts on the
+    /// read, or if no other holder can write the value.
+    ///
+    /// `relying` has the operations that rely on the read, and `is_used` is the result of [`Program::uses_read`].
     fn decider(
         &self,
         thread: ThreadId,
@@ -237,7 +253,7 @@ impl Program {
             (line.request())
                 .is_some_and(|call| value.is_read_before(self.callee(call).code, is_end))
         };
-        // A thread can inherit a read, or pass it on.
+        // A thread can inherit a read from its starter, or pass it on to a thread that it starts, so all threads of the client count.
         let of_client = || self.siblings(thread).flat_map(|other| self.lines_of(other));
         if !of_client().any(|line| relies(line) || is_effect(line))
             || !of_client().any(|line| calls_read(line, ends))
@@ -258,6 +274,7 @@ impl Program {
                 && !self.requests(line, &is_action)
         };
         let reads_again = |line: &Instruction| only_reads(line) && calls_read(line, ends);
+        // `lost-update` judges a plain read-modify-write. It does not cover an operation that reads the value again, or a blind write.
         let escapes_lost_update =
             |line: &Instruction| value.may_read(line) || is_used && value.may_write_blindly(line);
         let modifies = |line: &Instruction| {
@@ -266,12 +283,14 @@ impl Program {
         let has_effect =
             |line: &Instruction| is_effect(line) || relies(line) && self.requests(line, &is_effect);
         let writes_any = |line: &Instruction| relies(line) && self.requests(line, &is_write);
+        // A call ends the read if no effect or write that relies on the read can follow before the thread reads again.
         let ends_at_call = |operation: &OperationId| {
             let from = |line: &Instruction| called(line) == Some(*operation);
             !self.can_follow(thread, &from, &reads_again, &|line| {
                 has_effect(line) || modifies(line)
             }) && !self.can_follow(thread, &from, &only_reads, &writes_any)
         };
+        // A write ends the read if the thread cannot continue with a further write based on it before it reads the value again.
         let ends_at_write = |data: &DataId| {
             let writes = |line: &Instruction| matches!(line, Instruction::Write(to, _) if to.values(&self.data).contains(data));
             let from = |line: &Instruction| self.requests(line, &writes);

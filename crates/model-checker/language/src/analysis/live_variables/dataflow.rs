@@ -2,6 +2,11 @@
 //!
 //! A value is *live* at a line if the code can still use it from there, and *dead* otherwise. Besides variables, the analysis
 //! tracks whether the thread can still use its grant of a lock.
+//!
+//! A *grant* is one acquisition of a lock, and the checker remembers under which grant a client works. A *protected value* is data
+//! whose reads and writes the checker tracks, and a thread's *basis* for it is the last read, from which the next write is computed.
+//! A call *supersedes* a grant if its success replaces that grant with a new grant. `want` is the annotation with which a thread asks
+//! for a lock. A *yield point* is a line at which a thread can be suspended. An `Effect` summarises what an operation reads and uses.
 
 use std::collections::BTreeSet;
 
@@ -14,6 +19,7 @@ use crate::program::{
     Snapshot,
 };
 
+/// The values that are live at one point of a routine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Live {
     pub locals: BTreeSet<u16>,
@@ -64,7 +70,7 @@ impl Live {
         }
     }
 
-    /// Kills a variable if it is assigned as a whole.
+    /// Makes a variable dead if it is assigned as a whole.
     fn set(&mut self, place: &Place) {
         if !place.path.is_empty() {
             return;
@@ -81,7 +87,7 @@ impl Live {
     }
 }
 
-/// The live-in set of each instruction.
+/// What is live before each instruction of a routine.
 pub(super) struct LiveSets<'c> {
     lines: Vec<Live>,
     flow: Flow<'c>,
@@ -148,6 +154,7 @@ impl LiveSets<'_> {
         self.lines.get(line).cloned().unwrap_or_default()
     }
 
+    /// What is live while a thread or operation is suspended at a line.
     pub(super) fn at_yield_point(&self, code: &Code, pc: Pc) -> Live {
         let at = usize::from(pc);
         match &code.lines[at] {
@@ -168,6 +175,8 @@ impl LiveSets<'_> {
                 live.reads.extend(&before.reads);
                 live.grants.extend(&before.grants);
                 let program = self.flow.program;
+                // Everything that is live before the call stays live if the call has a timeout and its reply can come in a later step.
+                // The same holds at the routine's first yield point, where the call may not have been made yet.
                 let can_be_answered =
                     program.network.delay(call.service).is_some() || program.callee(call).waits;
                 if call.within.is_some() && can_be_answered || pc == code.rests_first() {
@@ -181,7 +190,7 @@ impl LiveSets<'_> {
 }
 
 impl Flow<'_> {
-    /// The live-out set.
+    /// What is live after a line.
     fn after(&self, at: usize, lines: &[Live]) -> Live {
         let mut live = Live::default();
         for next in successors(&self.code.lines, at) {
@@ -190,6 +199,7 @@ impl Flow<'_> {
         live
     }
 
+    /// What is live before a line, given the current result for all lines.
     fn before(&self, at: usize, lines: &[Live]) -> Live {
         let line = &self.code.lines[at];
         let mut live = match line {
@@ -202,7 +212,8 @@ impl Flow<'_> {
         live
     }
 
-    /// The live set for a thread that can be started again. All but its grants are the concern of its starter.
+    /// What is live when a thread stops and can be started again. Only its grants count, because the analysis of the code that
+    /// starts the thread keeps everything else live.
     fn beginning(&self, lines: &[Live]) -> Live {
         let grants = self.restart_entry.map(|line| lines[line].grants.clone());
         Live {
@@ -211,7 +222,7 @@ impl Flow<'_> {
         }
     }
 
-    /// Applies the kill set.
+    /// Removes the values that a line overwrites.
     fn kill(&self, line: &Instruction, live: &mut Live) {
         for operand in Operand::of(line) {
             if let Operand::Place(place, Access::Overwrite) = operand {
@@ -225,7 +236,7 @@ impl Flow<'_> {
         }
     }
 
-    /// Applies the gen set.
+    /// Adds the values that a line uses.
     fn add_uses(&self, line: &Instruction, live: &mut Live) {
         live.add_reads(line.operands());
         match line {
@@ -233,7 +244,7 @@ impl Flow<'_> {
                 let effect = self.effect(call);
                 live.reads.extend(&effect.from_last_read);
                 live.grants.extend(&effect.under);
-                // A release is late if its thread has missed a grant.
+                // A release is late if its thread has missed a newer grant, so a call that releases such a lock uses the thread's grant.
                 if !self.missable.is_subset(&live.grants) {
                     let cleared = self.program.cleared_by(self.program.callee(call).code);
                     live.grants.extend(cleared.intersection(&self.missable));
@@ -269,6 +280,8 @@ impl Flow<'_> {
         &self.effects[usize::from(call.service)][usize::from(call.operation)]
     }
 
+    /// What is live before a call. A successful call replaces the basis of the values that it reads, and the grants that it
+    /// supersedes, whereas a failed call replaces nothing.
     fn before_call(&self, at: usize, call: &Call, lines: &[Live]) -> Live {
         let effect = self.effect(call);
         let (mut positive, negative) = self.outcomes(at, call, lines);
@@ -285,6 +298,7 @@ impl Flow<'_> {
     /// The live sets after a successful and after a failed call.
     fn outcomes(&self, at: usize, call: &Call, lines: &[Live]) -> (Live, Live) {
         let has_delay = self.program.network.delay(call.service).is_some();
+        // If the call cannot fail, nothing needs to be live for its failure.
         let always = self.effect(call).always_positive
             && !has_delay
             && !crate::failed_calls::can_lose_reply(self.program, call)
@@ -313,7 +327,7 @@ impl Flow<'_> {
         (positive, if always { never() } else { negative })
     }
 
-    /// If the next instruction branches on the call's success, the condition's value on success.
+    /// If the next instruction branches on the call's success, returns the value that its condition has on success.
     fn tested(&self, at: usize, call: &Call) -> Option<bool> {
         let place = call.results.first()?;
         let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
@@ -330,7 +344,7 @@ impl Flow<'_> {
     }
 }
 
-/// The condition's value on success, if it tests exactly that.
+/// If a condition tests exactly whether the call with the result `place` has succeeded, returns the condition's value on success.
 fn value_on_success(condition: &Expr, place: &Place, answer: &ReplyMode) -> Option<bool> {
     match condition {
         Expr::Not(inner) => value_on_success(inner, place, answer).map(|so| !so),

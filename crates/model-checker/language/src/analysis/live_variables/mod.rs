@@ -1,12 +1,19 @@
-//! Live-variable analysis for dead-variable reset, a state-space reduction.
+//! Finds the variables whose values no longer matter, so that the search can reset them and visit fewer states.
 //!
-//! A variable is live if some path reads it before assigning it. Starting a thread reads the client's variables that
-//! are live at its beginning, so a stopped thread keeps none alive. A thread's basis for a protected
-//! value is live if it, or a thread that it starts, can use it before the next read. A grant is live if a guarded write
-//! can happen before a new grant is certain. Resetting dead values at yield points lets a protocol
-//! round return to the state it started in.
+//! A variable is *live* if some path reads it before assigning it, and *dead* otherwise. Dead values are reset (*forgotten*) at each
+//! *yield point*, which is a line where a thread can be suspended; `Code::rests` lists these lines. States that differ only in dead
+//! values then become equal, so a protocol that runs in a loop can return to the state in which it started.
 //!
-//! The analysis over-approximates: anything uncertain is live.
+//! Starting a thread reads the client's variables that are live at the thread's beginning, so a stopped thread does not keep any of
+//! them alive. Two things that the checker remembers are treated like variables:
+//!
+//! - A thread's *basis* for a protected value is its last read, from which its next write is computed. The basis is live if the
+//!   thread, or a thread that it starts, can use it before the next read.
+//! - A *grant* is the acquisition of a lock under which a client works. It is live if a write that the lock guards can happen
+//!   before a new grant is certain.
+//!
+//! A *belief* is the time in which a client acts as a lock's holder, which the timer of `hold while` can limit. A *kind* is the code
+//! that several copies of a client share. The analysis over-approximates: anything uncertain is live.
 
 mod belief_timers;
 mod dataflow;
@@ -56,6 +63,7 @@ pub(crate) fn fill(program: &mut Program) {
     }
 }
 
+/// For each thread of a kind of client, its routine and the dead values at each of its yield points.
 fn of_kind(
     program: &Program,
     kind: usize,
@@ -68,7 +76,7 @@ fn of_kind(
     let others = known.other_codes().map(code_of);
     let all: Vec<&Code> = threads.iter().copied().chain(others).collect();
     let inherited = live_at_start(program, known, effects);
-    // Handlers can run at any time.
+    // `always` collects what is live at every yield point. That includes what the handlers use, because they can run at any time.
     let mut always = Live::default();
     for handler in &handlers {
         let live_sets = live_sets(handler, program, effects, None, &inherited);
@@ -184,7 +192,7 @@ impl Program {
         })
     }
 
-    /// The dead variables at each yield point of a thread, then those while it is stopped.
+    /// The dead variables at each yield point of a thread, followed by the variables that are dead while the thread is stopped.
     pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
         let points = self.thread_code(thread).rests.iter();
         points
@@ -205,7 +213,7 @@ impl Program {
         };
         let observed = self.observed_variables(thread);
         forget.state.retain(|it| !observed.contains(it));
-        // A hold outlives its thread.
+        // A hold outlives its thread, so the generated variables that record the hold stay live.
         for lock in self.locks.keys() {
             for (_, own) in self.contenders(self.client_of(thread), lock) {
                 forget
@@ -235,7 +243,8 @@ impl Program {
         }
         if self.is_started(kind, self.threads[thread].number) {
             let first = code.rests.iter().find(|it| it.pc == code.rests_first());
-            // Where a wrong guess is detected, the grant is left to the code that starts the thread.
+            // `grant_dies_at_want` is a guess that is checked. Where that guess is made, the analysis of the code that starts
+            // the thread keeps the grant live if necessary.
             let is_dead = |lock: &LockId| {
                 first.is_some_and(|it| it.forget.grants.contains(lock))
                     || self.grant_dies_at_want(self.client_of(thread), *lock)
@@ -250,7 +259,7 @@ fn any_instruction(codes: &[&Code], is: impl Fn(&Instruction) -> bool) -> bool {
     codes.iter().any(|code| code.lines.iter().any(&is))
 }
 
-/// Whether a line starts, or stops, this thread of its client.
+/// Whether a line starts (if `starts` is true) or stops (if it is false) this thread of its client.
 fn controls_thread(line: &Instruction, thread: usize, starts: bool) -> bool {
     match line {
         Instruction::StartThread(number) => starts && usize::from(*number) == thread,
@@ -259,6 +268,7 @@ fn controls_thread(line: &Instruction, thread: usize, starts: bool) -> bool {
     }
 }
 
+/// The variables in `0..count` that are not live.
 fn dead(count: usize, live: &BTreeSet<u16>) -> Vec<u16> {
     (0..count)
         .filter_map(|variable| u16::try_from(variable).ok())

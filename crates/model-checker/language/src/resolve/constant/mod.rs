@@ -1,4 +1,8 @@
 //! Evaluates constant expressions over literals and parameters.
+//!
+//! A *parameter* is a constant that the model file or the command line sets. An `Amount` is an exact number or duration, and
+//! arithmetic on amounts never rounds. Each parameter has a `place`, which identifies its location in the model file. The functions
+//! here add the places of the parameters that they read to the set `used`.
 
 pub(super) mod dimensions;
 
@@ -16,6 +20,7 @@ use crate::syntax::ast::{BinaryOp, CallTarget, Expr, Span, SpannedExpr};
 use crate::syntax::function::Function;
 use crate::syntax::hints;
 
+/// The error for an expression that cannot be evaluated as a constant.
 #[derive(Debug)]
 pub(super) struct NotConstant {
     span: Span,
@@ -135,6 +140,7 @@ pub(super) fn evaluate(
         Expr::Number(number) => Ok(Value::Amount(Amount::number(*number))),
         Expr::Yes => Ok(Value::YesNo(true)),
         Expr::No => Ok(Value::YesNo(false)),
+        // The syntax tree stores durations such as `30s`, and fractions, as names.
         Expr::Name(text) if duration::has_unit(text) => {
             dimensions::literal(text, &expr.span, parameters)
         }
@@ -263,6 +269,7 @@ fn binary(
         (BinaryOp::Plus, ..) => sum("+"),
         (BinaryOp::Minus, ..) => sum("-"),
         (BinaryOp::Times, ..) => product("*"),
+        // As in a sum, both operands must be durations if the divisor is a duration.
         (BinaryOp::Over, _, by) if by.is_duration() => sum("/"),
         (BinaryOp::Over, ..) => product("/"),
         (BinaryOp::Is, ..) if has_unit => compared(Fraction::eq),
