@@ -1,7 +1,13 @@
-//! Reconstructs leases from observations, as half-open intervals of absolute time.
+//! Reconstructs the leases of a trace, as half-open intervals of absolute time, from the observations that the interpreter emits in
+//! each step.
 //!
-//! An interval is what was promised, which can outlast the server's own record. The `grant-overlap`
-//! monitor decides which releases end a promise, so traces agree with verdicts.
+//! A *promise* is one server's guarantee that a client has the lock until a certain time. An interval describes the promise, which can
+//! outlast the server's own record of the lease, for example if the server restarts and forgets the lease.
+//!
+//! The *monitor* of `grant-overlap` is the code that checks this property during a search. It also decides here which releases end a
+//! promise, so that traces agree with verdicts.
+//!
+//! Times are in *ticks*, the model's unit of time. In a *timed* model, which has real durations, a tick is a nanosecond.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, Sharing};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
@@ -32,7 +38,7 @@ pub struct LeaseInterval {
     pub promised: Option<u64>,
     /// How the server ended the lease, if that happened within the trace.
     pub ended: Option<LeaseEnd>,
-    /// Whether the server replicated an existing promise instead of making one.
+    /// Whether the server replicated an existing promise instead of making a new promise.
     pub is_copy: bool,
 }
 
@@ -120,11 +126,13 @@ impl LeaseInterval {
     }
 }
 
+/// Builds the list of leases while a trace is replayed.
 #[derive(Debug)]
 pub(super) struct LeaseTracker {
     sharing: Sharing,
-    /// Decides which calls end a promise; `memory` is its state.
+    /// The monitor of `grant-overlap`, which decides which calls end a promise.
     ledger: Monitors,
+    /// The state of `ledger`. For each promise, one slot is 1 while the promise is in force, and another slot has its remaining ticks.
     memory: Vec<u16>,
     /// The time of the last call of `end_promises`.
     checked_at: u64,
@@ -154,7 +162,8 @@ impl LeaseTracker {
         }
     }
 
-    /// Ends the ledger's expired promises, which it cannot count down without ticks.
+    /// Ends the expired promises in the monitor's state. A timed model has no tick events, so the monitor cannot count its promises
+    /// down.
     fn end_promises(&mut self, now: u64) {
         for lease in self
             .intervals
@@ -171,6 +180,8 @@ impl LeaseTracker {
         self.checked_at = now;
     }
 
+    /// Records one observation. `first` is the index of the first lease that was created by the current event. A successful reply can
+    /// give its token only to a lease from that index on.
     fn record(&mut self, program: &Program, tick: u64, first: usize, observation: &Observation) {
         self.ledger.observe(&mut self.memory, observation);
         if let Some(key) = lease_of(observation) {
@@ -186,7 +197,7 @@ impl LeaseTracker {
         {
             let client = program.client_of(*thread);
             let token = values.iter().find_map(|value| match value {
-                // A counter that was never raised numbers no grant.
+                // A counter that has never been incremented is not a token.
                 ObservedValue::Counter(token @ 1..) => Some(*token),
                 _ => None,
             });
@@ -244,7 +255,7 @@ impl LeaseTracker {
         });
     }
 
-    /// Extends the client's live lease at this server. Returns whether it had one.
+    /// Extends the client's unexpired lease at this server. Returns whether the client had such a lease.
     fn renewed(&mut self, tick: u64, key: LeaseKey, end: Option<u64>) -> bool {
         let renewed = self
             .intervals
@@ -261,7 +272,7 @@ impl LeaseTracker {
         true
     }
 
-    /// Replicates the client's longest live lease to a server, replacing that server's current one.
+    /// Replicates the client's longest unexpired lease to a server. The copy replaces that server's current lease.
     fn joined(&mut self, tick: u64, key: LeaseKey) {
         let (lock, server, client) = key;
         let last = self.live(lock, client, tick);
@@ -286,6 +297,7 @@ impl LeaseTracker {
         });
     }
 
+    /// The client's leases on all servers whose promises cover this tick.
     pub(super) fn live(
         &self,
         lock: LockId,
@@ -297,7 +309,7 @@ impl LeaseTracker {
             .filter(move |lease| (lease.lock, lease.client) == (lock, client) && lease.covers(tick))
     }
 
-    /// The server's outstanding lease. A shared grant has one per client.
+    /// The lease that the server currently records. A lock that several clients can share has a separate lease for each client.
     fn outstanding(&mut self, (lock, server, client): LeaseKey) -> Option<&mut LeaseInterval> {
         self.intervals
             .iter_mut()
@@ -307,8 +319,10 @@ impl LeaseTracker {
             .filter(|lease| lease.ended.is_none())
     }
 
+    /// Records that a server has removed a client's lease before the lease expired.
     fn cleared(&mut self, tick: u64, key: LeaseKey, by: ClearedBy) {
         let (_, _, client) = key;
+        // If the monitor keeps the promise in force after the client's own release, that release was sent for an earlier lease.
         let runs_on = self.is_promised(key);
         if let Some(outstanding) = self.outstanding(key) {
             outstanding.ended = Some(match by {

@@ -1,4 +1,8 @@
 //! Renders the timeline's rows as a Mermaid sequence diagram. All model text is escaped.
+//!
+//! Each client and each service is a participant. A row has the text of each client that acts, and a *cell* of text for each service.
+//! A *mark* is a piece of text in a cell that points out a violation. A *folded* row stands for a span of time instead of one step. A
+//! model is *timed* if it has real durations instead of whole ticks.
 
 use std::fmt::Write;
 
@@ -30,6 +34,7 @@ pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
     diagram.title(property);
     diagram.participants();
     let mut in_loop = false;
+    // The timeline has one remark at the start of a loop that repeats forever, and another remark at its end.
     for line in timeline::lines(trace, [property].into_iter().collect()) {
         match line {
             Line::Row(row) => diagram.row(&row),
@@ -43,7 +48,7 @@ pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
     diagram.text
 }
 
-/// The diagram of steps that are worded already.
+/// Draws the diagram of steps that already have their text, such as the steps of a log or a test.
 #[must_use]
 pub fn of_steps(steps: &[Step]) -> String {
     let clients = steps.iter().flat_map(|step| &step.client).into_set();
@@ -52,6 +57,8 @@ pub fn of_steps(steps: &[Step]) -> String {
         clients.len(),
         Vec::from_iter(clients.into_iter().chain(servers)),
     );
+    // The clients come first in `names`. `from` is where the search starts, so a server is not mistaken for a client with the same
+    // name.
     let id = |name: &Option<String>, from: usize| {
         (from..names.len()).find(|index| Some(names[*index]) == name.as_ref())
     };
@@ -75,7 +82,7 @@ struct Diagram<'a> {
     text: String,
     /// Block nesting depth.
     depth: usize,
-    /// The clocks that differ from true time.
+    /// The indices of the clocks that differ from true time.
     skewed: Vec<usize>,
 }
 
@@ -134,7 +141,7 @@ impl Diagram<'_> {
         }
     }
 
-    /// A request and its reply.
+    /// Draws a request and its reply.
     fn exchange(&mut self, row: &Row, client: ClientId, callee: ServiceId, tick: &str) {
         let (client, role_of) = (id(client), role(self.trace, callee));
         // Delayed messages get an open arrow.
@@ -161,6 +168,7 @@ impl Diagram<'_> {
         let now = &self.trace.steps[row.position].after;
         let shown = clocks::shown(self.trace.program(), now);
         let differing = self.skewed.iter().copied();
+        // Each entry of `shown` is the name of a clock and its reading.
         let readings: Vec<_> = differing
             .map(|clock| format!("{} {}", shown[clock].0, shown[clock].1))
             .collect();
@@ -171,6 +179,7 @@ impl Diagram<'_> {
         }
     }
 
+    /// Draws the arrival or the loss of a message that was sent in an earlier step.
     fn delivery(&mut self, row: &Row, delivery: &Delivery, tick: &str) {
         let program = self.trace.program();
         let client = self.trace.steps[row.position].client(program);
@@ -194,6 +203,7 @@ impl Diagram<'_> {
             self.note(&id(*client), does);
         }
         for (service, cell) in row.services.iter_enumerated() {
+            // Skip the first text in the cell of the receiving service, which describes the delivery itself.
             let is_there = usize::from(service == delivery.service);
             let rest = Cell(cell.0.iter().skip(is_there).cloned().collect());
             let what = words(&rest);
@@ -224,6 +234,7 @@ impl Diagram<'_> {
         self.marks(row);
     }
 
+    /// Draws each mark of a row as a note in capital letters.
     fn marks(&mut self, row: &Row) {
         for (service, cell) in row.services.iter_enumerated() {
             for (mark, _) in cell.0.iter().filter(|(_, style)| style.is_mark()) {

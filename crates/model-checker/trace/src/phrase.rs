@@ -1,5 +1,8 @@
-//! English phrase helpers shared by all renderers: names, lists and verbs. Names from
-//! the model are escaped for terminals.
+//! Builds the English phrases that all renderers share: names, lists and verbs. Names from the model are escaped for terminals.
+//!
+//! Most functions leave out a name or a number if the model has only one thing of that kind. Servers are numbered from 0 in the code
+//! and from 1 in the text. A *protected value* is the data that a lock guards. The *library* is the built-in model code for locks and
+//! storages.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
@@ -21,6 +24,7 @@ pub(super) fn name(program: &Program, client: ClientId) -> String {
     printable(&program.clients[client].name)
 }
 
+/// A name from the model, escaped for terminals.
 pub(super) fn plain(name: &str) -> String {
     printable(name)
 }
@@ -33,7 +37,7 @@ pub(super) fn names(program: &Program, clients: &[ClientId]) -> String {
     listed(&names)
 }
 
-/// "A", or "A's heart" if the client has several threads.
+/// Names a thread: "A" if client A has only one thread, and otherwise "A's heart" for a thread named `heart`.
 pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
     let it = &program.threads[thread];
     let client = name(program, it.client);
@@ -70,7 +74,7 @@ pub(super) fn service(program: &Program, service: ServiceId) -> String {
     }
 }
 
-/// "lock", "lock 2" where there are several servers.
+/// The name of a server's service, followed by the server's number if the service has several servers.
 pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) -> String {
     let name = self::service(program, service);
     match program.services[service].servers {
@@ -87,7 +91,7 @@ pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> 
     }
 }
 
-/// "the lock", or which one if there are several.
+/// The words "the lock", followed by the lock's name if the model has several locks.
 pub(super) fn lock(program: &Program, lock: LockId) -> String {
     format!("the lock{}", lock_suffix(program, lock))
 }
@@ -97,7 +101,7 @@ pub(super) fn of_lock(program: &Program, lock: LockId) -> String {
     prefixed(" of", &lock_suffix(program, lock))
 }
 
-/// The number of servers that can grant a lock.
+/// The number of servers that can grant a lock. A lock in the state that all servers share counts as having one server.
 pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     let it = &program.locks[lock];
     if it.shared {
@@ -107,7 +111,8 @@ pub(super) fn servers_of(program: &Program, lock: LockId) -> u8 {
     }
 }
 
-/// The prefix and "1, 3", unless these are all of the service's servers or none.
+/// The prefix followed by the servers' numbers, such as "1, 3". The text is empty if `servers` is empty or has all of the service's
+/// servers.
 pub(super) fn some(
     program: &Program,
     prefix: &str,
@@ -187,7 +192,7 @@ pub(super) fn held(program: &Program, lock: LockId, holders: &[ClientId]) -> Str
     text.trim_start().to_string()
 }
 
-/// "reads", "catches", "tries", "gives back".
+/// Conjugates the first word of a hyphenated verb, as in "reads", "catches", "tries" and "gives back".
 pub(super) fn third_person(verb: &str) -> String {
     let (first, rest) = verb
         .split_once('-')
@@ -207,7 +212,8 @@ pub(super) fn third_person(verb: &str) -> String {
     }
 }
 
-/// Whether a text begins with a variable of the library's work, which the user has not seen.
+/// Whether a text begins with a variable of the client code that the library supplies for a storage. The user has not seen these
+/// variables.
 pub(crate) fn is_of_library(program: &Program, text: &str) -> bool {
     let name = text.split(char::is_whitespace).next().unwrap_or_default();
     program.storage.is_some()
@@ -235,7 +241,7 @@ const VERBS: [&str; 62] = [
     "write",
 ];
 
-/// "reads", "gives back", "calls next".
+/// The verb phrase for calling an operation, such as "reads", "gives back" or "calls next".
 pub(super) fn calls(operation: &str) -> String {
     let first = operation.split('-').next().unwrap_or(operation);
     if VERBS.contains(&first) {

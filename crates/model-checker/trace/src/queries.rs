@@ -1,5 +1,12 @@
 //! Read-only queries on a trace: actors, holders, grants, leases and writes. A `position` is an
 //! index into [`Trace::steps`].
+//!
+//! Times are in *ticks*, the model's unit of time. In a model with real durations, a tick is a nanosecond. An *observation* is the
+//! interpreter's record of one effect of a step. A *lease* is given by one server, and a *grant* begins when a client has leases from
+//! a *quorum*, that is, from enough servers. A *node* is a machine on which clients run.
+//!
+//! A lock is *implicit* if no server records its holder, so that only the clients' `hold` statements show who has it. A message in
+//! flight has a `ThreadId` of its own, which is greater than the ids of all real threads.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -17,7 +24,7 @@ use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time,
 pub(super) struct LeaseGroup<'a> {
     /// The lease on the first of the servers.
     pub lease: &'a LeaseInterval,
-    /// Sorted.
+    /// The servers that have this lease, in ascending order.
     pub servers: Vec<ServerId>,
 }
 
@@ -37,7 +44,7 @@ impl Step {
         }
     }
 
-    /// The client that the event concerns; for a node, its first.
+    /// The client that the event concerns. For an event of a node, this is the node's first client.
     #[must_use]
     pub fn client(&self, program: &Program) -> Option<ClientId> {
         match self.event {
@@ -182,7 +189,8 @@ impl Trace {
         self.steps.last().map_or(0, Step::seen_at)
     }
 
-    /// Whether a wait takes many steps, and a noticeable part of the trace.
+    /// Whether a wait of this length is worth mentioning. It must be longer than two ticks, or than 20 steps in a model with real
+    /// durations, and longer than a twentieth of the trace.
     pub(crate) fn is_long_wait(&self, length: u64) -> bool {
         const MANY: u64 = 20;
         let timing = self.program().timing.as_ref();
@@ -207,7 +215,7 @@ impl Trace {
         })
     }
 
-    /// When a server expired a lease, if that is later than it had promised.
+    /// The time at which a server expired a lease, if that is later than the server had promised.
     pub(crate) fn late_expiry(&self, lease: &LeaseInterval) -> Option<u64> {
         let promised = lease
             .end
@@ -260,7 +268,7 @@ impl Trace {
         self.overlapping_leases().is_none()
     }
 
-    /// The first two overlapping leases of one server, in grant order. The later one is never a
+    /// The first two overlapping leases of one server, in the order in which they were granted. The later lease is never a replicated
     /// copy.
     #[must_use]
     pub fn overlapping_leases(&self) -> Option<(&LeaseInterval, &LeaseInterval)> {
@@ -274,7 +282,8 @@ impl Trace {
             .find(|(lease, other)| !other.is_copy && self.excludes(lease, other))
     }
 
-    /// Whether a lease rules out a later one: by a conflicting lock, or by taking one of permits that are all in use.
+    /// Whether an earlier lease should have prevented a later lease. That is so if their locks conflict, or if they are for the same
+    /// lock and all of its permits are in use.
     fn excludes(&self, earlier: &LeaseInterval, later: &LeaseInterval) -> bool {
         let sharing = &self.program().sharing;
         if earlier.lock == later.lock {
@@ -293,6 +302,7 @@ impl Trace {
             })
     }
 
+    /// Groups the leases that differ only in their server.
     pub(super) fn lease_groups(&self) -> Vec<LeaseGroup<'_>> {
         let key = |it: &LeaseInterval| {
             let times = (it.start, it.end, it.promised);
@@ -367,6 +377,7 @@ impl Trace {
         self.grant_of(self.client_of(thread), self.sent_at(position, thread))
     }
 
+    /// The leases that make up a grant: for each of its servers, the latest lease that began no later than the grant.
     pub(super) fn leases_of(&self, grant: &Grant) -> Vec<&LeaseInterval> {
         let makes_it_up = |lease: &&LeaseInterval| {
             (lease.lock, lease.client) == (grant.lock, grant.client)
@@ -416,7 +427,8 @@ impl Trace {
     }
 }
 
-/// The clients that a quorum of servers records as holder.
+/// The clients that a quorum of servers records as the holder. For an implicit lock, these are the clients that believe that they hold
+/// it.
 pub(super) fn holders(program: &Program, now: &Frame, lock: LockId) -> Vec<ClientId> {
     if program.sharing.is_implicit() {
         return ClientId(0)

@@ -1,5 +1,10 @@
-//! Builds a [`Trace`] by running events through the interpreter without rank normalisation,
-//! tracking absolute time, data values and grants.
+//! Builds a [`Trace`] by running a list of events through the interpreter, and tracks absolute time, data values and grants on the
+//! way.
+//!
+//! A search replaces counters such as fencing tokens by their ranks, so that it has fewer states. The replay uses `step_for_people`,
+//! which keeps the real numbers. A *lasso* is a trace that ends in a cycle that repeats forever. A *promise* is one server's lease,
+//! which stays valid even if the server forgets it. A *grant* begins when a client has promises from a *quorum*, that is, from enough
+//! servers.
 
 use std::sync::Arc;
 
@@ -107,9 +112,14 @@ impl Trace {
     }
 }
 
-/// A grant begins when a client gains a quorum of promises, or regains one that the servers had lost.
+/// The two ways of counting a client's leases towards a quorum. The first counts every promise that is in force, and the second counts
+/// only the leases that their servers still record.
+///
+/// A grant begins when a client gains a quorum by either count, so it also begins when a client regains leases that the servers had
+/// lost.
 const QUORUMS: [fn(&LeaseInterval) -> bool; 2] = [|_| true, |lease| lease.ended.is_none()];
 
+/// The state of a replay between two steps.
 pub(super) struct Replay<'a> {
     model: &'a Product,
     program: &'a Program,
@@ -158,6 +168,7 @@ impl<'a> Replay<'a> {
         }
     }
 
+    /// Executes one event after the `earlier` steps.
     pub(super) fn step(&mut self, earlier: &[Step], event: &Event) -> Result<Step, ModelError> {
         fencepost_memory::checkpoint();
         let tick = self.tick;
@@ -171,6 +182,7 @@ impl<'a> Replay<'a> {
         let signals = self.model.signals(&self.now.node, event)?;
         self.has_signalled = !signals.is_empty();
         self.now.node = stepped.node;
+        // If the step writes a value that was read in an earlier step, the write must be based on the value of that earlier step.
         if let Event::Act { thread, .. } = *event
             && let client = self.program.client_of(thread)
             && let Some((read, data)) =
@@ -194,6 +206,7 @@ impl<'a> Replay<'a> {
         })
     }
 
+    /// Advances the reading of each clock by the duration of the event, at the clock's own rate.
     fn move_clocks(&mut self, event: &Event) {
         if event.duration() == 0 {
             return;
@@ -232,6 +245,8 @@ impl<'a> Replay<'a> {
             .collect()
     }
 
+    /// The grants that begin in the step at `position`. `before` has the holders before the step, indexed by the entry of `QUORUMS`
+    /// and then by lock.
     fn began(&self, position: usize, before: &[Vec<Vec<ClientId>>; 2]) -> Vec<Grant> {
         let mut began = Vec::new();
         let now = QUORUMS.map(|counts| self.holding(counts));
@@ -260,6 +275,7 @@ impl<'a> Replay<'a> {
         began
     }
 
+    /// Applies an observation to the current state's holders, tokens, clocks and pauses, and to what its clients believe.
     fn record(&mut self, observation: &Observation) {
         let now = &mut self.now;
         if let Some((lock, server, client)) = lease_of(observation) {

@@ -1,4 +1,8 @@
 //! Describes one state in the model's terms, and what the last steps changed in it.
+//!
+//! A description has a section for each service, a section for the clients and a section for the messages in flight. A network is
+//! *instant* if it delivers each message in the step that sends it, so that no message is ever in flight. An event can *violate* a
+//! property or *reach* a goal. A *note* is a violation that is tolerated, and so does not fail the check.
 
 use std::fmt;
 
@@ -258,6 +262,7 @@ fn client_rows(trace: &Trace, before: &Frame, now: &Frame) -> Vec<Row> {
 
 fn thread_status(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
     let mut text = variables::thread_status(trace.program(), now, thread);
+    // `Some(None)` is a pause without a limit, and `None` means that the thread is not paused.
     match variables::pause_left(trace.program(), now, thread) {
         Some(Some(ticks)) => {
             text += &format!(
@@ -272,7 +277,7 @@ fn thread_status(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
     text
 }
 
-/// Aligns and indents rows.
+/// Aligns and indents rows. The last cell of a row does not count towards the width of its column.
 fn table(rows: Vec<Vec<String>>) -> Vec<String> {
     let width = |column: usize| {
         let cells = rows.iter().filter(|row| column + 1 < row.len());

@@ -1,4 +1,11 @@
 //! Reads and formats the variables and thread status of a [`Frame`], using the model's names.
+//!
+//! A frame is the state between two steps of a trace, and is called `now` here. A *pc* is the index of a thread's current instruction.
+//! A *rest*, or yield point, is an instruction at which a thread can stand between two steps. A variable of the type `Grant` records
+//! who has a lock, and a variable of the type `Data` is a value that the lock protects. The *bar* is the highest fencing token that a
+//! storage has seen.
+//!
+//! A state resets the variables that no code can read any more. This file calls such a variable *forgotten*.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
@@ -17,7 +24,7 @@ use super::{Frame, Trace, time};
 
 const NONE: &str = "none";
 
-/// Whether the author has named the variable. The names of generated ones are not identifiers.
+/// Whether the model's author has named the variable. The names of generated variables are not valid identifiers.
 pub(super) fn is_declared(variable: &Variable) -> bool {
     !variable.name.is_empty() && !variable.name.contains([' ', '.'])
 }
@@ -27,6 +34,7 @@ pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<
     rest(program, now, thread)?.label.as_deref().map(plain)
 }
 
+/// The yield point at which a running thread stands.
 pub(super) fn rest<'a>(
     program: &'a Program,
     now: &Frame,
@@ -77,6 +85,7 @@ pub(super) fn begins_first_wait(
     after: &Frame,
     thread: ThreadId,
 ) -> bool {
+    // The first instruction is generated if it has no span in the source. The wait is then the second instruction.
     pc(before, thread) == Some(0)
         && program.thread_code(thread).spans[0].is_empty()
         && pc(after, thread) == Some(1)
@@ -158,6 +167,7 @@ pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) ->
     }
 }
 
+/// Formats a value from an observation, which does not carry the value's type.
 pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
     match value {
         ObservedValue::None => NONE.to_string(),
@@ -198,6 +208,7 @@ pub(super) fn of_server(
         .collect()
 }
 
+/// Formats a value of this type. `server` selects the replica if the value is a protected value that each server stores separately.
 pub(super) fn describe(
     trace: &Trace,
     now: &Frame,
@@ -348,7 +359,7 @@ pub(super) fn of_client(trace: &Trace, now: &Frame, client: ClientId) -> Vec<Str
     named(trace, now, Scope::State(owner), variables, values)
 }
 
-/// Without those that nothing can read any more, because the state has reset them.
+/// Formats variables as "name = value". Leaves out the variables that are unnamed, empty or forgotten.
 fn named(
     trace: &Trace,
     now: &Frame,
@@ -419,7 +430,7 @@ fn split(owner: &str, text: &str) -> Option<(String, String)> {
     Some((format!("{owner}.{name}"), value.to_string()))
 }
 
-/// A variable's name and value as text, or those of each table entry. Locks and protected values have none.
+/// The name and the value of a variable as text, or of each entry if the variable is a table. Locks and protected values are left out.
 pub(super) fn entries(
     trace: &Trace,
     now: &Frame,
@@ -568,8 +579,8 @@ pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: Server
         .unwrap_or(0)
 }
 
-/// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals
-/// of an operation, rule or handler have no value between steps.
+/// Whether a state no longer has the value that a location was last given, because no code can read that value any more. The locals of
+/// an operation, rule or handler have no value between steps.
 pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) -> bool {
     let dead = |thread| {
         if is_stopped(now, thread) {

@@ -1,4 +1,8 @@
 //! Serialisable steps, leases and observations, shared by JSON reports and JSON traces.
+//!
+//! An *observation* is the interpreter's record of one effect of a step, such as a granted lease or a write. A *tick* is the model's
+//! unit of time. A trace is *timed* if its model has real durations, and a tick is then a nanosecond. A *protected value* is the data
+//! that a lock guards. A *note* is a violation that is tolerated.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
@@ -125,6 +129,8 @@ impl<'a> ObservationView<'a> {
     /// Resolves an observation's ids to names.
     #[must_use]
     pub fn of(program: &'a Program, observation: &Observation) -> ObservationView<'a> {
+        // Each of these closures builds a view with this `kind`. `of` names a client, `by` names the client of a thread, `at` names a
+        // server and a client, and `alone` names nobody. `about` adds the name of what the observation concerns.
         let of = |kind, client: ClientId| ObservationView {
             kind,
             client: Some(&program.clients[client].name),

@@ -1,4 +1,9 @@
 //! The sentences that explain a violation of progress, such as a stuck lock: who waits, at which statement, and for what.
+//!
+//! Such a counterexample usually ends in a *loop*, a sequence of steps that repeats forever. A *position* is an index into the steps
+//! of the trace, and `from` is the position at which the loop or the waiting begins. The *witness* describes the violation, and names
+//! the clients that wait for the lock or hold it. A client has a *quorum* while enough servers record it as the holder. A *rule* is
+//! code that a service runs by itself, without a request.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +23,8 @@ use crate::phrase::{self, plain, prefixed};
 use crate::slice::{awaited, is_plain};
 use crate::{changes, time, variables};
 
-/// What the threads do in the loop, or else since a response became `pending`.
+/// Describes what the threads do in the loop. If the trace has no loop, the description starts at `pending`, the position since which
+/// a response has been outstanding.
 pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<usize>) -> Vec<Fact> {
     let Some(from) = context.trace.loop_from.or(pending) else {
         return Vec::new();
@@ -87,6 +93,7 @@ fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
         let recorded = |client: &&ClientId| is_recorded(*position, **client);
         rivals.iter().filter(recorded).count()
     };
+    // Find the state of the loop in which the most rivals have a server. A split vote needs at least two rivals.
     let widest = repeated.clone().max_by_key(count);
     let position = widest.filter(|position| count(position) > 1)?;
     let wins = |client| {
@@ -106,9 +113,10 @@ fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     Some(Fact::new(Rank::Cause, position, text).about(Some(Subject::SplitVote)))
 }
 
-/// Why the servers record a client as holder throughout the loop: its release has failed, or its lease has no expiry.
+/// Explains why the servers record a client as the holder throughout the loop: its release has failed, or its lease has no expiry.
 fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize) -> Option<Fact> {
     let (trace, program) = (context.trace, context.program);
+    // The last position without a quorum is the step in which the client acquires the lock.
     let acquired = (0..=context.slice.length)
         .rfind(|it| !trace.has_quorum(*it, client, lock))
         .filter(|it| *it < from)?;
@@ -158,7 +166,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
     Some(Fact::new(Rank::Cause, position, text))
 }
 
-/// A rule that could change what refuses a waiter in the loop, but does not run there.
+/// Names a rule that does not run in the loop, although it writes a variable that is tested when the waiter's request is rejected.
 fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fact> {
     let program = context.program;
     let refusals = context.calls.iter().filter(|request| {
@@ -194,7 +202,7 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
     })
 }
 
-/// Where a thread without further steps stands.
+/// Describes the statement at which a thread waits, for a thread that takes no further steps.
 fn blocked(
     context: &Context<'_>,
     thread: ThreadId,
@@ -238,8 +246,8 @@ fn blocked(
 /// Chooses, among the rejected calls of a polling loop, the call that keeps its client from the lock.
 /// The other calls only test something, such as whether to shut down.
 ///
-/// A `hold` can follow that call without another refused one in between. If that leaves a choice, the call that would change
-/// the service is preferred, and then the last.
+/// The best candidate is a call from which the code can reach a `hold` without passing another rejected call. Among equal candidates,
+/// a call that can change the service's state is preferred, and then the last call.
 fn blocking<'a>(context: &Context<'_>, refusals: &[&'a Tracked]) -> Option<&'a Tracked> {
     let program = context.program;
     let sites = BTreeSet::from_iter(
@@ -269,7 +277,8 @@ fn blocking<'a>(context: &Context<'_>, refusals: &[&'a Tracked]) -> Option<&'a T
     })
 }
 
-/// The refused request that holds up a thread that keeps running, or else its last statement.
+/// Describes a thread that keeps running, by the rejected request that holds it up, or else by its last request or statement. If
+/// `with_reason` is false, a rejection is only mentioned if it changes the service's state.
 fn repeats(
     context: &Context<'_>,
     thread: ThreadId,
@@ -331,7 +340,7 @@ fn repeats(
             prefixed(" after ", &test.unwrap_or_default())
         )
     } else {
-        // That a taken lock is refused says nothing, unless the refusal helps to keep it.
+        // It is normal that a request for a taken lock is rejected. The rejection only matters if it helps to keep the lock taken.
         let changes = changes::of_service(context.trace, request.position, request.call.service);
         let change = changes.first()?;
         format!(

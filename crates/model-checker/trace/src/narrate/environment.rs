@@ -1,4 +1,8 @@
 //! Narrates initial choices, clocks, expiries, pauses, crashes and partitions.
+//!
+//! The *environment* is everything that happens to the clients and servers from outside their own code. Each function adds text to a
+//! `Narration`, which has the step's row in the timeline and its one-line summary. A *node* is a machine on which clients run. A
+//! client *acts as holder* while it believes that it holds the lock.
 
 use fencepost_language::program::clocks::{ClockOwner, Rate};
 use fencepost_language::program::initial_state::VariableOwner;
@@ -13,7 +17,8 @@ use crate::timeline::row::Row;
 use crate::{clocks, queries, time, variables};
 
 impl Narrator<'_> {
-    /// The observations that can accompany any event.
+    /// Narrates the observations that can accompany any event: expired leases, pauses, partitions and changes in what a client
+    /// believes.
     pub(super) fn environment(&self, out: &mut Narration) {
         if self.step.event.moves_clocks() {
             let expiries = self.leases(out);
@@ -42,7 +47,7 @@ impl Narrator<'_> {
         self.partition(out, &rejoined, ["reaches", "reach"], " again");
     }
 
-    /// A timer of a timed program ends.
+    /// Narrates the end of a timer in a model with real durations. `timer` is an index into the timers of the state before the step.
     pub(super) fn expiry(&self, out: &mut Narration, timer: usize) {
         let (program, timer) = (self.program, &self.before.node.state.timers[timer]);
         let age = time::short(program, timer.age);
@@ -65,6 +70,7 @@ impl Narrator<'_> {
         });
     }
 
+    /// Narrates the start of a pause if `begins` is true, and otherwise the end of the pause.
     fn pause(&self, out: &mut Narration, target: PauseTarget, begins: bool) {
         let verb = if begins { "pauses" } else { "resumes" };
         let thread = phrase::part_of(self.program, target);
@@ -88,7 +94,8 @@ impl Narrator<'_> {
         }
     }
 
-    /// The label in front of which a pause stops a client's only thread, or the thread that it pauses alone.
+    /// The label of the statement before which a pause stops the client. Returns `None` unless the pause stops exactly one of the
+    /// client's threads, and that thread stands at a label.
     fn interrupted(&self, target: PauseTarget, client: ClientId) -> Option<String> {
         let threads = self.program.threads_paused_by(target);
         let threads: Vec<_> = threads
@@ -102,6 +109,7 @@ impl Narrator<'_> {
         variables::label(self.program, self.before, thread).filter(|_| is_at_label)
     }
 
+    /// Narrates a crash, a restart or a recovery of a machine, as `verb` says, and the leases that a server forgets because of it.
     pub(super) fn crash(&self, out: &mut Narration, machine: Machine, verb: &str) {
         let program = self.program;
         let subject_name = match machine {
@@ -128,6 +136,8 @@ impl Narrator<'_> {
         self.leases(out);
     }
 
+    /// Narrates that the machines in `side` lose or regain their connection to the other machines. The array has the two forms of the
+    /// verb.
     fn partition(
         &self,
         out: &mut Narration,
@@ -159,7 +169,7 @@ impl Narrator<'_> {
         }
     }
 
-    /// "A and the lock service", "store 2, 3".
+    /// Lists machines by name, as in "A and the lock service" or "store 2, 3".
     fn machines(&self, machines: &[Machine]) -> String {
         let (mut names, mut servers) = (Vec::new(), Vec::new());
         for machine in machines {
@@ -181,6 +191,7 @@ impl Narrator<'_> {
         listed(&names)
     }
 
+    /// Narrates the first event, which chooses the values of the variables that start as `any`, and the settings of the clocks.
     pub(super) fn begin(&self, out: &mut Narration) {
         let open = self.program.open_variables(&self.program.homes());
         let values = self.chosen_values(out, open);
@@ -228,6 +239,7 @@ impl Narrator<'_> {
         values
     }
 
+    /// Narrates the offsets, rates and jumps that the step gives to clocks.
     pub(super) fn clocks(&self, out: &mut Narration) {
         let offset = |by: i32| {
             let direction = if by < 0 { "back" } else { "ahead" };

@@ -1,7 +1,11 @@
-//! Turns the observations of one step into text: timeline cells and a one-line summary.
+//! Turns one step of a trace into text: a row of the timeline and a one-line summary.
 //!
-//! Stored schedules select events by a prefix of their summary, and thread steps by a prefix of their lane text.
-//! Append new information to those, or keep the former wording as an alias.
+//! A step is an event together with its *observations*, which are the interpreter's records of what the event did. A `position` is an
+//! index into the steps. In a row, each client has a column that is called its *lane*, and each service has a *cell*.
+//!
+//! A stored *schedule* is a file that lists the steps of one execution for `fencepost run`. It selects a step of a thread by a prefix
+//! of the text in the lane, and any other event by a prefix of its summary. Stored schedules must keep working, so append new
+//! information to the end of these texts, or keep the former wording as an *alias*.
 
 mod action;
 mod aliases;
@@ -44,7 +48,7 @@ impl Narration {
         Narration::by(trace, position, Narrator::event)
     }
 
-    /// Only the crashes, restarts, partitions and errors of clocks in a step, without their consequences.
+    /// Narrates only the crashes, restarts, partitions and clock errors in a step, without their consequences.
     pub(crate) fn of_machines(trace: &Trace, position: usize) -> Narration {
         Narration::by(trace, position, |narrator, out| match narrator.step.event {
             Event::Crash(machine) => narrator.at_machine(out, machine, "crashes"),
@@ -89,6 +93,7 @@ impl Narration {
             .first()
             .map_or("", String::as_str)
             .replace(NBSP, " ");
+        // The outcome follows a colon. The summary of a rule has an earlier colon, after the name of its service.
         let parts = summary.split(": ").take(if self.is_rule { 2 } else { 1 });
         parts.collect::<Vec<_>>().join(": ")
     }
@@ -137,6 +142,7 @@ pub fn step_wordings(model: &Product, events: &[Event], next: &Event) -> Vec<Str
     aliases::with_former_numbers(trace.program(), wordings.collect())
 }
 
+/// The step that is being narrated, with the state before the step and the calls that the step makes or advances.
 struct Narrator<'a> {
     trace: &'a Trace,
     position: usize,
@@ -196,7 +202,7 @@ impl Narrator<'_> {
         phrase::name(self.program, client)
     }
 
-    /// The client's name, with that of the thread if it has several.
+    /// The client's name, followed by the name of the thread if the client has several threads.
     fn actor(&self, client: ClientId) -> String {
         match self.step.event {
             Event::Act { thread, .. } => phrase::thread(self.program, thread),

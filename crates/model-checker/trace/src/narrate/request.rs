@@ -1,4 +1,11 @@
 //! Narrates the calls and sends in a client's step, by what they did at the servers.
+//!
+//! A *request* is one `call` or `send` statement. It can go to several servers, and has a `Call` for each server. The request becomes
+//! an `Action`, a phrase such as "acquires" or "reads". An action has up to three wordings: `lane`, by which stored schedules select
+//! it, `shown` for the timeline, and `summary` for the one-line summary.
+//!
+//! An *observation* is the interpreter's record of one effect of a step. A *protected value* is the data that the lock guards. A
+//! *grant* begins when a client has leases from enough servers to hold the lock.
 
 use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
@@ -28,7 +35,7 @@ pub(super) fn finds_timeout(call: &program::Call, yes: usize, no: usize, silent:
 }
 
 impl Narrator<'_> {
-    /// The client's instruction in this step that makes a call. A server's `send` has none.
+    /// The client's instruction in this step that makes the call, with its index in the code. Returns `None` for a `send` by a server.
     pub(super) fn call_site(&self, call: &Call) -> Option<(Pc, &program::Call)> {
         let operations = || self.program.services.iter().flat_map(|it| &it.operations);
         let mut own = self
@@ -51,6 +58,8 @@ impl Narrator<'_> {
             .filter(|it| self.call_site(it).is_some())
             .collect();
         let (mut actions, mut from) = (Vec::<(usize, Action)>::new(), 0);
+        // A statement calls its servers in ascending order. A call therefore begins another request if it has another operation, or if
+        // it is a new call whose server number does not increase.
         for calls in own.chunk_by(|one, next| {
             one.has_callee_of(next) && (one.server < next.server || !next.is_new)
         }) {
@@ -69,6 +78,7 @@ impl Narrator<'_> {
             };
             from = to;
             // Releasing nothing after a denial is part of the failed attempt.
+            // Each entry of `actions` is the index of an observation and its action.
             let follows_denial = actions
                 .last()
                 .is_some_and(|it| it.1.kind == ActionKind::Attempt);
@@ -114,6 +124,8 @@ impl Shortfall {
 }
 
 impl Request<'_> {
+    /// Words the request by its effects on leases and protected values. A request without these effects is worded as a failed attempt
+    /// to acquire, a release without effect, a test of the lock or a plain call, whichever fits first.
     fn actions(&self, out: &mut Narration) -> Vec<Action> {
         let (program, call) = (self.narrator.program, self.calls[0]);
         if call.stage == Stage::Sent {
@@ -161,7 +173,7 @@ impl Request<'_> {
         self.narrator.name(self.client)
     }
 
-    /// The text of each different answer, with its servers unless all gave it.
+    /// The text of each different response, followed by the servers that gave it unless all servers did.
     fn results(&self, text: impl Fn(&Call) -> Option<String>) -> String {
         let answers = self
             .calls
@@ -181,7 +193,7 @@ impl Request<'_> {
             .join(", ")
     }
 
-    /// " (s = 0)".
+    /// The arguments in parentheses, as in " (s = 0)".
     fn arguments(&self) -> String {
         phrase::bracketed(&self.narrator.arguments(self.calls[0]))
     }
@@ -215,6 +227,7 @@ impl Request<'_> {
         &program.codes[self.calls[0].callee(program).code].lines
     }
 
+    /// Whether the operation can end a lease, but cannot grant a lease or access a protected value.
     fn only_releases(&self) -> bool {
         let callee = self.calls[0].callee(self.narrator.program);
         let grants = self
@@ -246,6 +259,7 @@ impl Request<'_> {
         let silent = self.servers.len().saturating_sub(yes + no);
         let later = count(Response::Later);
         // A `send` needs no answer, but its operation can wait.
+        // The call is still undecided if the responses that are still to come can change its result.
         let is_open = line.enough == 0 || !line.is_decided_by(yes, later);
         match yes {
             1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
@@ -283,7 +297,7 @@ impl Request<'_> {
         }
     }
 
-    /// Acquisitions, renewals and releases.
+    /// The actions for the acquisitions, renewals and releases that the request makes.
     fn lease_actions(&self, out: &mut Narration) -> Vec<Action> {
         let Narrator {
             program, before, ..
@@ -334,7 +348,7 @@ impl Request<'_> {
         actions
     }
 
-    /// Reads and writes of protected values.
+    /// The action for the request's reads or writes of protected values.
     fn access(&self, out: &mut Narration) -> Option<Action> {
         let Narrator {
             trace,
@@ -347,6 +361,8 @@ impl Request<'_> {
             .calls
             .iter()
             .any(|it| it.stage == Stage::Executed(Response::No));
+        // Group the values by `(is_accepted, is_write)`. Only the greatest key is narrated, so an accepted access is preferred to a
+        // rejected access, and then a write is preferred to a read.
         let accesses = grouped(self.seen.iter().filter_map(|seen| match *seen {
             Observation::Wrote { data, .. } => Some(((true, true), data)),
             Observation::Read(_, data) => Some(((true, false), data)),
@@ -380,6 +396,7 @@ impl Request<'_> {
         let counters = counters.iter().map(|it| format!(", {}", non_breaking(it)));
         out.cell(field.service, value(data) + &counters.collect::<String>());
         let old = trace.value_before(position, data);
+        // A value is the list of its writers. If the new list does not extend the old list, the write has discarded an earlier write.
         if is_write && !step.after.values[usize::from(data)].starts_with(old) {
             out.cell(field.service, format!("replaces {}", trace.show(old)));
         }
@@ -416,7 +433,7 @@ impl Request<'_> {
             .failing(true)
     }
 
-    /// A failed or blocked request for a lock.
+    /// The action for a request for a lock that fails or has to wait.
     fn attempt(&self, out: &mut Narration) -> Option<Action> {
         let Narrator { program, step, .. } = *self.narrator;
         let (pc, _) = self.narrator.call_site(self.calls[0])?;
@@ -447,7 +464,7 @@ impl Request<'_> {
         )
     }
 
-    /// A release that ends no lease.
+    /// The action for a release that does not end any lease.
     fn empty_release(&self, out: &mut Narration) -> Option<Action> {
         let (program, before) = (self.narrator.program, self.narrator.before);
         let call = self.calls[0];
@@ -476,7 +493,8 @@ impl Request<'_> {
         )
     }
 
-    /// A read-only operation that answers yes or no.
+    /// The action for a read-only operation that asks whether the client holds the lock. Returns `None` if the response disagrees with
+    /// the servers' records, because the wording would then be false.
     fn check(&self, out: &mut Narration) -> Option<Action> {
         let (program, before) = (self.narrator.program, self.narrator.before);
         let call = self.calls[0];
@@ -518,7 +536,7 @@ impl Request<'_> {
         )
     }
 
-    /// A call of `library/api`, in the words of the user's application.
+    /// Words a call to the built-in storage `library/api` in the terms of the user's application.
     fn library_call(&self) -> Option<&'static str> {
         let narrator = self.narrator;
         narrator
@@ -548,6 +566,7 @@ impl Request<'_> {
         )
     }
 
+    /// The action for any other request. It names the operation, and the results or the failure.
     fn plain_call(&self, out: &mut Narration) -> Action {
         let (narrator, call) = (self.narrator, self.calls[0]);
         let skips_write = self
@@ -566,6 +585,7 @@ impl Request<'_> {
         let results = self.results(|it| narrator.results(it));
         let mut outcome = vec![results.clone()];
         out.cell(call.service, results.clone());
+        // `true` selects the scalar variables.
         outcome.extend(narrator.changes(call.service, true));
         outcome.push(failure.to_string());
         if kind == Some(Shortfall::Refused) {

@@ -1,4 +1,8 @@
 //! Narrates what a step does at the services: leases, protected values, variables, notices and results.
+//!
+//! A *lease* is given by one server, and a *grant* begins when a client has leases from enough servers to hold the lock. A *protected
+//! value* is the data that the lock guards. A *notice* is a notification from a service to a client. The texts go into the step's
+//! *row* of the timeline, or into its one-line *summary*.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::operands::Operand;
@@ -17,7 +21,7 @@ use crate::{Grant, changes, time, variables};
 /// What happens to a client's lease at one server.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum LeaseChange {
-    /// The lease is granted or renewed until this instant.
+    /// The lease is granted or renewed until this instant. `None` means that the lease does not expire.
     Until(Option<u64>),
     /// The lease is copied or ends, as this verb phrase says.
     Other(&'static str),
@@ -27,6 +31,7 @@ pub(super) enum LeaseChange {
 type LeaseEvent = (LockId, ClientId, LeaseChange);
 
 impl Narrator<'_> {
+    /// The changes to leases among these observations, each with the servers at which it happens.
     pub(super) fn lease_events(&self, seen: &[Observation]) -> Vec<(LeaseEvent, Vec<ServerId>)> {
         grouped(seen.iter().filter_map(|seen| {
             let (lock, server, client) = lease_of(seen)?;
@@ -88,6 +93,7 @@ impl Narrator<'_> {
             let Some(grant) = self.grant(lock, client) else {
                 continue;
             };
+            // Show each server that has returned another token than the token that the client uses.
             for (server, token) in grant.servers.iter().filter(|it| it.1 != grant.token) {
                 let which = phrase::which(self.program, service, *server);
                 let text = token.map(|token| format!("{which}returns {token}"));
@@ -115,7 +121,8 @@ impl Narrator<'_> {
         self.step.seen.iter().filter_map(text).collect()
     }
 
-    /// For summaries, the new values of a service's scalar variables, or of its others: "last 2", "line [B]".
+    /// The new values of a service's variables, for summaries. If `scalars` is true, these are the scalar variables, as in "last 2".
+    /// Otherwise they are the other variables, as in "line `[B]`".
     pub(super) fn changes(&self, service: ServiceId, scalars: bool) -> Vec<String> {
         let changes = changes::of_service(self.trace, self.position, service);
         let texts = changes.iter().filter_map(|it| {
@@ -143,6 +150,7 @@ impl Narrator<'_> {
     pub(super) fn assignments(&self, out: &Narration, service: ServiceId) -> Vec<String> {
         let began = self.step.began.iter();
         let tokens = began.filter(|it| self.program.locks[it.lock].service == service);
+        // A grant lists pairs of a server and the token that the server has returned.
         let tokens: Vec<_> = tokens
             .flat_map(|it| &it.servers)
             .filter_map(|it| Some(it.1?.to_string()))
@@ -219,7 +227,7 @@ impl Narrator<'_> {
         grouped(sends).into_iter().map(text).collect()
     }
 
-    /// "c = A".
+    /// A variable with its value, as in "c = A".
     pub(super) fn binding(&self, variable: &Variable, value: &Value) -> String {
         let value = variables::describe(self.trace, self.before, &variable.ty, value, 0);
         assignment(&plain(&variable.name), &value)
@@ -282,7 +290,7 @@ impl Narrator<'_> {
         bracketed(&details)
     }
 
-    /// Whether its arguments and results have names that the user has not seen.
+    /// Whether the call goes to a built-in storage, whose arguments and results have names that the user has not seen.
     fn is_of_library(&self, call: &Call) -> bool {
         self.program.storage == Some(call.service)
     }
@@ -304,7 +312,8 @@ impl Narrator<'_> {
             .then(|| format!("returns {}", results.join(", ")))
     }
 
-    /// As [`Narrator::results`], beside a lease or an access, which already show counters.
+    /// Like [`Narrator::results`], for a call that is already shown as a lease, a read or a write. Returns `None` if the results are
+    /// only counters and snapshots, which add nothing to those texts.
     pub(super) fn other_results(&self, call: &Call) -> Option<String> {
         let is_shown = |it: &Value| matches!(it, Value::Counter(_) | Value::Snapshot { .. });
         if call.results.iter().all(is_shown) {
@@ -314,6 +323,7 @@ impl Narrator<'_> {
         }
     }
 
+    /// The caller's variable that receives the result with this index, if the model's author has named that variable.
     fn receiver(&self, call: &Call, index: usize) -> Option<&Variable> {
         let (program, thread) = (self.program, self.program.sender(call.thread));
         let line = self.call_site(call).map(|it| it.1).or_else(|| {

@@ -1,4 +1,11 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
+//!
+//! An `Action` is a phrase such as "acquires". Its `lane` text and the *aliases* of the step are the wordings by which stored
+//! schedules select the step, and its `shown` text appears in the timeline. A *handler* is the code that a client runs when it gets a
+//! notification. An *observation* is the interpreter's record of one effect of the step.
+//!
+//! The statements `hold` and `drop` mark where a client starts and stops believing that it holds the lock. `serve` marks where the
+//! client uses a value that it has read.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
@@ -69,6 +76,7 @@ impl Narrator<'_> {
         }
     }
 
+    /// Adds the actions to the client's column in the row, and to the summary, in which `subject` precedes them.
     fn show(
         &self,
         out: &mut Narration,
@@ -89,6 +97,7 @@ impl Narrator<'_> {
         }
     }
 
+    /// The client's requests and other actions, sorted by the index of their first observation.
     fn actions(&self, out: &mut Narration, client: ClientId) -> Vec<Action> {
         let mut actions = self.requests(out, client);
         // Acquiring implies `hold`, releasing implies `drop`, and a call implies what led to it.
@@ -193,6 +202,8 @@ impl Narrator<'_> {
             .lines
             .iter()
             .filter(|it| it.0 == code && !program.is_assertion(code, it.1));
+        // Each entry of `own` is a routine and the index of an instruction in it. The nth branch on a timer belongs to the nth
+        // observation of a timer test.
         let mut timers = own.filter_map(|it| {
             let Instruction::Branch(condition, _) = routine.lines.get(usize::from(it.1))? else {
                 return None;
@@ -222,7 +233,7 @@ impl Narrator<'_> {
         action.shown(shown + &prefixed(", finds ", &inputs.join(", ")))
     }
 
-    /// The end of a call without enough positive replies: on a delayed network, or by a timeout.
+    /// The action for a call that ends in this step without enough positive replies, either on a network with delays or by a timeout.
     fn failed_call(&self, thread: ThreadId) -> Option<Action> {
         let Instruction::Call(call) = variables::line(self.program, self.before, thread)? else {
             return None;
@@ -240,6 +251,8 @@ impl Narrator<'_> {
             .filter(|it| it.is_awaited)
             .map(|it| &it.way)
             .collect();
+        // For each server, `Some(true)` is a positive reply, `Some(false)` is a negative reply, and `None` means that no reply has
+        // arrived.
         let mut answers: Vec<_> = awaited
             .iter()
             .map(|it| match it {

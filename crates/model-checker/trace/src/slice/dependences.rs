@@ -1,7 +1,14 @@
-//! The dynamic dependence graph of a trace, with one node per step.
+//! Works out which steps of a trace depend on which other steps. This is the dynamic dependence graph of program slicing, with one
+//! node for each step. A *slice* is the set of steps on which a violation depends. Steps are identified by their position in the
+//! trace.
 //!
-//! Besides control and data dependences, it has potential dependences: a read depends on a step that could have
-//! written the variable but took another branch. Without them, a release that has no effect would not be in a slice.
+//! A step has a *control* dependence on the decisions that led its thread to it, and a *data* dependence on the steps that wrote what
+//! it reads. The graph also has *potential* dependences: a read depends on a step that could have written the variable but took
+//! another branch. This file calls such a step an *omission*. Without potential dependences, a release that has no effect would not be
+//! in a slice.
+//!
+//! A *routine* is the code of a thread, an operation or a rule. A *belief* is a period in which a client believes that it holds a
+//! lock.
 
 use std::collections::BTreeMap;
 
@@ -18,13 +25,14 @@ use crate::leases::lease_of;
 use crate::queries::is_passive;
 use crate::{Step, Trace, queries};
 
+/// Why a step depends on another step.
 #[derive(Clone, PartialEq)]
 pub(super) enum Kind {
-    /// The other step leads the thread to this one.
+    /// The other step leads the thread to this step.
     Control,
-    /// This step reads a location that the other has written, or could have.
+    /// This step reads a location that the other step has written, or could have written.
     Data(Location),
-    /// The other step causes this one, or ends what this one has begun.
+    /// The other step causes this step, or ends what this step has begun.
     Event,
 }
 
@@ -42,7 +50,8 @@ enum Subject {
 
 #[derive(Clone, Default)]
 struct ThreadHistory {
-    /// The instructions executed since the thread started, with loops erased. Decisions have their step.
+    /// The instructions that the thread has executed since it started, without the completed iterations of loops. An instruction that
+    /// made a decision is paired with the position of its step.
     path: Vec<(Pc, Option<usize>)>,
     last_step: Option<usize>,
     /// The steps that have advanced the requests of `last_step`.
@@ -53,18 +62,19 @@ struct ThreadHistory {
 
 pub(super) struct Dependences<'a> {
     trace: &'a Trace,
-    /// For each step, those that a slice must have with it.
+    /// For each step, the other steps that a slice must contain if it contains that step.
     pub edges: Vec<Vec<(usize, Kind)>>,
     /// For a step that follows a `wait`, the step that began the wait.
     pub waits: BTreeMap<usize, usize>,
-    /// The last write of each location.
+    /// The last write of each location, as the position of the step and the location.
     stores: Vec<(usize, Location)>,
-    /// For each variable and routine, the last step since that write in which the routine left it unwritten.
+    /// For each variable and routine, the last step since the variable's last write in which the routine left it unwritten. Each entry
+    /// has the position of the step, the variable and the routine.
     omissions: Vec<(usize, Location, CodeId)>,
     /// The step that last began or changed each subject.
     latest: BTreeMap<Subject, usize>,
     threads: Vec<ThreadHistory>,
-    /// The step that issued each request.
+    /// Maps the number of each request to the position of the step that issued it.
     issued: BTreeMap<usize, usize>,
 }
 
@@ -103,6 +113,7 @@ impl<'a> Dependences<'a> {
             .map(|it| (it.0, location.clone()))
     }
 
+    /// Makes the step `from` depend on the step `to`, if there is such a step and it is a different step.
     fn add(&mut self, from: usize, to: Option<usize>, kind: Kind) {
         let edge = to.filter(|to| *to != from).map(|to| (to, kind));
         let edges = &mut self.edges[from];
@@ -120,6 +131,7 @@ impl<'a> Dependences<'a> {
         let id = program.threads[thread].code;
         let code = &program.codes[id].lines;
         let mut history = std::mem::take(&mut self.threads[usize::from(thread)]);
+        // `step.lines` has pairs of a routine and the index of an instruction. Only the thread's own routine matters here.
         let lines = step.lines.iter().filter(|it| it.0 == id);
         let lines: Vec<_> = lines
             .filter_map(|it| Some((it.1, code.get(usize::from(it.1))?)))
@@ -145,7 +157,8 @@ impl<'a> Dependences<'a> {
         let mut has_begun = false;
         for (index, (pc, line)) in lines.iter().enumerate() {
             let is_last = index + 1 == lines.len();
-            // The first instruction is the one at which the previous step ended.
+            // The first instruction is the instruction at which the previous step ended. An instruction that is already on the path
+            // begins another iteration of a loop, so the earlier iteration is erased.
             if let Some(round) = history
                 .path
                 .iter()
@@ -154,6 +167,7 @@ impl<'a> Dependences<'a> {
             {
                 history.path.truncate(round);
             }
+            // The step depends on the decisions that precede its first instruction that does more than mark or delay.
             if !has_begun && (is_last || !is_passive(line)) {
                 has_begun = true;
                 for (_, decision) in &history.path {
@@ -178,6 +192,7 @@ impl<'a> Dependences<'a> {
         self.threads[usize::from(thread)] = history;
     }
 
+    /// Makes a stage of a request depend on its previous stage, and notes the responses that the calling thread gets.
     fn message(&mut self, tracked: &Tracked) {
         let position = tracked.position;
         self.add(position, tracked.previous.map(|it| it.0), Kind::Event);
@@ -192,6 +207,7 @@ impl<'a> Dependences<'a> {
         }
     }
 
+    /// Adds the data dependences of a step, and notes what the step writes or omits to write.
     fn variables(&mut self, position: usize) {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
         let mut branches = client_branches(program, step);
@@ -235,7 +251,7 @@ impl<'a> Dependences<'a> {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
         let lines = &program.codes[code].lines;
         let places = || lines.iter().flat_map(Instruction::written_places);
-        // A denied request for a lock, and a release by a client that has no lease, are no omissions.
+        // A denied request for a lock does not count as an omission, and neither does a release by a client that has no lease.
         let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. });
         if lines.iter().any(grants) && step.observes(is_refusal) {
             return;
@@ -265,6 +281,7 @@ impl<'a> Dependences<'a> {
         }
     }
 
+    /// Adds the dependences through leases, beliefs, protected values, notifications, and the starts and stops of threads.
     fn events(&mut self, position: usize) {
         use Observation as Seen;
         let step = &self.trace.steps[position];

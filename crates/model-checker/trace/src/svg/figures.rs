@@ -1,4 +1,10 @@
 //! The marks and arrows of a diagram, placed by actor and moment rather than in pixels.
+//!
+//! The diagram is a sequence diagram in which time runs downwards. An *actor* is a client, a thread or a server, and has a vertical
+//! *lifeline*. A *mark* is a symbol on a lifeline, and an *arrow* is a message between two lifelines. A *moment* is a row of the
+//! diagram or the gap above a row. A *folded* row stands for several steps.
+//!
+//! A request passes through *stages*: it is sent, it is executed or lost, and its reply is delivered or lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,10 +32,10 @@ pub(super) struct Arrow {
 
 #[derive(Default)]
 pub(super) struct Figures {
-    /// By actor and row.
+    /// The symbol at each actor and row.
     pub marks: BTreeMap<(Actor, usize), Symbol>,
     pub arrows: BTreeSet<Arrow>,
-    /// What the text of a row adds about the token of a read or write at a service.
+    /// For each row and service, the text that is added about the fencing token of a read or write.
     pub tokens: BTreeMap<(usize, ServiceId), String>,
     /// The sender of each request, by its number.
     callers: BTreeMap<usize, Actor>,
@@ -51,6 +57,7 @@ impl Figures {
         figures
     }
 
+    /// Puts a symbol on the lifeline of each actor. If a place already has a symbol, the greater of the two is kept.
     fn mark(&mut self, actors: impl IntoIterator<Item = Actor>, row: usize, symbol: Symbol) {
         for actor in actors {
             let known = self.marks.entry((actor, row)).or_insert(symbol);
@@ -98,9 +105,11 @@ impl Figures {
     fn add_call(&mut self, rows: &Rows<'_>, tracked: &Tracked, access: Option<Access>) {
         let (call, program) = (&tracked.call, rows.trace.program());
         let row = rows.index(tracked.position);
+        // The steps in a run of repeated message losses are not drawn individually.
         let Some(row) = row.filter(|_| !rows.losses.covers(tracked.position)) else {
             return;
         };
+        // `previous` has the position and the kind of the request's previous stage, which is where the message starts.
         let sent = rows.index(tracked.previous.map_or(tracked.position, |it| it.0));
         let is_dropped = call.is_lost(program, rows.trace.before(tracked.position));
         let (is_reply, fate) = match call.stage {
@@ -138,7 +147,7 @@ impl Figures {
         }
     }
 
-    /// Draws each message of the last state from the latest call that can have sent it.
+    /// Draws each message that is still in flight at the end of the trace, starting from the latest call that can have sent it.
     fn add_in_flight(&mut self, rows: &Rows<'_>, calls: &[Tracked]) {
         let (trace, program) = (rows.trace, rows.trace.program());
         let latest = calls.iter().map(|it| (it.id, it)).into_map();

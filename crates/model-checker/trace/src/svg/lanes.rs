@@ -1,6 +1,11 @@
-//! The lanes of a diagram and their names. Servers of one service with the same history share a lane.
-//! A client with several threads has a narrow lane for each, and then one for what concerns it as a whole.
-//! Compact lanes are narrower than their names, which then stand on different lines.
+//! Lays out the lanes of a sequence diagram, and draws their names. All lengths are in pixels, unless they count characters.
+//!
+//! A *lane* is a column with a vertical *lifeline*. A *span* is a period, such as a lease or a pause, and is drawn as a vertical
+//! *bar*. A *track* is a place for bars to the right of the lifeline. An *owner* is a client or a service, and can have several lanes.
+//!
+//! Servers of one service share a lane if they have the same history, that is, the same bars, marks and arrows. A client with several
+//! threads has a narrow lane for each thread, followed by a lane for what concerns the client as a whole. *Compact* lanes are used if
+//! there is little room. They are narrower than their names, which then stand on different lines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,16 +49,16 @@ pub(super) struct Lane {
     pub right: f64,
     /// The x of the lifeline.
     pub x: f64,
-    /// A client needs none if only its threads act.
+    /// Whether the lane has a lifeline. A client does not need a lifeline if only its threads act.
     pub has_lifeline: bool,
-    /// Which of several servers it shows: "2", "1, 3", "all 5".
+    /// The lines of text that say which of several servers the lane shows, such as "2", "1, 3" or "all 5".
     numbers: Vec<String>,
-    /// The name of its thread.
+    /// The name of the thread, if this is the lane of a thread.
     thread: Option<String>,
 }
 
 impl Lane {
-    /// Not yet placed.
+    /// Creates a lane that does not have a position yet.
     fn new(actors: Vec<Actor>, spans: Vec<Span>) -> Lane {
         Lane {
             actors,
@@ -83,10 +88,13 @@ impl Lane {
         })
     }
 
-    /// Starts at `left`, and is `share` wide unless it needs more, or is or follows the lane of a thread.
+    /// Places the lane so that it starts at `left`. The lane is `share` wide, or wider if its numbers or bars need more. The lane of a
+    /// thread, and a lane that follows the lanes of threads, do not use `share`.
     fn place(&mut self, left: f64, share: f64, follows_threads: bool) {
         let half = share.max(widest(&self.numbers)) / 2.0;
         let bars = FIRST_TRACK + length(self.tracks().len()) * TRACK;
+        // These are the widths to the left and to the right of the lifeline. The negative width puts the x of a client without a
+        // lifeline on the lifeline of its last thread.
         let (before, after) = match (&self.thread, follows_threads) {
             (Some(_), false) => (FIRST_TRACK, THREAD / 2.0),
             (Some(_), true) => (THREAD / 2.0, THREAD / 2.0),
@@ -126,7 +134,7 @@ struct Title {
 struct Flag {
     name: String,
     x: f64,
-    /// The number of lines below it.
+    /// The number of lines of names below this name.
     level: usize,
     colour: Colour,
 }
@@ -161,7 +169,7 @@ impl Lanes {
         clients.chain(services).collect()
     }
 
-    /// One lane without bars for each name. They are compact if they would reach beyond `right`.
+    /// Creates one lane without bars for each name. The lanes are compact if they would otherwise reach beyond `right`.
     pub(super) fn named(
         owners: impl Iterator<Item = (String, Actor)>,
         left: f64,
@@ -176,7 +184,7 @@ impl Lanes {
         lanes
     }
 
-    /// The lanes take this much `room`, unless their marks and bars need more.
+    /// Places compact lanes, starting at `left`. Together they are about `room` wide, unless their marks and bars need more.
     pub(super) fn compact(owners: Owners, left: f64, room: f64) -> Lanes {
         let bars = |lane: &Lane| length(lane.tracks().len()) * TRACK;
         let lanes = || owners.iter().flat_map(|it| &it.1);
@@ -207,7 +215,7 @@ impl Lanes {
                 all.push(lane);
             }
         }
-        // A name stands above those of all lanes that it reaches.
+        // A name stands above the names of all the lanes that it extends over.
         for index in (0..flags.len()).rev() {
             let end = flags[index].x + text_width(&flags[index].name) + PADDING;
             let reached = flags[index + 1..].iter().take_while(|it| it.x < end);
@@ -224,6 +232,7 @@ impl Lanes {
         }
     }
 
+    /// Places lanes of the usual width, starting at `left`, with one title above all lanes of each owner.
     pub(super) fn placed(owners: Owners, left: f64) -> Lanes {
         // A client with several threads needs about two shares.
         let shares = |lanes: &[Lane]| {
@@ -358,7 +367,7 @@ fn client_lanes(
     lanes
 }
 
-/// One lane for each history among the servers of a service.
+/// Creates one lane for each different history among the servers of a service.
 fn server_lanes(
     rows: &Rows<'_>,
     figures: &Figures,
@@ -374,6 +383,8 @@ fn server_lanes(
             .iter()
             .filter(|it| it.from.0 == actor || it.to.0 == actor)
             .map(|it| {
+                // Each end is an actor and a moment. The server itself is replaced by `None`, so that the arrows of two servers can be
+                // equal.
                 let ends = [it.from, it.to].map(|end| ((end.0 != actor).then_some(end.0), end.1));
                 (ends, it.client, it.is_reply, it.fate)
             })

@@ -1,4 +1,9 @@
 //! SVG drawing primitives, symbols and the palette. All text is escaped here.
+//!
+//! Coordinates are in pixels, and a `Point` is a pair of x and y, or of a width and a height. A *lifeline* is the vertical line of a
+//! client or a server. A *symbol* marks a step on a lifeline, and a *bar* shows a period such as a lease or a pause. A message's
+//! *fate* is whether it arrives, is lost or is still in flight. The plain numbers in this file are the sizes and opacities of the
+//! shapes.
 
 use std::fmt::Write;
 
@@ -144,6 +149,7 @@ impl Canvas {
         self.stroke(from, to, colour, thickness, "");
     }
 
+    /// Draws a line. `more` has further SVG attributes, each preceded by a space.
     fn stroke(&mut self, from: Point, to: Point, colour: Colour, thickness: f64, more: &str) {
         self.put(format_args!(
             "<line x1=\"{:.1}\" y1=\"{:.1}\" x2=\"{:.1}\" y2=\"{:.1}\" stroke=\"{}\" \
@@ -185,7 +191,7 @@ impl Canvas {
         self.shape(at, "m-4 -4l8 8m0 -8l-8 8", Colour::TEXT, Colour::TEXT, 2.2);
     }
 
-    /// A path, given relative to `at`.
+    /// Draws an SVG path whose commands are relative to `at`.
     fn shape(&mut self, at: Point, path: &str, fill: Colour, outline: Colour, thickness: f64) {
         self.put(format_args!(
             "<path d=\"M{:.1} {:.1}{path}\" fill=\"{}\" stroke=\"{}\" \
@@ -206,6 +212,7 @@ impl Canvas {
         let (paper, ink) = (Colour::BACKGROUND, Colour::TEXT);
         match symbol {
             Symbol::Step => self.circle(at, 3.2, colour, colour),
+            // A read is a light badge with round corners, and a write is a filled badge with square corners.
             Symbol::Read(token) => self.badge(at, &token.to_string(), (paper, colour), 8),
             Symbol::Write(Some(token)) => self.badge(at, &token.to_string(), (colour, paper), 0),
             Symbol::Write(None) => self.shape(at, "m-5 -5h10v10h-10z", colour, colour, 1.0),
@@ -257,7 +264,8 @@ impl Canvas {
         }
     }
 
-    /// A message. `to` is the tip of its head, or where it is lost or has got to.
+    /// Draws a message between two points. The second point is the tip of the arrowhead, or the place where the message is lost or has
+    /// got to.
     pub(super) fn arrow(&mut self, ends: [Point; 2], is_reply: bool, fate: Fate, colour: Colour) {
         let [from, to] = ends;
         let dashes = if is_reply {
@@ -271,6 +279,7 @@ impl Canvas {
         match fate {
             Fate::Arrives => {
                 let base = towards(to, from, HEAD);
+                // The head is a triangle. Its two back corners lie 0.4 of its length to each side of `base`.
                 let (x, y) = (base.0 - to.0, base.1 - to.1);
                 let head = format!(
                     "l{:.1} {:.1}l{:.1} {:.1}z",
@@ -310,7 +319,7 @@ impl Canvas {
         }
     }
 
-    /// The lower end of a timer's bar: a tip if the timer still runs.
+    /// Draws the lower end of a timer's bar: an arrowhead if the timer still runs, and otherwise a crossbar.
     pub(super) fn timer_end(&mut self, at: Point, runs: bool, colour: Colour) {
         let path = if runs { "l-3.5 -7h7z" } else { "m-4 0h8" };
         self.shape(at, path, colour, colour, if runs { 1.0 } else { 2.0 });
@@ -374,6 +383,7 @@ pub(super) fn towards(from: Point, to: Point, distance: f64) -> Point {
     (from.0 + share * x, from.1 + share * y)
 }
 
+/// Converts a count to a floating-point number, for computing lengths.
 pub(super) fn length(count: usize) -> f64 {
     f64::from(u32::try_from(count).unwrap_or(u32::MAX))
 }

@@ -1,4 +1,8 @@
 //! Draws the steps of a real system, from a log or a test, like those of a model.
+//!
+//! The result is a sequence diagram with one row for each step. Each client and each server has a *lane*, a column with a vertical
+//! *lifeline*. A *bar* beside a client's lifeline shows the period in which the client *acts as holder*, that is, believes that it
+//! holds the lock. A *band* is the vertical range of a row together with its text.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::counted;
@@ -12,7 +16,7 @@ use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, length, text_width, t
 use super::rows::{Band, Text};
 use crate::timeline::cell::TextStyle;
 
-/// Real requests are longer than those of a model.
+/// The most characters in a line of text. Real requests are longer than the requests of a model.
 const COLUMNS: usize = 72;
 const FEWEST_COLUMNS: usize = 24;
 /// A lost response ends this far before its client's lifeline, which is clear of the client's bar.
@@ -95,6 +99,7 @@ impl Step {
             Kind::Hold => Some(Sign::Bar(Condition::Holder(ClientId(0), LockId(0)))),
             _ => None,
         };
+        // The flag says whether the message is a reply.
         let messages = self.messages().into_iter().zip([false, true]);
         let arrows = messages.filter_map(|(fate, is_reply)| Some(Sign::Arrow(fate?, is_reply)));
         arrows.filter(|_| self.server.is_some()).chain(own)
@@ -251,6 +256,7 @@ impl<'a> Scene<'a> {
                 });
             };
             if let Some(fate) = request {
+                // The third argument says whether the arrow is a reply. A reply is drawn a little below its request.
                 arrow((lane.x, y), (server.x, y), false, fate);
             }
             if let Some(fate) = response {

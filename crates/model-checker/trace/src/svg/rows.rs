@@ -1,4 +1,8 @@
 //! The rows of a diagram: which steps each stands for, its text, and its y range in pixels.
+//!
+//! A `position` is an index into the steps of the trace, and an `index` or `row` is an index into the rows. A *folded* row stands for
+//! several steps or for idle time. The *marks* of a row are its symbols on the lifelines, level with its first line of text. A *bar*
+//! shows a period such as a lease. A *remark* is a line between two rows that shows the start or the end of a loop.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +25,7 @@ const PADDING: f64 = 4.0;
 /// A point in time: the marks of a row, or the gap above it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Moment {
-    /// One more than the last row for the end of the trace.
+    /// The index of the row. For the end of the trace, it is the number of rows.
     pub row: usize,
     pub is_at_marks: bool,
 }
@@ -52,9 +56,9 @@ pub(super) struct Label {
 
 /// What the diagram adds to the timeline's text.
 pub(super) struct Additions<'a> {
-    /// By row and service.
+    /// The text about a fencing token, for each row and service.
     pub tokens: &'a BTreeMap<(usize, ServiceId), String>,
-    /// Sorted.
+    /// The labels of the bars, sorted by row.
     pub labels: &'a [Label],
 }
 
@@ -63,7 +67,7 @@ pub(super) struct Rows<'a> {
     pub trace: &'a Trace,
     /// The property to which the trace is a counterexample.
     pub violated: Option<CheckId>,
-    /// The properties whose violation is no failure.
+    /// The properties whose violation is tolerated, and so does not fail the check.
     notes: &'a [PropertyId],
     pub all: Vec<Row>,
     /// Each remark, with the index of the row that follows it.
@@ -71,7 +75,7 @@ pub(super) struct Rows<'a> {
     /// The steps on which a counterexample's violation depends.
     pub slice: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
-    /// For a replay, the position of each step in the original trace. Steps without one have no number.
+    /// For a replay, the position of each step in the original trace. A step that is not in the original trace gets no number.
     pub origins: Option<&'a [Option<usize>]>,
 }
 
@@ -115,12 +119,13 @@ impl<'a> Rows<'a> {
         self.all[row].folded.is_some() || self.all[row].is_repetition
     }
 
-    /// When a step happens. One that has no row of its own happens above the next row.
+    /// The moment at which a step is drawn. A step that does not have its own row is placed above the next row.
     pub(super) fn moment(&self, position: usize) -> Moment {
         let Some(index) = self.index(position) else {
             return Moment::above(0);
         };
         let (row, step) = (&self.all[index], &self.trace.steps[position]);
+        // One row can show several deliveries that happen in the same tick.
         let is_merged = row.delivery.is_some()
             && row.tick == step.tick
             && matches!(step.event, Event::Deliver { .. });
@@ -147,7 +152,7 @@ impl<'a> Rows<'a> {
         Moment::above(self.all.len())
     }
 
-    /// "violates lost-update", "tolerated: belief-overlap".
+    /// The text for a step that violates or reaches a property, such as "violates lost-update" or "tolerated: belief-overlap".
     pub(super) fn verdict(&self, property: CheckId) -> Text {
         let property = PropertyInfo::of(self.trace.program(), property);
         let (verb, style) = match property {
@@ -160,7 +165,7 @@ impl<'a> Rows<'a> {
         Text::new(format!("{verb} {}", property.name()), style)
     }
 
-    /// The first property that a step violates, other than a note.
+    /// The first property that a step violates and that is not tolerated.
     pub(super) fn failure(&self, position: usize) -> Option<CheckId> {
         let mut violated = self.trace.steps[position].violated.iter();
         violated.find(|it| self.verdict(*it).style == TextStyle::Violation)
@@ -171,13 +176,13 @@ impl<'a> Rows<'a> {
             .map_or(TextStyle::Violation, |it| self.verdict(it).style)
     }
 
-    /// Tells whether the client acts as holder after the step at a position.
+    /// Returns a function that says whether the client believes that it holds the lock after the step at a position.
     pub(super) fn acts_as_holder(
         &self,
         client: ClientId,
         lock: LockId,
     ) -> impl Fn(usize) -> bool + use<'a> {
-        // A thread at work makes its client a holder beyond the end of the hold.
+        // A thread that is still in its critical section makes its client count as a holder, even after the end of the `hold`.
         let (trace, overlap) = (self.trace, Property::BeliefOverlap);
         let has_workers = !trace.program().annotations.work.workers.is_empty();
         let work = trace
@@ -216,7 +221,7 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// The time of a row, unless the previous one has the same.
+    /// The time of a row, unless the previous row has the same time.
     pub(super) fn time_label(&self, index: usize) -> Option<String> {
         let tick = self.all[index].tick;
         let is_new = self.all[..index].last().is_none_or(|it| it.tick != tick);
@@ -350,12 +355,12 @@ pub(super) struct Band {
     pub top: f64,
     pub bottom: f64,
     pub lines: Vec<Text>,
-    /// The height of the line above them, if the time has one of its own.
+    /// The height of the line above the text, if the time has a line of its own. Otherwise it is zero.
     heading: f64,
 }
 
 impl Band {
-    /// A band that starts at `bottom`, and moves it down.
+    /// Creates a band that starts at `bottom`, and moves `bottom` down to the end of the new band.
     pub(super) fn stacked(bottom: &mut f64, paragraphs: &[Text], columns: usize) -> Band {
         let lines: Vec<_> = paragraphs
             .iter()
@@ -371,7 +376,7 @@ impl Band {
         }
     }
 
-    /// The time starts at `x`.
+    /// Tints the band if it shows a violation. If `time` is given, also draws a line above the band, and the time at `x`.
     pub(super) fn draw_background(
         &self,
         canvas: &mut Canvas,
@@ -393,7 +398,7 @@ impl Band {
         }
     }
 
-    /// `left` is where the lanes end.
+    /// Draws the band's text to the right of the lanes, which end at `left`.
     pub(super) fn draw_text(&self, canvas: &mut Canvas, left: f64) {
         for (index, line) in self.lines.iter().enumerate() {
             let at = (left + MARGIN, self.marks() + lines_height(index));
@@ -401,7 +406,7 @@ impl Band {
         }
     }
 
-    /// The y of the middle of its first line.
+    /// The y at which the row's marks are drawn, which is the middle of its first line of text.
     pub(super) fn marks(&self) -> f64 {
         self.top + self.heading + PADDING + LINE / 2.0
     }
@@ -415,7 +420,7 @@ impl Band {
 pub(super) struct Layout {
     /// One per row.
     pub bands: Vec<Band>,
-    /// The start and the end of a loop, or that there is no row.
+    /// The bands for the start and the end of a loop, or a single band that says that nothing has happened yet.
     pub remarks: Vec<Band>,
     pub bottom: f64,
 }

@@ -1,4 +1,8 @@
 //! Lays out and paints a diagram: step numbers and times on the left, then the lanes, then the text of each row.
+//!
+//! The diagram is a sequence diagram in which time runs downwards, and all lengths are in pixels. A *lane* is the column of a client
+//! or a server, with a vertical *lifeline*. A *mark* is a symbol on a lifeline, a *bar* shows a period such as a lease, and a *leader*
+//! is the dotted line from a bar to its label. The *compact* layout has narrower lanes, and puts each time above the text of its row.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +22,7 @@ use crate::time;
 /// If the usual lanes leave fewer columns for the text, the layout is compact.
 const USUAL_COLUMNS: usize = 34;
 const MIN_COLUMNS: usize = 24;
-/// The share of the width left of the text in a compact layout.
+/// In a compact layout, the fraction of the width that lies to the left of the text.
 const COMPACT_SHARE: f64 = 0.4;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
@@ -33,7 +37,7 @@ pub(super) struct Scene<'a> {
     numbers_end: f64,
     pub lanes: Lanes,
     pub layout: Layout,
-    /// Sorted.
+    /// The labels of the bars, sorted by row.
     labels: Vec<Label>,
     legend: Legend,
     pub width: f64,
@@ -57,6 +61,7 @@ impl<'a> Scene<'a> {
         let times = times
             .map(|it| text_width(&it))
             .fold(4.0 * CHARACTER, f64::max);
+        // Try the usual layout first. The argument of `numbers_end` says whether the layout is compact.
         let mut lanes = Lanes::placed(owners.clone(), numbers_end(false) + MARGIN + times);
         let is_compact = lanes.right + length(USUAL_COLUMNS) * CHARACTER + 2.0 * MARGIN > width;
         let numbers_end = numbers_end(is_compact);
@@ -103,7 +108,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// The x range of the lanes that have a mark in a step's row, or else of all.
+    /// The x range of the lanes that have a mark in a step's row, or of all lanes if the row has no mark.
     pub(super) fn x_range(&self, position: usize) -> (f64, f64) {
         let row = self.rows.index(position);
         let has_mark = |lane: &&Lane| {
@@ -186,6 +191,7 @@ impl<'a> Scene<'a> {
         for band in &self.layout.remarks {
             band.draw_text(canvas, self.lanes.right);
         }
+        // Two remarks enclose a loop that repeats forever. Draw a bracket around the loop.
         if let [first, .., last] = &self.layout.remarks[..] {
             let (top, bottom) = (first.top + 2.0, last.bottom);
             let colour = Colour::of_text(self.rows.loop_style());
@@ -242,7 +248,7 @@ impl<'a> Scene<'a> {
     fn draw_arrow(&self, canvas: &mut Canvas, arrow: &Arrow) {
         let (mut from, mut to) = (self.point(arrow.from), self.point(arrow.to));
         if arrow.is_reply && arrow.from.1 == arrow.to.1 {
-            // Below its request.
+            // Each end of an arrow is an actor and a moment. An immediate reply is drawn a little below its request.
             (from.1, to.1) = (from.1 + 7.0, to.1 + 7.0);
         }
         let mark = self.figures.marks.get(&(arrow.to.0, arrow.to.1.row));

@@ -2,6 +2,10 @@
 //!
 //! With few clients, each lane holds text. With more, lanes show only markers and one shared column
 //! has the text. A long table whose columns are too narrow for their text becomes a list, with one wide column.
+//!
+//! A *lane* is the column of a client. Time is in *ticks*, unless the model is *timed*, which means that it has real durations. A
+//! *skewed* clock differs from true time, and gets a column for its readings. A *remark* is a line across the table that shows the
+//! start or the end of a loop. All widths are in characters.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +16,9 @@ use super::row::Row;
 use super::rows::Line;
 use crate::{Trace, clocks, phrase, time};
 
+/// With more clients than this, the lanes show only markers.
 const MAX_TEXT_LANES: usize = 3;
+/// The width of a lane that shows only markers.
 const NARROW_LANE: usize = 3;
 const NARROWEST_COLUMN: usize = 4;
 
@@ -28,8 +34,9 @@ pub(super) struct Layout {
     clocks: Vec<usize>,
     /// The services in whose column anything stands.
     services: Vec<ServiceId>,
-    /// The source line of each step that has one, by position. Without any, there is no such column.
+    /// Maps the position of a step to its line in the model's source. If the map is empty, the table has no column for lines.
     source_lines: BTreeMap<usize, usize>,
+    /// Whether the lanes hold text instead of markers.
     has_words: bool,
     /// Whether one column stands for all clients and services.
     is_list: bool,
@@ -92,6 +99,7 @@ impl Layout {
     }
 
     pub(super) fn table(&self, trace: &Trace, rows: &[Line]) -> String {
+        // `Ok` has the cells of a row, and `Err` has the text of a remark.
         let lines: Vec<Result<Vec<_>, _>> = rows
             .iter()
             .map(|line| match line {
@@ -118,6 +126,7 @@ impl Layout {
             &widest(Cell::longest_number),
         );
         // The readings of a timed model can leave no room for the words.
+        // A word is broken if a column is narrower than its longest word.
         let breaks_words = widths.iter().zip(&longest_words).any(|it| it.0 < it.1);
         if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
             return self.without_clocks().table(trace, rows)
@@ -236,6 +245,7 @@ impl Layout {
         longest_numbers: &[usize],
     ) -> Vec<usize> {
         if !self.has_words {
+            // The lanes follow the columns of the time, the clocks and the source line.
             let first = 1 + self.clocks.len() + usize::from(self.has_source());
             for lane in &mut widths[first..first + self.clients.len()] {
                 *lane = NARROW_LANE;

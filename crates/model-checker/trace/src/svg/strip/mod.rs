@@ -1,8 +1,12 @@
-//! A whole trace at a glance: time runs right, and each client has bars for its leases and pauses, and marks for its
-//! reads and writes. A server appears only if it has a fault.
+//! Draws the *strip*, an overview of a whole trace in which time runs to the right. Each client has *bars* for its leases and pauses,
+//! and *marks* for its reads and writes. A server appears only if it has a fault.
 //!
-//! `story` decides what is drawn, `scale` gives it its x, and `signs` its shape. A bar or fault carries its name if there
-//! is room, and the legend has the other names.
+//! The module `story` decides what is drawn, `scale` computes its x coordinate, and `signs` draws its shape. A bar or a fault is
+//! labelled with its name if there is room, and the legend has the other names.
+//!
+//! The *owner* of a horizontal line is the client or server that the line describes. The *outcome* is the violation or rejection with
+//! which the trace ends. A *break* is a part of the time axis that is not to scale. Ranges are pairs of a left and a right x, in
+//! pixels.
 
 mod scale;
 mod signs;
@@ -66,7 +70,7 @@ struct Strip<'a> {
     right: f64,
 }
 
-/// `None` if nothing happens that a strip shows.
+/// Draws the strip as SVG. Returns `None` if nothing happens that a strip shows.
 pub(super) fn draw(rows: &Rows<'_>, id: &str, width: f64) -> Option<String> {
     let story = Story::of(rows);
     let names = story
@@ -101,6 +105,7 @@ fn owner_name(rows: &Rows<'_>, owner: Option<Actor>) -> String {
     }
 }
 
+/// The instants that need a place on the time axis, each with what must fit there.
 fn stops(story: &Story<'_>) -> BTreeMap<Instant, Stop> {
     let outcome = story.outcome.as_ref().map(|it| it.at);
     let fixed = [Instant::default(), story.end].into_iter().chain(outcome);
@@ -120,7 +125,7 @@ fn stops(story: &Story<'_>) -> BTreeMap<Instant, Stop> {
     stops
 }
 
-/// Whether a range has none of the others in it.
+/// Whether a range does not overlap any of the ranges in `taken`.
 fn is_free((left, right): (f64, f64), taken: &[(f64, f64)]) -> bool {
     taken.iter().all(|it| it.1 <= left || right <= it.0)
 }
@@ -175,6 +180,7 @@ impl<'a> Strip<'a> {
             }
             let width = text_width(name) + 2.0 * PADDING;
             // The space beyond the name shows to which neighbour it belongs.
+            // Each side is the x at which the label would start, and the range that must be free for it.
             let sides = [
                 (right, (right, right + width + MARK)),
                 (left - width, (left - width - MARK, left)),
@@ -224,7 +230,8 @@ impl<'a> Strip<'a> {
         })
     }
 
-    /// Each sign that has its name nowhere else, with its colour, its x and its line in the legend.
+    /// The entries of the legend, which explain the signs that are not labelled in the strip. Each entry has its label, its colour and
+    /// the index of its line in the legend.
     fn legend(&self, lines: &[Placed<'a>]) -> Vec<(Label<'a>, Colour, usize)> {
         let mut named =
             BTreeSet::from_iter(lines.iter().flat_map(|it| &it.labels).map(|it| it.name));
@@ -295,6 +302,7 @@ impl<'a> Strip<'a> {
         }
         for (Label { sign, text, x, .. }, colour, line) in legend {
             let (range, y) = ((x, x + SIGN - 5.0), legend_y(line));
+            // The `false` arguments draw a bar that ends within the trace, and a mark that is not a failure.
             match sign {
                 Sign::Bar(kind) => signs::bar(&mut canvas, kind, range, y, false, colour),
                 Sign::Mark(kind) => signs::mark(&mut canvas, kind, (x + MARK / 2.0, y), false),
@@ -374,8 +382,8 @@ impl<'a> Strip<'a> {
         });
     }
 
-    /// Names as many times as fit: those of the start and the end, then those of bars, then the others.
-    /// The end of a lease often comes just before the violation, so its time may move left to make room.
+    /// Draws the time axis, and labels as many times as fit. The start and the end of the trace come first, then the ends of bars, and
+    /// then the other times. The end of a lease often comes just before the violation, so its label may move left to make room.
     fn draw_axis(&self, canvas: &mut Canvas, y: f64) {
         let (program, text_y) = (self.rows.trace.program(), y + LINE - PADDING);
         canvas.line((self.left, y), (self.right, y), Colour::SERVER, 1.0);
@@ -383,6 +391,7 @@ impl<'a> Strip<'a> {
             canvas.group("break", "", |it| signs::axis_break(it, *range, TOP, y));
         }
         canvas.text((MARGIN, text_y), "", time::title(program), TextStyle::Idle);
+        // Several events can have the same time. For each time, find the x of its first and of its last event.
         let mut extents = BTreeMap::new();
         for (at, &x) in &self.scale.places {
             extents.entry(at.time).or_insert((x, x)).1 = x;

@@ -1,4 +1,10 @@
-//! What a strip shows, placed by owner and instant rather than in pixels.
+//! Decides what the *strip* shows. The strip is an overview of a whole trace, in which time runs to the right. Everything here is
+//! placed by owner and instant rather than in pixels.
+//!
+//! An *owner* is a client or a server, and has one horizontal line for each of its *tracks*. A *bar* shows a period, and a *mark*
+//! shows an event. A *quorum* is enough servers to hold the lock. A server has *promised* a lease until the lease's end, even if the
+//! server has forgotten it. Such a forgotten lease is called *broken*. A client *acts as holder* while it believes that it holds the
+//! lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +29,7 @@ pub(super) struct Instant {
     pub taken: usize,
 }
 
-/// One line of the strip, among those of its owner.
+/// Identifies one of an owner's lines. The lines are drawn in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Track {
     Lease(LockId),
@@ -41,9 +47,9 @@ pub(super) enum Track {
 pub(super) enum BarKind {
     /// A quorum of servers records the client's lease.
     Lease,
-    /// A quorum has promised it, but no longer records it.
+    /// A quorum of servers has promised the lease, but no longer records it.
     Promise,
-    /// Fewer servers record it.
+    /// Some servers record the lease, but fewer than a quorum.
     Minority,
     Holder,
     Paused,
@@ -55,7 +61,7 @@ pub(super) enum BarKind {
 }
 
 impl BarKind {
-    /// Such a bar has no text in it, and the axis is not stretched for it.
+    /// Whether a bar of this kind is thin. A thin bar has no text in it, and the axis is not stretched for it.
     pub(super) fn is_thin(self) -> bool {
         matches!(self, BarKind::Minority | BarKind::InFlight)
     }
@@ -93,7 +99,7 @@ pub(super) struct Mark {
 #[derive(Default)]
 pub(super) struct Line {
     pub bars: Vec<Bar>,
-    /// In order.
+    /// The marks, in the order of their instants.
     pub marks: Vec<Mark>,
 }
 
@@ -114,6 +120,7 @@ pub(super) struct Story<'a> {
     pub end: Instant,
 }
 
+/// The instant after the first `taken` steps.
 fn after(trace: &Trace, taken: usize) -> Instant {
     let time = trace.time_before(taken);
     Instant { time, taken }
@@ -191,7 +198,7 @@ impl<'a> Story<'a> {
             .retain(|_, line| !line.bars.is_empty() || !line.marks.is_empty());
     }
 
-    /// A bar for each period in which a condition holds.
+    /// Adds a bar for each period in which the condition `holds` is true.
     fn add_bars(
         &mut self,
         (actor, track): (Actor, Track),
@@ -200,7 +207,8 @@ impl<'a> Story<'a> {
     ) {
         let trace = self.rows.trace;
         let holds_at = |at: Instant| holds(at, trace.before(at.taken));
-        // One step can stand for many rounds. Only what holds throughout a round is drawn across it.
+        // One step can stand for many repetitions of a sequence of steps, which is called a round. A bar is drawn across that step
+        // only if its condition is true throughout the round.
         let lasts = |at: Instant| {
             let mut round = trace.repeated_round(at.taken).into_iter().flatten();
             holds_at(at) && round.all(|it| holds_at(after(trace, it)))
@@ -208,7 +216,8 @@ impl<'a> Story<'a> {
         let mut instants = self.instants.iter().copied();
         while let Some(from) = instants.find(|it| lasts(*it)) {
             let to = instants.find(|it| !lasts(*it));
-            // On its way to a quorum, each client has a minority.
+            // Every client has a minority of the servers on its way to a quorum, so a minority is only drawn if it lasts for some
+            // time.
             if kind != BarKind::Minority || to.is_none_or(|it| it.time > from.time) {
                 let (line, name) = (self.lines.entry((Some(actor), track)), name.to_owned());
                 line.or_default().bars.push(Bar {
@@ -261,6 +270,7 @@ impl<'a> Story<'a> {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let servers = phrase::servers_of(program, lock);
         let quorum = usize::from(program.locks[lock].quorum);
+        // Each entry is the position of the step that granted a lease, and the lease.
         let broken = Vec::from_iter(trace.leases_with_steps().filter(|it| is_broken(it.1)));
         let kind_at = |at: Instant, now: &Frame| {
             let keys = || (0..servers).map(|server| (lock, server, client));
@@ -294,6 +304,7 @@ impl<'a> Story<'a> {
         }
     }
 
+    /// Adds bars for the periods in which a machine is down, or is cut off by a partition.
     fn add_absence(&mut self, actor: Actor, machine: Machine) {
         self.add_bars((actor, Track::Main), (BarKind::Absent, "down"), |_, now| {
             !now.node.state.is_up(machine)

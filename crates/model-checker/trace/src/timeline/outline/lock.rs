@@ -30,6 +30,7 @@ struct Change {
 }
 
 impl Outline<'_> {
+    /// The locks whose holders the servers record. There are none if the lock is implicit.
     fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
         let is_implicit = self.program.sharing.is_implicit();
         LockId(0).onwards().take(if is_implicit {
@@ -43,7 +44,7 @@ impl Outline<'_> {
         Column::Service(self.program.locks[lock].service)
     }
 
-    /// The steps after which a client has a quorum, or no longer has one.
+    /// The steps in which a client gains a quorum if `has_quorum` is true, and otherwise the steps in which a client loses its quorum.
     fn changes(&self, has_quorum: bool) -> Vec<Change> {
         let mut changes = Vec::new();
         for position in 0..self.trace.steps.len() {
@@ -105,6 +106,8 @@ impl Outline<'_> {
         }
     }
 
+    /// Adds a row wherever a client gains a quorum. The row moves to the client's `hold` if no other row and no long wait lies
+    /// between.
     pub(super) fn add_grants(&mut self) {
         for Change {
             position,
@@ -127,7 +130,7 @@ impl Outline<'_> {
         }
     }
 
-    /// Where a client begins to act as holder, and where it ends that although its work goes on.
+    /// Adds a row where a client begins to act as holder, and where it stops doing so although its work goes on.
     pub(super) fn add_beliefs(&mut self) {
         let (trace, program) = (self.trace, self.program);
         let shows_tokens = self.property == Property::TokenOrder || self.uses_tokens();
@@ -197,6 +200,7 @@ impl Outline<'_> {
         (from..self.trace.steps.len()).find(|position| self.trace.steps[*position].observes(holds))
     }
 
+    /// Adds rows for the releases, expiries and revocations that end a client's quorum, and for the leases that a server forgets.
     pub(super) fn add_losses_of_locks(&mut self) {
         let (trace, program) = (self.trace, self.program);
         for Change {
@@ -209,7 +213,8 @@ impl Outline<'_> {
             let is_own = |seen: &Observation| {
                 lease_of(seen).is_some_and(|(of, _, holder)| (of, holder) == (lock, client))
             };
-            // Otherwise a new grant replaces the old one, and has a row.
+            // If the step does not mention the client's lease, a new grant has replaced the old grant, and the new grant has its own
+            // row.
             let Some(index) = step.seen.iter().rposition(is_own) else {
                 continue;
             };
@@ -300,7 +305,7 @@ impl Outline<'_> {
         }
     }
 
-    /// The leases that a server's wrong clock ends, unless the loss of a quorum has a row already.
+    /// Adds a row for each lease that a server's wrong clock ends early, unless the loss of a quorum already has a row there.
     pub(super) fn add_early_expiries(&mut self) {
         let trace = self.trace;
         for lease in &trace.leases {
@@ -338,8 +343,9 @@ impl Outline<'_> {
         &self.program.codes[code].lines
     }
 
-    /// The length of a timer that starts when the lock is lost, that its granting operation tests, and before whose end
-    /// nobody gets it.
+    /// The length of the *lock delay*, a period after the loss of a lock in which the service does not grant it again. The delay is
+    /// recognised as a timer that starts in this step, that the granting operation tests, and that ends before the next client gets
+    /// the lock.
     fn lock_delay(&self, position: usize, lock: LockId) -> Option<u64> {
         let step = &self.trace.steps[position];
         let service = &self.program.services[self.program.locks[lock].service];
@@ -370,7 +376,8 @@ impl Outline<'_> {
         (self.time(next.position) >= step.seen_at() + length).then_some(length)
     }
 
-    /// Whether an instruction of a service grants a lease, or starts a timer at whose end a rule revokes one.
+    /// Whether an instruction of a service can extend a lease: it grants a lease with an expiry, or starts a timer at whose end a rule
+    /// revokes a lease.
     fn extends(&self, service: ServiceId, line: &Instruction) -> bool {
         let rules = self.program.services[service].acts.iter();
         let mut revoking = rules.filter(|rule| {
@@ -397,8 +404,8 @@ impl Outline<'_> {
                 .any(|line| self.extends(call.service, line))
     }
 
-    /// One row for each run of renewals that no other row of the client interrupts, at the last of them, and
-    /// one for the first refusal.
+    /// Adds one row for each run of renewals that no other row of the client interrupts, at the last renewal of the run. Also adds a
+    /// row for the first rejected renewal.
     pub(super) fn add_renewals(&mut self) {
         let (trace, program) = (self.trace, self.program);
         let (mut renewals, mut refusals) = (Vec::new(), Vec::new());
@@ -415,6 +422,7 @@ impl Outline<'_> {
                         .iter()
                         .all(|at| trace.has_quorum(*at, client, lock))
             });
+            // The client learns of a rejection only if the reply is not lost.
             let is_heard =
                 !(self.calls.iter()).any(|later| later.id == request.id && self.is_lost(later));
             let is_refused = call.stage == Stage::Executed(Response::No);
@@ -455,7 +463,8 @@ impl Outline<'_> {
         }
     }
 
-    /// In a loop, the clients that ask for the lock and never get it, and the servers that they do get.
+    /// If the trace ends in a loop, adds rows for the clients that ask for the lock and never get it, and for the servers that they do
+    /// get.
     pub(super) fn add_failed_attempts(&mut self) {
         let (trace, program) = (self.trace, self.program);
         let Some(from) = trace.loop_from else {
