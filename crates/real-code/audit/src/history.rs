@@ -1,6 +1,10 @@
 //! The history that an audit checks: all events that were read from the logs, stored compactly.
 //!
 //! A *hold* is a period in which a client believes that it holds a lock.
+//!
+//! A *profile* is a set of rules that turn the lines of a library's own log into events. In an *election*, the holder is a leader, and
+//! a *candidate* is a client that waits to become the leader. A *plain* number is a time or a duration without a unit. A *zone* is a
+//! time zone. The option `--map` translates the names and values of a log to Fencepost's own format.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,8 +23,9 @@ use crate::place::Place;
 use crate::time::{self, MINUTE, Nanos};
 use crate::unit::Unit;
 
-/// The memory for an event while it is checked, and for a name beside its text.
+/// The bytes that count against the memory limit for each event while it is checked.
 const EVENT_BYTES: usize = 320;
+/// The bytes that count against the memory limit for each name, in addition to its text.
 const NAME_BYTES: usize = 64;
 
 /// An interned string.
@@ -50,9 +55,10 @@ pub(crate) struct Wait {
 }
 
 impl Wait {
-    /// Longer than the usual leases of elections, so a free lock is taken sooner.
+    /// The length from which a wait counts as long. It exceeds the usual leases of elections, so a free lock would be taken sooner.
     pub(crate) const LONG: Nanos = 4 * MINUTE;
-    /// A candidate that shows its role again only after so long has been away. Zones differ by a little more.
+    /// A candidate that shows its role again only after this much time is taken to have been away. Time zones differ by a little more
+    /// than this.
     pub(crate) const SILENCE: Nanos = 25 * MINUTE;
 }
 
@@ -73,13 +79,13 @@ pub(crate) struct Extent {
     pub(crate) is_only_possible: bool,
     /// Whether the hold is only possible because the log does not show the role of its process.
     pub(crate) has_unknown_role: bool,
-    /// Whether `until` is a line that was written after the end.
+    /// Whether `until` is a line that was written after the hold had ended.
     pub(crate) has_late_end: bool,
     /// Why `until` is only the latest time that an announced release can mean.
     pub(crate) release_lacks: Option<Lacks>,
 }
 
-/// What a line's own time lacks, so that it cannot be compared with a time in its message.
+/// What is missing from a line's own timestamp, so that it cannot be compared with a time in the line's message.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Lacks {
     Zone,
@@ -115,11 +121,11 @@ pub(crate) struct Record {
     pub(crate) based_on: Option<Name>,
     pub(crate) owner: Option<Name>,
     pub(crate) start: Nanos,
-    /// The start, if the call has no end.
+    /// The end of the call, or its start if no end was logged.
     pub(crate) end: Nanos,
     pub(crate) begins: Begins,
     has_end: bool,
-    /// Zero if absent.
+    /// The length of the lease, or zero if the event does not state it.
     ttl: Nanos,
     /// Whether the event's line is known to give the lease with a unit.
     pub(crate) has_ttl_unit: bool,
@@ -219,7 +225,7 @@ pub struct History {
     pub(crate) survivors: IndexSet<Name, FixedState>,
     /// The unit of plain numbers in its files.
     pub(crate) unit: Unit,
-    /// Whether the user has given it.
+    /// Whether the user has given `unit`.
     pub(crate) has_given_unit: bool,
     pub(crate) unix_times: Option<UnixTimes>,
     /// The unit of leases, if the user has given one.
@@ -230,15 +236,15 @@ pub struct History {
     pub(crate) is_untimed: bool,
     /// Whether the history's times are plain numbers whose unit the user has not given.
     pub(crate) has_assumed_unit: bool,
-    /// Whether a profile has read it from logs of holds, which leave out the calls.
+    /// Whether a profile has read the history from logs that show only holds, and not the calls to the lock service.
     pub(crate) logs_only_holds: bool,
-    /// Whether a profile has read it from the log of the lock service.
+    /// Whether a profile has read the history from the log of the lock service.
     pub(crate) is_server_log: bool,
     /// For each client whose lines were all written by one lock server, that server.
     pub(crate) servers: BTreeMap<Name, Name>,
     /// Whether the other lines of its logs have been searched for `extents`.
     pub(crate) has_possible_extents: bool,
-    /// Whether the history's locks should always have a holder, which alone logs an end.
+    /// Whether the history is of an election: each lock should always have a holder, and only the holder logs the end of a hold.
     pub(crate) is_election: bool,
     /// Whether the history's profile has a `kind`, but does not say which lines begin a hold.
     pub(crate) lacks_start_rule: bool,
@@ -255,6 +261,7 @@ pub struct History {
     pub(crate) shared_clients: BTreeMap<Name, [Name; 2]>,
     /// The step to which its times are rounded, if the user has given it.
     pub(crate) precision: Option<Nanos>,
+    /// The most by which clocks differ according to the profile. It applies if the user does not pass `--skew`.
     pub(crate) default_skew: Option<Nanos>,
     pub(crate) calendar: Option<Calendar>,
     pub(crate) memory: Memory,
@@ -442,7 +449,8 @@ impl History {
         self.len() - 1
     }
 
-    /// Adds a `hold` for a line that is no event, and returns its index. It is on the host of the first event.
+    /// Adds a `hold` for a line that is not an event itself, and returns its index. The `hold` gets the host of the history's first
+    /// event.
     pub(crate) fn push_hold(
         &mut self,
         client: Name,

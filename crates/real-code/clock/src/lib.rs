@@ -4,6 +4,11 @@
 //! caller waits for [`quiescence`], moves the clock, and ends a [`Timer`]. On other platforms, this crate is empty.
 //!
 //! Linux keeps a file's reads and writes coherent with its mappings, so this side needs no mapping of its own.
+//!
+//! The file of a clock is an array of 64-bit *words* that is shared with the processes, and most constants below are indexes into that
+//! array. A *timer* is an entry for a thread that waits with a timeout. *Quiescence* is the state in which all threads are blocked. A
+//! *worker* is a process under test, as opposed to a server. The *vDSO* is the code that Linux maps into each process so that it can
+//! read the time without a system call.
 
 #![cfg(virtual_time)]
 
@@ -51,15 +56,17 @@ pub const LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/clock.so"))
 /// The length of a clock's file.
 pub const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
 
+/// The bytes in a word.
 const WORD: usize = 8;
+/// The nanoseconds in a millisecond.
 const NANOSECONDS: u64 = 1_000_000;
-// As in `preload/clock.c`, in nanoseconds.
+// What the wall clock and the monotonic clock show at virtual time zero, in nanoseconds. `preload/clock.c` has the same values.
 const REALTIME_ORIGIN: i64 = 1_800_000_000 * 1_000_000_000;
 const MONOTONIC_ORIGIN: i64 = 100_000 * 1_000_000_000;
-/// 25 years. The library tells a deadline's clock by its size, so the two clocks must stay far apart.
+/// 25 years. The library works out from the size of a deadline which clock it refers to, so the two clocks must stay far apart.
 const LARGEST_OFFSET: Millis = 25 * 365 * 86_400_000;
 
-// The words of `struct page`.
+// The indexes of the words in the file. They must match `struct page` in `preload/shared.h`.
 const NOW: usize = 0;
 const RANDOM_STATE: usize = 1;
 const DEATH_SIGNAL: usize = 2;
@@ -71,7 +78,7 @@ const WALL_OFFSET: usize = 6;
 /// later than its deadline. The first value depends on the seed, because Java seeds `Random` from the time.
 const LEAD: usize = 7;
 const REAL_TIMER: usize = 8;
-/// Two words, with an address of IPv6.
+/// The first of two words that hold the last refused address, as an IPv6 address.
 const REFUSED_HOST: usize = 9;
 /// A bit for each call that a busy wait may repeat.
 const CALLS: usize = 11;
@@ -88,7 +95,7 @@ const SOCKETS: usize = 32;
 const PORTS: usize = 64;
 const TIMERS: usize = 128;
 
-// The words of `struct timer`.
+// The indexes of the words within one timer. They must match `struct timer` in `preload/shared.h`.
 const THREAD: usize = 0;
 const DEADLINE: usize = 1;
 const SIGNAL: usize = 2;
@@ -121,7 +128,7 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// `path` is a file of [`SIZE`] zeros, and `library` has the bytes of [`LIBRARY`].
+    /// Opens a clock. `path` is a file of [`SIZE`] zeros, and the file `library` has the bytes of [`LIBRARY`].
     pub fn open(path: PathBuf, library: PathBuf, death_signal: Signal) -> Result<Clock> {
         if library.to_string_lossy().contains([' ', ':', '"', '\\']) {
             return Err(Error::other(
@@ -221,7 +228,7 @@ impl Clock {
         Some(word(&page, REFUSED_PORT)).filter(|port| *port != 0)
     }
 
-    /// The last address that the guard has refused since the previous call.
+    /// The last address to which a process was not allowed to connect, since the previous call.
     pub fn take_refused_address(&self) -> Result<Option<SocketAddr>> {
         let Ok(port @ 1..) = u16::try_from(self.get(REFUSED_PORT)?) else {
             return Ok(None);
@@ -323,7 +330,7 @@ impl Clock {
         Ok(())
     }
 
-    /// Ends a wait, and returns whether it was due.
+    /// Ends the timer's wait if its deadline has come, and returns whether it did.
     pub fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
         let Some(timer) = timer.filter(|it| it.deadline <= now) else {
             return Ok(false);
@@ -337,7 +344,8 @@ impl Clock {
         Ok(true)
     }
 
-    /// Sends a timer's signal. If another thread took that of a wait, the wait would never end.
+    /// Sends a timer's signal. The signal of a wait goes to the waiting thread itself, because the wait would never end if another
+    /// thread took the signal.
     fn signal(&self, thread: Pid, first_word: usize) -> Result<()> {
         let number = i32::try_from(self.get(first_word + SIGNAL)?).ok();
         // A thread that has just been killed needs no signal.

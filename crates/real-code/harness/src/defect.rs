@@ -1,7 +1,11 @@
-//! The named defects, and the evidence that a run gives for them.
+//! The named defects that `fencepost test` can find in a lock library or an application, and the evidence that a run gives for them.
 //!
-//! To add one, give it a variant and its sentences here, return it from a rule in `subject`, test that rule, and give it
-//! an example in `src/explain/defects.toml`. A released name keeps its meaning.
+//! A *worker* is a process that uses the lock library under test, and a *copy* is a process of an application under test. A *defect*
+//! is a mistake in their code. An *excuse* is a reason for a violation that no lock library could avoid, such as a long pause. A
+//! *clue* is a further hint at the cause.
+//!
+//! To add a defect, give it a variant and its sentences here, return it from a rule in `subject`, test that rule, and give it an
+//! example in `src/explain/defects.toml`. A name that has been released must keep its meaning.
 
 use std::fmt;
 
@@ -266,7 +270,7 @@ impl Defect {
         self.sentences().1
     }
 
-    /// Whether a correct lock may have it. It only costs time.
+    /// Whether a correct lock may have this defect, because the defect only costs time.
     pub(crate) fn is_note(self) -> bool {
         matches!(
             self,
@@ -277,7 +281,8 @@ impl Defect {
         )
     }
 
-    /// Whether it only makes a worker go on after it has lost the lock, which a fence at the data makes harmless.
+    /// Whether this defect only makes a worker go on after it has lost the lock. That is harmless if the data store rejects stale
+    /// writes.
     pub(crate) fn is_unnoticed_loss(self) -> bool {
         matches!(
             self,
@@ -293,7 +298,7 @@ impl Defect {
         )
     }
 
-    /// Whether a worker that relies on a wrong clock would seem to have it.
+    /// Whether a worker that relies on a wrong clock would seem to have this defect.
     pub(crate) fn can_follow_from_clock(self) -> bool {
         use Defect::{
             AbandonedWork, AssumedGrant, EarlyTakeover, MissedRenewal, NoExpiry, ShortLease,
@@ -384,7 +389,7 @@ pub(crate) struct Evidence {
     pub(crate) reason: Reason,
     pub(crate) worker: usize,
     pub(crate) time: Millis,
-    /// The number of steps up to it.
+    /// The number of steps of the run up to this evidence.
     pub(crate) steps: usize,
 }
 

@@ -1,4 +1,8 @@
 //! The kinds of fault that `test` can inject, and the servers and programs to which each kind applies.
+//!
+//! A *worker* is a process that uses the lock library under test, and a *copy* is a process of an application under test. Each fault
+//! happens at one of their requests. Durations are given as multiples of the lock's lease. A fault that is tried "only on request"
+//! must be named with `--kinds`.
 
 use clap::ValueEnum;
 
@@ -84,7 +88,7 @@ pub(crate) enum Kind {
 /// The error that a request gets instead of being executed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Rejection {
-    /// The server's usual one, which many clients retry.
+    /// The server's usual transient error, which many clients retry.
     Transient,
     /// A denied permission, which every client passes to its caller.
     Permanent,
@@ -111,7 +115,8 @@ impl Kind {
         !matches!(self, Kind::Outage | Kind::DelayCommit)
     }
 
-    /// Whether a test is unknown if `--kinds` names it and it never happens. The others have always passed then.
+    /// Whether the result of a test is unknown if `--kinds` names this kind and the fault never happens. For the other kinds, a test
+    /// of a lock library still passes in that case.
     pub(crate) fn must_happen_if_named(self) -> bool {
         self.requirement().is_some() || self.promotes_replica()
     }
@@ -135,7 +140,7 @@ impl Kind {
         matches!(self, Kind::Cancel | Kind::Shutdown)
     }
 
-    /// Whether a worker gets it only after it has opted in.
+    /// Whether a worker gets this kind of fault only after it has opted in.
     pub(crate) fn needs_consent(self) -> bool {
         self.is_command() || self == Kind::WorkError
     }
@@ -155,7 +160,7 @@ impl Kind {
         }
     }
 
-    /// Whether this kind of fault makes a server break its promises. These are tried only on request.
+    /// Whether this kind of fault makes a server break its promises. These kinds are tried only if `--kinds` names them.
     pub(crate) fn breaks_server(self) -> bool {
         matches!(
             self,
@@ -166,7 +171,7 @@ impl Kind {
         )
     }
 
-    /// Whether a worker, a clock or the data never gets over it.
+    /// Whether this kind of fault has a permanent effect on a worker, a clock or the data.
     pub(crate) fn is_permanent(self) -> bool {
         matches!(self, Kind::Crash | Kind::Isolate | Kind::Shutdown)
             || self.clock_shift(0).is_some()
@@ -174,7 +179,7 @@ impl Kind {
             || self.is_lag()
     }
 
-    /// Whether this kind of fault affects all workers, and not only the one whose request it happens at.
+    /// Whether this kind of fault affects all workers, and not only the worker at whose request it happens.
     pub(crate) fn strikes_server(self) -> bool {
         self.breaks_server()
             || self.promotes_replica()
@@ -202,7 +207,7 @@ impl Kind {
         )
     }
 
-    /// By how many milliseconds it moves a wall clock.
+    /// By how many milliseconds this kind of fault moves a wall clock. Returns `None` if it does not affect a clock.
     pub(crate) fn clock_shift(self, lease: Millis) -> Option<i64> {
         let shift = (lease * 3 / 2).cast_signed();
         match self {
@@ -217,7 +222,8 @@ impl Kind {
         }
     }
 
-    /// Whether an application can have it. It obeys no command and has no known key, and its faults must end.
+    /// Whether this kind of fault can be injected into an application. An application does not obey commands and has no known lock
+    /// key, and its faults must end.
     pub(crate) fn applies_to_application(self) -> bool {
         !self.is_command() && !matches!(self, Kind::Isolate | Kind::DeleteKey)
     }
@@ -236,7 +242,7 @@ impl Kind {
         )
     }
 
-    /// The error with which it answers its request.
+    /// The error with which this kind of fault answers its request.
     pub(crate) fn rejection(self) -> Option<Rejection> {
         match self {
             Kind::ErrorReply => Some(Rejection::Transient),
@@ -262,6 +268,7 @@ impl Kind {
         )
     }
 
+    /// Whether a schedule can make this kind of fault end at an event of the run, instead of after its usual duration.
     pub(crate) fn can_end_at_event(self) -> bool {
         use Kind::{Delay, DelayCommit, DelayReply, Outage, Partition, Pause, PauseReply, Refuse};
         matches!(
@@ -270,7 +277,7 @@ impl Kind {
         )
     }
 
-    /// How long it lasts, unless an event ends it. `None` for a fault that is over at once.
+    /// How long this kind of fault lasts, unless an event ends it. Returns `None` for a fault that is over immediately.
     pub(crate) fn duration(self, lease: Millis) -> Option<Millis> {
         match self {
             Kind::Slow => Some(lease * 6 / 10),

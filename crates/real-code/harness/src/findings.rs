@@ -2,6 +2,12 @@
 //!
 //! A *schedule* says which work and which faults one run has. An *excuse* is a reason, such as a pause, for which a violation is not the
 //! fault of the lock library.
+//!
+//! A *worker* is a process that uses the lock library under test, and a *copy* is a process of an application under test. A *rival* is
+//! another worker or copy that wants the same lock. A worker prints `hold` and `drop` when it starts and stops believing that it holds
+//! the lock, and one *round* is one acquisition with its work and its release. A *support file* is the code that Fencepost supplies
+//! for writing a worker. The lock's *key* is the entry on the server that shows who has the lock. A run's *horizon* is the time at
+//! which it is planned to end.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -29,12 +35,12 @@ pub(crate) struct Step {
     pub(crate) text: String,
     /// Each command or statement of a request.
     pub(crate) commands: Vec<String>,
-    /// What the server answers to them at once, if anything.
+    /// The server's immediate response to these commands, if any.
     pub(crate) answer: String,
     pub(crate) pattern: Option<Pattern>,
 }
 
-/// What a step shares with its repetitions, such as further polls.
+/// What a step has in common with its repetitions, such as further polls.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Pattern {
     /// The server of a request that has a number.
@@ -113,7 +119,7 @@ impl Violation {
     }
 }
 
-/// What violations share that count as the same finding.
+/// The identity of a finding. Violations with the same property, cause and defects count as the same finding.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Class {
     pub(crate) property: Property,
@@ -122,7 +128,8 @@ pub(crate) struct Class {
 }
 
 impl Class {
-    /// Whether `other` is nothing new in a schedule with one more fault. Whatever accepts this class must accept it too.
+    /// Whether this class already explains `other`, which was found in a schedule with one more fault. An expectation that accepts
+    /// this class must also accept `other`.
     pub(crate) fn explains(&self, other: &Class) -> bool {
         let has_cause = self.cause == other.cause
             || self.cause == Cause::Library && other.cause != Cause::Lease;
@@ -166,22 +173,22 @@ pub(crate) struct Failure {
     pub(crate) sequel: Option<Sequel>,
 }
 
-/// Steps, and remarks on some. Each remark follows so many steps.
+/// Some steps of a run, with remarks. Each remark has the number of steps that precede it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Excerpt {
     pub(crate) steps: Vec<Step>,
     pub(crate) remarks: Vec<(usize, String)>,
 }
 
-/// A failing run of an application, compared with a passing one.
+/// A failing run of an application, compared with a passing run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Comparison {
     /// The differences. Each sentence starts with a space.
     pub(crate) sentences: String,
     pub(crate) premise: Option<Premise>,
-    /// The remarks for the whole timeline.
+    /// The remarks for the whole timeline, each with the number of steps that precede it.
     pub(crate) remarks: Vec<(usize, String)>,
-    /// The steps that have led to it.
+    /// The steps that have led to the failure.
     pub(crate) excerpt: Excerpt,
     /// The last lines that each copy has printed.
     pub(crate) outputs: Vec<Vec<String>>,
@@ -204,7 +211,7 @@ pub(crate) enum Sequel {
 pub(crate) struct Example {
     pub(crate) schedule: Schedule,
     pub(crate) violation: Violation,
-    /// Up to the violation and all of its evidence.
+    /// The steps of the run, up to the violation and all of its evidence.
     pub(crate) steps: Vec<Step>,
     /// The details of the failure, if the violation is a failed check of an application.
     pub(crate) failure: Option<Failure>,
@@ -213,7 +220,7 @@ pub(crate) struct Example {
 }
 
 impl Example {
-    /// How many of its steps precede the violation. The check of an application follows all.
+    /// How many of the example's steps precede the violation. The check of an application runs after all steps.
     pub(crate) fn violation_position(&self) -> usize {
         self.failure
             .as_ref()
@@ -235,23 +242,23 @@ pub(crate) struct Renewal {
 /// How long a lock without a key stays with a holder that falls silent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Lifetime {
-    /// Assumed, unless a probe shows another.
+    /// The lock stays for one lease. This is assumed unless a probe shows another lifetime.
     #[default]
     Lease,
-    /// Judged as a lease, but the rival that shows its end may have gone on without the lock.
+    /// The lock is judged as if it stayed for one lease, but the rival that shows its end may have gone on without the lock.
     Unconfirmed,
     /// The measured timeout of a lock that ends with its connection.
     Timeout(Millis),
-    /// Longer than any run.
+    /// The lock stays for longer than any run.
     Unlimited,
 }
 
 /// What the runs without rivals and faults have shown about the workers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traits {
-    /// The key whose owner has the grant. Without one, nothing is known about grants.
+    /// The key whose owner holds the lock. Without such a key, nothing is known about what the server has granted.
     pub(crate) lock_key: Option<Vec<u8>>,
-    /// The candidates that fit less well.
+    /// The other keys that could be the lock's key, but fit less well.
     pub(crate) other_keys: Vec<Vec<u8>>,
     pub(crate) is_semaphore: bool,
     /// Whether a holder neither renews its lease nor watches it: it sends nothing to the lock servers, and never stops.
@@ -268,7 +275,7 @@ pub(crate) struct Traits {
     pub(crate) ignores_work: bool,
     /// Whether every worker has a support file that reports errors.
     pub(crate) reports_errors: bool,
-    /// Whether A can run two threads that contend.
+    /// Whether worker A can run two threads that compete for the lock.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
     pub(crate) usual_exchanges: BTreeSet<Pattern>,
@@ -277,7 +284,7 @@ pub(crate) struct Traits {
     pub(crate) renewals: Vec<Renewal>,
     /// How many requests a worker sends before it asks for the lock.
     pub(crate) setup_requests: usize,
-    /// Without a key: whether the lock ends when its holder's connection closes.
+    /// For a lock without a key, whether the lock ends when its holder's connection closes.
     pub(crate) ends_with_connection: bool,
     /// Whether such a lock stays with an isolated holder, until TCP keepalives would end it.
     pub(crate) outlives_isolation: bool,
@@ -300,7 +307,7 @@ pub(crate) struct Traits {
 }
 
 impl Traits {
-    /// Whether only its connection is known to keep the lock, so that no defect can be one of a renewal.
+    /// Whether only the holder's connection is known to keep the lock, so that no defect can concern a renewal.
     pub(crate) fn is_session_only(&self) -> bool {
         self.ends_with_connection && !self.renews
     }
@@ -362,6 +369,7 @@ pub(crate) enum EarlyEnd {
 pub(crate) enum UndelayedCommit {
     /// The request that contains the commit has turned `synchronous_commit` off.
     Asynchronous,
+    /// The database has an unlogged table.
     Unlogged,
 }
 
@@ -370,7 +378,7 @@ pub(crate) enum UndelayedCommit {
 pub(crate) struct Wait {
     /// Whether the waiter spins. The proxy then holds its requests back, so their number means nothing.
     pub(crate) spins: bool,
-    /// Never zero.
+    /// The length of the wait, which is never zero.
     pub(crate) length: Millis,
     pub(crate) requests: u64,
 }
@@ -378,14 +386,19 @@ pub(crate) struct Wait {
 /// What a run shows that may or may not be a defect. It becomes a warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Ambiguity {
+    /// A worker has an error that may only mean that the lock is taken, but has not declared it as such.
     UndeclaredError,
+    /// The test cannot tell whether an error comes from the lock, because the worker does not report the lock's errors.
     UnreportedError,
+    /// A waiter gets a released lock late, which can also be caused by slow polling or a minimum holding time.
     LateHandover,
+    /// A holder stops with a wide margin before the end of its lease.
     EarlyStop,
+    /// Renewals are among the ignored requests, and so get no faults.
     IgnoredRenewal,
 }
 
-/// What runs show besides violations. Each measurement is the longest.
+/// What runs show besides violations. Each measurement is the longest that any run has shown.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Observations {
     /// The time from a `drop` to a waiter's `hold`, without a fault.
@@ -393,9 +406,10 @@ pub(crate) struct Observations {
     /// The time from a holder's crash to a waiter's `hold`.
     pub(crate) takeover: Option<Millis>,
     pub(crate) wait: Option<Wait>,
-    /// The first of each kind, with its schedule and what happened.
+    /// The first ambiguity of each kind, with its schedule and a description of what happened.
     pub(crate) ambiguities: BTreeMap<Ambiguity, (Schedule, String)>,
-    /// The properties for which one run is no evidence, because no rival has asked for the lock in time. Not merged.
+    /// The properties for which this run proves nothing, because no rival has asked for the lock in time. `merge` leaves this field
+    /// out.
     pub(crate) without_rival: BTreeSet<Property>,
 }
 
@@ -474,7 +488,7 @@ pub(crate) struct Findings {
     pub(crate) undecided: BTreeMap<String, Example>,
     /// The number of schedules that were run, by their number of faults.
     pub(crate) schedules: [usize; 3],
-    /// The kinds of fault that have happened in them.
+    /// The kinds of fault that have happened in these schedules.
     pub(crate) applied_kinds: BTreeSet<Kind>,
     /// A digest of the schedules and of the order of their steps.
     pub(crate) digest: u64,
@@ -503,7 +517,7 @@ pub(crate) struct Findings {
     pub(crate) missing_rounds: BTreeMap<Schedule, &'static str>,
     /// Why the schedules with an added worker were left out.
     pub(crate) added_worker_obstacle: Option<String>,
-    /// The entries of the server file that were applied. One that matches the acquisition is not.
+    /// The entries for ignored requests in the server file that were applied. An entry that matches the acquisition is not applied.
     pub(crate) ignored_requests: Vec<String>,
     /// The texts of the ignored requests in which an entry may have matched only data, by pattern.
     pub(crate) loose_matches: BTreeMap<String, String>,
@@ -513,7 +527,7 @@ pub(crate) struct Findings {
     pub(crate) can_replay_setup: bool,
     /// Whether runs could leave out the parts that earlier runs had already shown.
     pub(crate) can_shorten_runs: bool,
-    /// How many runs have done so.
+    /// How many runs have left out such parts.
     pub(crate) shortened_runs: usize,
     /// The first schedule with a commit that could not be delayed.
     pub(crate) undelayed_commit: Option<(UndelayedCommit, Schedule)>,
@@ -523,13 +537,14 @@ pub(crate) struct Findings {
     pub(crate) unexamined: BTreeMap<Property, Schedule>,
     /// For each kind of fault, the first schedule of an application and the digest of its steps.
     pub(crate) first_of_each_kind: BTreeMap<String, (Schedule, u64)>,
-    /// Whether only those have also run without a fork server's late imports.
+    /// Whether the fork server of `--fork` runs the program's late imports ahead of time. Only the schedules in `first_of_each_kind`
+    /// have then also run without that.
     pub(crate) has_late_imports: bool,
     /// Whether the search must start again, because the late imports have changed a result.
     pub(crate) rejects_late_imports: bool,
     /// Ends the search, so that it can start again with this `recovery`.
     pub(crate) longer_recovery: Option<Millis>,
-    /// The schedule because of which it has done so, and how long the copies needed there.
+    /// The schedule that made the search start again with a longer `recovery`, and how long the copies needed to recover in it.
     pub(crate) slow_recovery: Option<(Schedule, Millis)>,
     /// The kinds of fault that were planned, but belong to other parts of the search.
     pub(crate) kinds_of_other_parts: BTreeSet<Kind>,
@@ -557,7 +572,7 @@ impl Findings {
         truncated(&texts.join(", "), 400)
     }
 
-    /// Does nothing if there are none.
+    /// Sets the warning about `loose_matches`, if there are any such matches.
     pub(crate) fn warn_of_loose_matches(&mut self, consequence: &str) {
         self.loose_match_warning = (!self.loose_matches.is_empty()).then(|| {
             format!(

@@ -1,4 +1,8 @@
-//! When one event is known to precede another.
+//! Decides when one event of a recorded history is known to precede another event.
+//!
+//! The times of a history can come from several clocks. The *skew* is the most by which two clocks can differ, and the *precision* is
+//! the step to which the times are rounded. `seq` is an optional field that numbers the events in their real order. A *rule* is the
+//! code that looks for the violations of one property. An `Id` is the index of an event.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +36,7 @@ impl Point {
         }
     }
 
-    /// The end of a lease that starts here. It precedes all events of its instant.
+    /// The end of a lease that starts at this point. Events have positions from 1, so the end precedes all events of its instant.
     pub(super) fn expiry(self, ttl: Nanos) -> Point {
         match self.time.checked_add(ttl) {
             Some(time) if ttl != time::FOREVER => Point { time, position: 0 },
@@ -58,9 +62,11 @@ pub(super) struct Timeline<'a> {
     pub(super) skew: Nanos,
     /// The step to which the times are rounded, or zero if they are exact.
     pub(super) precision: Nanos,
-    /// Each event's rank by `seq`, from 1, if that orders all events. In one server's log, its line.
+    /// Each event's rank by `seq`, from 1, if `seq` orders all events. In the log of a single server, this is the event's line number
+    /// instead.
     positions: Option<Vec<u32>>,
-    /// Each event's client, and the host whose clock gave its times. The rules read these out of order, and whole records would not stay in the cache.
+    /// Each event's client, and the host whose clock gave its times. The rules read these values out of order, and whole records would
+    /// not stay in the processor's cache.
     origins: Vec<(Name, Option<Name>)>,
     has_one_host: bool,
     /// The lock, if the history names exactly one.
@@ -174,7 +180,7 @@ impl<'a> Timeline<'a> {
         self.origins[id as usize].0
     }
 
-    /// If only one lock is named, all events belong to it.
+    /// The lock of an event. If the history names only one lock, all events belong to that lock.
     pub(super) fn lock_name(&self, record: &Record) -> Option<Name> {
         record.lock.or(self.only_lock)
     }
@@ -206,14 +212,17 @@ impl<'a> Timeline<'a> {
         }
     }
 
-    /// The skew that would undo a lead of one event over another, unless they have the same clock.
+    /// The skew that would explain away a finding in which one event leads another by `lead`. Returns `None` if both events have the
+    /// same clock, or if the lead is not positive and finite.
     pub(super) fn explaining_skew(&self, a: Id, b: Id, lead: Nanos) -> Option<Nanos> {
         (self.clock(a) != self.clock(b) && 0 < lead && lead < Nanos::MAX).then_some(lead)
     }
 
     /// Applies a rule that compares times, giving it the skew to allow for and the verdict of what it finds.
     ///
-    /// A finding is certain if it survives the skew, or involves only one clock. Otherwise it is possible.
+    /// A finding is certain if it remains when the full skew is allowed for, or if it involves only one clock. Otherwise it is only
+    /// possible. The rule therefore runs on all subjects with the skew, then on the subjects of each clock without skew, and finally
+    /// on all subjects without skew.
     pub(super) fn compare<T: Copy, C: Ord>(
         &self,
         subjects: &[T],
@@ -234,8 +243,8 @@ impl<'a> Timeline<'a> {
     }
 }
 
-/// The greatest common divisor of the times. A few times can share one by chance, so for them only zeros after the
-/// decimal point count.
+/// Infers the step to which the times are rounded, as their greatest common divisor. Returns zero if the times are exact. A few times
+/// can have a common divisor by chance, so with fewer than `ENOUGH` different times, only powers of ten up to a second count.
 fn precision(records: &[Record]) -> Nanos {
     const ENOUGH: usize = 10;
     let (mut divisor, mut distinct) = (0, BTreeSet::new());
@@ -258,8 +267,8 @@ fn precision(records: &[Record]) -> Nanos {
     if divisor == 1 { 0 } else { divisor }
 }
 
-/// The line of each event, if the lines can order the events of one instant: no event has a length, the times in a file
-/// never go back, and no instant is split between two files.
+/// The line number of each event, if the lines can order the events of one instant. That requires that no event has a duration, that
+/// the times in a file never decrease, and that no instant is split between two files.
 fn lines(history: &History) -> Option<Vec<u32>> {
     let records = &history.records;
     let mut order = Vec::from_iter(0..records.len());
@@ -275,6 +284,7 @@ fn lines(history: &History) -> Option<Vec<u32>> {
         .then(|| Vec::from_iter(records.iter().map(|record| record.line)))
 }
 
+/// Each event's rank by `seq`, from 1. Returns `None` unless every event has a `seq` and no two events have the same `seq`.
 fn positions(records: &[Record]) -> Option<Vec<u32>> {
     let numbered = (0..).zip(records).map(|(id, it)| Some((it.seq()?, id)));
     let mut order: Vec<(u64, Id)> = numbered.collect::<Option<_>>()?;

@@ -1,4 +1,9 @@
-//! Counts findings and keeps the earliest.
+//! Counts the findings of an audit, and keeps the earliest findings of each property as examples for the report.
+//!
+//! A *finding* is a certain or possible violation of a property, and its *culprit* is the event at which the violation is reported. A
+//! property is *asked* if the history has the fields that are needed to check it. A *note* is a property whose violations are reported
+//! but do not affect the exit code. A *near miss* is a measurement of how close the history came to a violation. A *foreign release*
+//! is a release that ends another client's hold of the lock.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +14,7 @@ use crate::property::Property;
 use crate::report::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
 use crate::time::Nanos;
 
-/// A sign that lines are missing or wrong.
+/// A sign that lines are missing or wrong. `Collector::warnings` has the meaning of each kind.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Unmatched {
     Grant,
@@ -21,31 +26,37 @@ pub(super) enum Unmatched {
     EarlierHold,
 }
 
-/// The part of a finding that is only built for those that are kept.
+/// The details of a finding. They are only built for the findings that are kept as examples.
 pub(super) struct Evidence {
     pub(super) message: String,
-    /// The events beside the culprit.
+    /// The events that are involved in addition to the culprit.
     pub(super) events: Vec<Id>,
+    /// The difference between two clocks that would explain the finding away.
     pub(super) skew: Option<Nanos>,
 }
 
+/// The findings of one property.
 #[derive(Default)]
 struct Tally {
     is_asked: bool,
     is_note: bool,
     violations: usize,
     possible: usize,
+    /// The examples, keyed by their verdict, the start of their culprit and the culprit. Certain findings sort before possible
+    /// findings.
     earliest: BTreeMap<(Verdict, Point, Id), Evidence>,
 }
 
 pub(super) struct Collector<'a> {
     pub(super) timeline: &'a Timeline<'a>,
+    /// The most examples that are kept for each property.
     examples: usize,
     tallies: [Tally; Property::ALL.len()],
-    /// For each event, the properties that it violates and those that it may violate, as bits.
+    /// For each event, the properties that it certainly violates and the properties that it may violate, with one bit for each
+    /// property.
     culprits: Vec<(u16, u16)>,
     near_misses: BTreeMap<NearMissKind, NearMiss>,
-    /// The number of lines of each kind, and the first.
+    /// For each kind, the number of such lines and the first of them.
     unmatched: BTreeMap<Unmatched, (usize, Id)>,
     /// Each release that may have ended another client's grant, with an event of that grant.
     pub(super) foreign_releases: Vec<(Id, Id)>,
@@ -95,7 +106,7 @@ impl<'a> Collector<'a> {
         violated & 1 << property as u16 != 0
     }
 
-    /// Forgets the findings of a property that is a note. Those that follow count for the exit code.
+    /// Forgets the findings of a property that is a note. Any later findings of the property count for the exit code.
     pub(super) fn stop_tolerating(&mut self, property: Property) {
         self.tallies[property as usize] = Tally::default();
         let others = !(1 << property as u16);
@@ -139,6 +150,7 @@ impl<'a> Collector<'a> {
         }
     }
 
+    /// Records a near miss if it is the closest of its kind so far.
     pub(super) fn measure(&mut self, kind: NearMissKind, value: Nanos, event: Id) {
         if self.timeline.history.is_untimed || self.timeline.history.logs_only_holds {
             return;
@@ -160,7 +172,8 @@ impl<'a> Collector<'a> {
         (*count, *first) = (*count + 1, event.min(*first));
     }
 
-    /// Whether two events share a `seq`, which then cannot be trusted to order them. Also warns if it contradicts their times.
+    /// Whether two events have the same `seq`, which then cannot be trusted to order them. Also warns if `seq` contradicts the times
+    /// of the events. `numbered` has pairs of a `seq` and its event.
     pub(super) fn repeats_seq(&mut self, mut numbered: Vec<(u64, Id)>) -> bool {
         numbered.sort_unstable();
         let repeated = numbered
@@ -174,6 +187,8 @@ impl<'a> Collector<'a> {
             .is_some()
     }
 
+    /// Warns of each successful event that ends before an earlier event starts, even allowing for skew. The events are sorted by
+    /// `seq`.
     fn compare_with_times(&mut self, events: impl Iterator<Item = Id>) {
         let (timeline, mut latest) = (self.timeline, None);
         for event in events.filter(|it| timeline.record(*it).result == Outcome::Ok) {
@@ -199,6 +214,7 @@ impl<'a> Collector<'a> {
                 Tally { is_asked: true, .. } => Verdict::NotSeen,
                 _ => Verdict::NotAsked,
             };
+            // Only the examples that have the property's overall verdict are reported.
             let kept = tally.earliest.iter().filter(|it| it.0.0 == verdict);
             PropertyResult {
                 property,
@@ -238,7 +254,7 @@ impl<'a> Collector<'a> {
         }
     }
 
-    /// A foreign release of the hold that begins at `old`, before the one that begins at `new`.
+    /// A foreign release of the hold that begins at the event `old`, before the hold that begins at the event `new`.
     fn release_between(&self, old: Option<&Id>, new: Id) -> Option<Id> {
         let (timeline, old) = (self.timeline, *old?);
         let holder = |id: Id| {

@@ -2,6 +2,10 @@
 //!
 //! A *grant* is one successful acquisition, and a *lease* is the time for which the lock service guarantees it. A *belief* is a period
 //! in which a client behaves as if it held the lock, whether or not it really does.
+//!
+//! A client states a belief with the events `hold` and `drop`. If a history has no such events, a belief lasts from an acquisition to
+//! its release. A `Point` is a recorded time, and an `Id` is the index of an event. An `Extent` says how far a belief may reach beyond
+//! its logged events.
 
 use std::collections::BTreeMap;
 
@@ -68,7 +72,7 @@ impl Span {
         timeline.history.extents.get(&(self.first as usize))
     }
 
-    /// The longest that a belief may have lasted.
+    /// The longest period that this belief may have covered.
     pub(super) fn possible(mut self, timeline: &Timeline<'_>) -> Span {
         if let Some(extent) = self.extent(timeline) {
             self.from.time = extent.from.as_ref().map_or(self.from.time, |it| it.time);
@@ -87,9 +91,10 @@ pub(super) struct Lock {
     pub(super) writes: Vec<(Write, Option<usize>)>,
     /// The writes that the store refused, each with its client's latest grant.
     pub(super) rejected_writes: Vec<(Id, usize)>,
-    /// For a write that has the same time as its grant, the oldest grant that it may be under instead.
+    /// For a write that has the same time as its grant, the index of the oldest grant under which it may have been made instead.
     pub(super) older_grants: BTreeMap<Id, usize>,
-    /// The releases that name no `owner`, and the writes without `token` and `based-on`, of clients that lack the lock.
+    /// The unchecked calls of clients that do not hold the lock: releases that name no `owner`, and writes without `token` and
+    /// `based-on`.
     pub(super) outside_calls: Vec<Id>,
     /// Whether the history shows what the lock service granted. Otherwise each `hold` stands for a grant.
     pub(super) has_calls: bool,
@@ -146,7 +151,8 @@ impl Lock {
         Ok(lock)
     }
 
-    /// Puts each write of a client under the grant with its token, or else under the last that the client obtained.
+    /// Assigns each write of a client to a grant. That is the last grant that the client obtained before the write, unless the write
+    /// has another token. In that case it is the grant with the write's token. The client's grants start at the index `first_grant`.
     fn add_writes(
         &mut self,
         versions: &Versions<'_>,
@@ -184,6 +190,8 @@ impl Lock {
                 found.unmatched(Unmatched::Write, write.event);
             }
             let end = timeline.end(write.event);
+            // If the write has the same time as its grant, and no token connects the two, the write may have been made under an
+            // earlier grant.
             if let Some(grant) = grant
                 .filter(|it| grants[*it].earliest >= end && token.and(grants[*it].token).is_none())
             {
@@ -197,7 +205,8 @@ impl Lock {
     }
 }
 
-/// An event on the clock of the client's lock calls. Its reads and writes may be logged elsewhere, by the store.
+/// Finds the client's *anchor*, an event whose clock is the clock of all the client's lock calls. The client's reads and writes may
+/// have another clock, because the store may log them.
 fn anchor(timeline: &Timeline<'_>, events: &[Id]) -> Result<Id, Error> {
     let mut calls = (events.iter().copied()).filter(|id| !timeline.record(*id).op.accesses_data());
     let first = calls.next().unwrap_or(events[0]);
@@ -244,6 +253,7 @@ impl Client<'_, '_> {
         self.abandon_grant();
     }
 
+    /// Closes the current belief although the client has not logged its end, and warns if the history should have that end.
     fn abandon_belief(&mut self) {
         let needs_end = self.lock.has_holds && !self.timeline.history.has_possible_extents;
         if let Some(belief) = self.belief.filter(|_| needs_end) {
@@ -323,6 +333,8 @@ impl Client<'_, '_> {
         let record = self.timeline.record(id);
         let own_token = self.grant.and_then(|it| self.lock.grants[it].token);
         let keeps_token = record.token() == own_token.map(|it| it.0);
+        // A client can renew by acquiring again. That is assumed within a logged hold unless the token changes, and otherwise only if
+        // the client gets the same token before its lease has expired.
         let is_renewal = if self.lock.has_holds && self.belief.is_some() {
             keeps_token || record.token().is_none()
         } else {
@@ -335,7 +347,7 @@ impl Client<'_, '_> {
             }
             return self.extend_belief(id);
         }
-        // A client that asks for the lock does not take itself for the holder.
+        // A client that asks for the lock does not believe that it holds the lock.
         if !self.lock.has_holds {
             self.lock.beliefs.extend(self.belief.take());
         }
@@ -345,7 +357,7 @@ impl Client<'_, '_> {
         }
     }
 
-    /// Whether the latest lease may still run when a call starts.
+    /// Whether the latest lease may still be valid when a call starts.
     fn is_unexpired(&self, call: Id) -> bool {
         self.lock.leases.last().is_some_and(|lease| {
             let end = self.timeline.end(lease.event);
@@ -357,10 +369,11 @@ impl Client<'_, '_> {
         let grant = match self.grant {
             Some(grant) if self.is_open => grant,
             Some(grant) if self.belief.is_some() => grant,
-            // It raced with the release, and claims nothing.
+            // The renewal raced with the release, so the client does not rely on it.
             Some(_) => return self.found.unmatched(Unmatched::Call, id),
             None => {
                 self.found.unmatched(Unmatched::Call, id);
+                // The grant began before the history.
                 self.add_grant(id, Point::MIN, None)
             }
         };
@@ -381,6 +394,7 @@ impl Client<'_, '_> {
         }
     }
 
+    /// Ends the client's leases at a `release` or `lost`, and reports a release that has ended another client's grant.
     fn give_up(&mut self, id: Id) {
         let (timeline, record) = (self.timeline, self.timeline.record(id));
         let is_release = (record.op, record.result) == (Op::Release, Outcome::Ok);
@@ -426,6 +440,7 @@ impl Client<'_, '_> {
         index
     }
 
+    /// Warns if the client's latest grant has no logged end.
     fn abandon_grant(&mut self) {
         // In a server's log, `grant-overlap` judges a grant without a release.
         let needs_end = self.is_open && !self.timeline.history.is_server_log;
@@ -435,7 +450,7 @@ impl Client<'_, '_> {
         }
     }
 
-    /// A renewal without a `ttl` repeats the last of its grant.
+    /// Adds the lease of an acquisition or renewal. A renewal without a `ttl` gets the `ttl` of the previous lease of its grant.
     fn add_lease(&mut self, event: Id, grant: usize) {
         let previous = self.lock.leases.last().filter(|it| it.grant == grant);
         let ttl = self.timeline.record(event).ttl();
@@ -460,7 +475,8 @@ impl Client<'_, '_> {
         });
     }
 
-    /// Each event of a holder shows that it still is one: until the event ends, unless that tells it otherwise.
+    /// Extends the current belief, because each event of a holder shows that it still believes that it holds the lock. The belief
+    /// reaches to the end of the event, or only to its start if the event is rejected or gives up the lock.
     fn extend_belief(&mut self, id: Id) {
         let (timeline, record) = (self.timeline, self.timeline.record(id));
         let is_own = timeline.clock(id) == timeline.clock(self.anchor);

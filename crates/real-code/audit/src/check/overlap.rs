@@ -2,6 +2,10 @@
 //!
 //! `grant-overlap` is violated if two clients have a lease on the same lock at the same time. `belief-overlap` is violated if two
 //! clients believe at the same time that they hold the lock, even if the lease of one client has expired.
+//!
+//! A lease or a belief is represented by a `Span`, the period that it certainly covers. A belief is also called a *hold*, and its
+//! *possible extent* is the longest period that the log allows for it. An overlap is `Violated` if it is certain, and `Possible` if
+//! clock skew, rounded times or missing lines could explain it.
 
 use std::collections::BTreeMap;
 
@@ -40,14 +44,18 @@ impl Claim {
         })
     }
 
+    /// When the lease ends if it has begun at this point.
     fn end_if_begun(&self, at: Point) -> Point {
         at.expiry(self.ttl).min(self.given_up)
     }
 }
 
+/// Checks `grant-overlap`. A lease is certainly valid from the end of its call until its length has passed since the start of the
+/// call, or until the client gives it up.
 pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    // Rounded times cannot measure the part of a lease that is less than their precision.
+    // Rounded times cannot measure the part of a lease that is shorter than their precision. That *excess* is left out of the search
+    // for certain overlaps, and included in a second search for possible overlaps.
     let excess = |ttl: Nanos| {
         ttl.checked_rem(timeline.precision)
             .filter(|_| ttl != FOREVER)
@@ -134,7 +142,8 @@ fn grants_without_ttl(lock: &Lock, found: &mut Collector<'_>) {
     );
 }
 
-/// Holds in different `zones` are not compared. A client without one may be in any.
+/// Checks `belief-overlap`. `zones` gives a client the number of its time zone, and holds in different zones are not compared. A
+/// client without an entry may be in any zone.
 pub(super) fn beliefs(lock: &Lock, zones: &BTreeMap<Name, usize>, found: &mut Collector<'_>) {
     let timeline = found.timeline;
     for zone in 0..=zones.values().copied().max().unwrap_or(0) {
@@ -215,7 +224,8 @@ fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
     }
 }
 
-/// Holds under one name are never compared, so that name must be of one process at a time.
+/// Reports the names that two processes use at the same time. Holds under one name are never compared, so an overlap between these
+/// processes would be missed.
 fn shared_names(spans: &[Span], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     let mut shared = timeline.history.shared_clients.clone();
@@ -279,7 +289,7 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
     })
 }
 
-/// Why a process may be a holder although no line shows that, with the way out.
+/// Says why a process may be a holder although no line shows it, and what the user can do about that.
 fn missing_role(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
     let client = timeline.client(hold.first);
     timeline.has_unknown_role(hold.first).then(|| {
@@ -287,7 +297,7 @@ fn missing_role(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
     })
 }
 
-/// Why the end of a hold is not known although a line announces it, with the way out.
+/// Says why the end of a hold is not known although a line announces it, and what the user can do about that.
 fn unplaced_release(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
     let extent = hold.extent(timeline)?;
     let advice = match extent.release_lacks? {
@@ -309,8 +319,8 @@ fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> &'static str {
     }
 }
 
-/// Two spans of different clients overlap if each lasts until after the other has begun. `strongest` is only *possible*
-/// for spans that may be too long.
+/// Reports the overlaps among the spans. Two spans of different clients overlap if each lasts until after the other has begun.
+/// `strongest` is the strongest verdict that a finding can get, and is `Possible` for spans that may be too long.
 fn find(
     spans: &mut [Span],
     property: Property,
@@ -324,6 +334,8 @@ fn find(
     }
     spans.sort_by_key(|it| (it.from, it.until, it.first));
     let clock = |it: &Span| timeline.clock(it.first);
+    // `prefixes[n]` gives the latest end among the first `n` spans, leaving out any one client. Each span is therefore compared only
+    // with the longest-lasting span of another client that has begun before it ends.
     let mut prefixes = Vec::with_capacity(spans.len() + 1);
     timeline.compare(spans, clock, |spans, skew, verdict| {
         prefixes.clear();
@@ -343,6 +355,7 @@ fn find(
                 let mut pair = [&spans[old as usize], new];
                 pair.sort_by_key(|it| timeline.end(it.first));
                 let [old, new] = pair;
+                // `Possible` is greater than `Violated`, so the maximum is the weaker verdict.
                 found.add(property, verdict.max(strongest), new.first, || {
                     evidence(old, new)
                 });
@@ -378,7 +391,7 @@ fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evid
     }
 }
 
-/// `old` and `new` are possible extents.
+/// The evidence for a possible overlap. `old` and `new` are the possible extents of two holds.
 fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidence {
     let history = timeline.history;
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
@@ -425,12 +438,13 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
 
 /// Whether the leases fit one after another, in one of the orders that are likely to work.
 ///
-/// Three leases may not fit although each pair does, and to decide that for all orders is NP-hard.
+/// Three leases may not fit although each pair of them does, and deciding that for all orders is NP-hard.
 pub(super) fn has_legal_order(timeline: &Timeline<'_>, lock: &Lock) -> bool {
     let claim = |lease| Claim::of(timeline, lock, lease);
     let mut claims = Vec::with_capacity(lock.leases.len());
     claims.extend(lock.leases.iter().filter_map(claim));
     type Key = (Option<u64>, Point);
+    // Try the leases by their latest start, by their token, and by their earliest end.
     let orders: [fn(&Claim) -> Key; 3] = [
         |it| (None, it.latest),
         |it| (it.token, it.latest),

@@ -1,8 +1,9 @@
-//! Pairs the start of each hold with its end, for each name of a client.
+//! Pairs the start of each hold with its end, for each name of a client, to find the names that two holders share. A *hold* starts
+//! with `acquire` and ends with `release` or `lost`, or else starts with `hold` and ends with `drop`.
 //!
-//! A name that starts twice and then ends twice may stand for two holders, such as two threads. A process that crashes
-//! ends only its second hold, and a reentrant lock is acquired again while its lease runs, by the same thread
-//! and in the same file.
+//! A name that starts twice and then ends twice may stand for two holders, such as two threads. This file calls that a *double*. Two
+//! other cases look similar and are not reported. A process that crashes and restarts ends only its second hold. A reentrant lock is
+//! acquired again while its lease is still valid, by the same thread and in the same file, which is called a *nested* acquisition.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
@@ -16,7 +17,7 @@ use crate::time::{FOREVER, Nanos};
 /// An end that no start explains.
 pub(super) struct Unpaired {
     pub(super) end: Id,
-    /// The client's previous start or end. A start that the history lacks would follow it.
+    /// The client's previous start or end. If a start is missing from the history, it came after this point.
     pub(super) since: Point,
 }
 
@@ -34,7 +35,7 @@ struct Open {
 /// The starts and ends of one kind, for all clients of a lock.
 #[derive(Default)]
 struct Pairs {
-    /// Each has two starts, and the end of the first hold.
+    /// Each entry has the first start, the second start and the end of the first hold.
     doubles: Vec<[Id; 3]>,
     unpaired: Vec<Unpaired>,
 }
@@ -62,7 +63,8 @@ pub(super) fn find(
     }
     let mut calls = Pairs::of(timeline, events, default_ttl, Op::Acquire);
     let holds = Pairs::of(timeline, events, default_ttl, Op::Hold);
-    // A `drop` without a `hold` shows a log of roles, in which a follower repeats that line.
+    // A `drop` without a `hold` shows that the log records roles, and that a follower repeats the `drop` line. Its doubles are then
+    // ignored.
     if calls.doubles.is_empty() && holds.unpaired.is_empty() {
         calls.doubles = holds.doubles;
     }
@@ -89,7 +91,7 @@ fn report(start: Id, events: Vec<Id>, found: &mut Collector<'_>) {
 }
 
 impl Pairs {
-    /// `start` is `acquire` or `hold`.
+    /// Pairs the events of all clients. `start` is the operation that starts a hold, which is `acquire` or `hold`.
     fn of(timeline: &Timeline<'_>, events: &[Id], default_ttl: Option<Nanos>, start: Op) -> Pairs {
         let mut pairs = Pairs::default();
         if events.iter().all(|id| timeline.record(*id).op != start) {
@@ -102,7 +104,7 @@ impl Pairs {
             let is_lock_event = |id: &&Id| !timeline.record(**id).op.accesses_data();
             ordered.clear();
             ordered.extend(of_client.iter().filter(is_lock_event));
-            // The order within an instant is not reliable, so its ends come last, where each finds its start.
+            // The order within an instant is not reliable. The ends of an instant are sorted last, so that each end finds its start.
             ordered.sort_by_key(|&id| {
                 let op = timeline.record(id).op;
                 (
@@ -115,7 +117,7 @@ impl Pairs {
         pairs
     }
 
-    /// Follows the events of one name. An end belongs to the latest start that has none.
+    /// Follows the events of one name. An end belongs to the latest start that does not have an end yet.
     fn follow(
         &mut self,
         timeline: &Timeline<'_>,
@@ -162,12 +164,14 @@ impl Pairs {
                 }
                 continue;
             }
-            // A reentrant lock accepts each release while its lease runs.
+            // A reentrant lock accepts every release while its lease is valid, so a rejected release shows that the starts were not
+            // nested.
             if record.result == Outcome::Refused && lease_runs {
                 for hold in open.iter_mut().rev().take(2) {
                     hold.has_rival = hold.next.is_some();
                 }
             }
+            // The end needs no further explanation if the latest open start does not have a rival.
             let is_own_end = open.last().is_some_and(|hold| !hold.has_rival);
             if !is_own_end && previous.is_some_and(|id| is_follow_up(timeline.record(id), record)) {
                 continue;
@@ -211,7 +215,8 @@ fn distinguishing_field<'a>(timeline: &Timeline<'a>, one: Id, other: Id) -> Opti
     field.map(|field| field.path.as_str())
 }
 
-/// An acquisition can wait while another thread holds the lock, so it counts from its end.
+/// The time by which an event is ordered. An acquisition can wait while another thread holds the lock, so its end counts. For any
+/// other event, the start counts.
 fn time(timeline: &Timeline<'_>, event: Id) -> Point {
     match timeline.record(event).op {
         Op::Acquire => timeline.end(event),
@@ -231,7 +236,8 @@ fn push_start(open: &mut Vec<Open>, start: Id, is_nested: bool) {
     });
 }
 
-/// When a lease ends. It begins shortly before the end of its call, even if that call has waited long for the lock.
+/// When the lease of a call ends. The lease is taken to begin at most a tenth of its length before the end of the call, because the
+/// call may have waited for the lock for a long time.
 fn lease_end(timeline: &Timeline<'_>, call: Id, ttl: Nanos) -> Point {
     let begin = timeline.start(call).max(timeline.end(call).plus(-ttl / 10));
     begin.expiry(ttl)

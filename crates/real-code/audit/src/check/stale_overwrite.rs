@@ -1,4 +1,10 @@
 //! Checks `stale-overwrite` in a recorded history: a write of an earlier holder of the lock replaces a write of a later holder.
+//!
+//! A *grant* is one successful acquisition of the lock. The check needs the order of the grants and the order of the writes. Either
+//! order can come from the field `seq`, which numbers events, or from recorded times. Grants can also be ordered by their fencing
+//! tokens, and writes by the versions in `based-on`. Times from different clocks can differ by up to the *skew*.
+//!
+//! In each pair of writes, `early` takes effect first, and `late` is the write that may be stale.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
@@ -33,6 +39,7 @@ struct Ranked<'a> {
 }
 
 impl Ranked<'_> {
+    /// Whether this write's grant is certainly older than a grant with this rank, allowing for the skew.
     fn is_older_than(&self, rank: Rank, skew: Nanos) -> bool {
         match self.latest {
             Rank::Time(latest) => Rank::Time(latest.plus(skew)) < rank,
@@ -41,7 +48,8 @@ impl Ranked<'_> {
     }
 }
 
-/// Grants are ordered by `seq` if all have one, else by their tokens if those are in order, else by time.
+/// Reports the stale overwrites under one lock. Grants are ordered by `seq` if all of them have that field, otherwise by their tokens
+/// if `tokens_give_order` is true, and otherwise by time.
 pub(super) fn find(
     lock: &Lock,
     versions: &Versions<'_>,
@@ -69,6 +77,7 @@ pub(super) fn find(
             .older_grants
             .get(&write.event)
             .map(|it| &lock.grants[*it]);
+        // `bounds` returns the earliest and the latest rank of a grant.
         let (earliest, latest) = (bounds(oldest.or(grant))?[0], bounds(grant)?[1]);
         Some(Ranked {
             write,
@@ -108,6 +117,7 @@ pub(super) fn find(
     }
 }
 
+/// Compares the accepted writes whose order in the store is known.
 fn by_seq(writes: &[&Ranked<'_>], found: &mut Collector<'_>) {
     let writes: Vec<_> = writes
         .iter()
@@ -122,7 +132,8 @@ fn by_seq(writes: &[&Ranked<'_>], found: &mut Collector<'_>) {
     });
 }
 
-/// The writes and their grants may be timed by different clocks, so each has its own skew.
+/// Compares the accepted writes by their times. The writes and their grants may have different clocks, so the skew is allowed for
+/// separately for each.
 fn by_time(writes: &[&Ranked<'_>], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     let clock = |it: &&Ranked<'_>| timeline.clock(it.write.event);
@@ -150,7 +161,7 @@ fn compare_grants<'a>(
     }
 }
 
-/// Finds the writes that may have taken effect after one under a later grant.
+/// Finds the writes that may have taken effect after a write that was made under a later grant.
 fn unordered(writes: &[Ranked<'_>], found: &mut Collector<'_>) {
     let newest = Newest::of(writes.iter(), |it| it.start);
     for late in writes {
@@ -159,7 +170,8 @@ fn unordered(writes: &[Ranked<'_>], found: &mut Collector<'_>) {
     }
 }
 
-/// The write under the newest grant, among those before a time. Two writes that `seq` orders are not compared.
+/// Finds the write with the newest grant among the writes before a given time. Two writes that both have a `seq` are not compared by
+/// time.
 struct Newest<'a> {
     all: PrefixMax<Point, Rank, &'a Ranked<'a>>,
     without_seq: PrefixMax<Point, Rank, &'a Ranked<'a>>,
@@ -187,6 +199,7 @@ impl<'a> Newest<'a> {
     }
 }
 
+/// Reports `late` if its grant is older than the grant of `early`, which is a write together with the earliest rank of its grant.
 fn report(
     late: &Ranked<'_>,
     early: Option<(Rank, &Ranked<'_>)>,

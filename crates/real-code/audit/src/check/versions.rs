@@ -1,4 +1,8 @@
-//! Which writes were accepted, and `lost-update`.
+//! Works out which writes of a recorded history were accepted, and checks `lost-update`.
+//!
+//! A write can name the `version` that it creates, and its *basis*, the version that it was computed from (the field `based-on`). An
+//! update is lost if two accepted writes have the same basis. A write with an unknown outcome, for example after a timeout, counts as
+//! accepted if another event has *seen* its version, by reading it or by being based on it.
 
 use std::collections::HashMap;
 
@@ -17,7 +21,7 @@ use crate::report::Verdict;
 pub(super) struct Write {
     pub(super) event: Id,
     pub(super) is_accepted: bool,
-    /// If it takes effect, it has by then.
+    /// The latest point at which the write can have taken effect.
     pub(super) latest: Point,
     /// The event that shows that a write with an unknown outcome was accepted.
     pub(super) seen_by: Option<Id>,
@@ -34,6 +38,7 @@ pub(super) struct Versions<'a> {
     timeline: &'a Timeline<'a>,
     /// The writes that were not refused, sorted by the version that they write.
     writers: Vec<(Version, Id)>,
+    /// Speeds up consecutive searches in `writers`.
     cursor: Cursor,
     /// For the version of each write with an unknown outcome, the first event that has seen it.
     seen: HashMap<Version, Option<Id>, FixedState>,
@@ -79,7 +84,7 @@ impl<'a> Versions<'a> {
         &from[..Cursor::default().partition_point(from, |it| it.0 == version)]
     }
 
-    /// The event as a write, unless it is none or was refused.
+    /// The event as a write. Returns `None` if the event is not a write or was rejected.
     pub(super) fn write(&self, event: Id) -> Option<Write> {
         let timeline = self.timeline;
         let record = Some(timeline.record(event)).filter(|it| may_write(it))?;
@@ -100,13 +105,16 @@ impl<'a> Versions<'a> {
         })
     }
 
-    /// The longest chain of accepted writes in which each is based on the one before, as indices from last to first.
+    /// The longest chain of accepted writes in which each write is based on the previous write. Returns indices into `writes`, from
+    /// the last write of the chain to the first.
     pub(super) fn longest_chain(&self, writes: &[Write]) -> Vec<usize> {
         let timeline = self.timeline;
         let accepted = writes.iter().enumerate().filter(|it| it.1.is_accepted);
+        // Pairs of an accepted write's event and its index in `writes`, sorted by event.
         let mut indices: Vec<_> = accepted.map(|(index, it)| (it.event, index)).collect();
         indices.sort_unstable();
         let cursor = Cursor::default();
+        // The index of the write that created a write's basis, if exactly one write did.
         let basis = |write: &Write| {
             let record = timeline.record(write.event);
             let &[(_, writer)] = self.writers(version(timeline, record, record.based_on)?) else {
@@ -120,6 +128,7 @@ impl<'a> Versions<'a> {
                 .plus(timeline.skew_between(writer, write.event));
             (timeline.start(writer) <= latest).then_some(index)
         };
+        // Pairs of the index of a write's basis and the index of the write, sorted by basis.
         let mut links: Vec<_> = indices
             .iter()
             .map(|it| (basis(&writes[it.1]), it.1))
@@ -132,7 +141,8 @@ impl<'a> Versions<'a> {
                 .take_while(move |it| it.0 == basis)
                 .map(|it| it.1)
         };
-        // Breadth first, so the last write is the deepest. Each has the position of its basis.
+        // The search is breadth-first, so the last write that it reaches ends the longest chain. Each entry of `reached` has the index
+        // of a write, and the position of its basis in `reached`.
         let mut reached: Vec<_> = based_on(None).map(|it| (it, None)).collect();
         let mut position = 0;
         while let Some(&(index, _)) = reached.get(position) {
@@ -158,6 +168,7 @@ impl<'a> Versions<'a> {
         let groups = by_basis.chunk_by(|a, b| a.0 == b.0);
         for group in groups.filter(|it| it.len() > 1) {
             let mut writes: Vec<Write> = group.iter().filter_map(|it| self.write(it.1)).collect();
+            // Accepted writes come first, and every other write is compared with the first write.
             writes.sort_by_key(|it| {
                 let seq = timeline.record(it.event).seq();
                 (!it.is_accepted, seq, timeline.start(it.event))
@@ -171,10 +182,11 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// Finds a write without `data` that may have the same data as another in the `group`, whose bases have one name.
+    /// Finds a write without the field `data` that may be to the same data as another write in `group`. The bases of all writes in the
+    /// group have the same name.
     ///
-    /// Separate data can share the name of its initial version, and can count its versions alike. So the basis must have
-    /// been written exactly once, and the two writes must give different versions.
+    /// Different data can use the same name for its initial version, and can number its versions in the same way. The writes are
+    /// therefore only reported if the basis was written exactly once, and if they create different versions.
     fn compare_unnamed(&self, group: &[(Version, Id)], found: &mut Collector<'_>) -> Option<()> {
         let timeline = self.timeline;
         let (basis, first, own) = group.iter().find_map(|&(basis, event)| {
@@ -213,6 +225,7 @@ impl<'a> Versions<'a> {
         (locks.any(|lock| lock != first)).then(|| "each lock guards its own data".to_owned())
     }
 
+    /// Reports two writes with the same basis as a certain or possible lost update, unless they are the same write.
     fn compare(&self, basis: Version, first: &Write, second: &Write, found: &mut Collector<'_>) {
         let timeline = self.timeline;
         let [a, b] = [first, second].map(|it| timeline.record(it.event));
@@ -264,7 +277,7 @@ fn may_write(record: &Record) -> bool {
     record.op == Op::Write && record.result != Outcome::Refused
 }
 
-/// Data without a name is that of the event's lock.
+/// The version with this name of the event's data. Data without a name is identified by the event's lock.
 fn version(timeline: &Timeline<'_>, record: &Record, name: Option<Name>) -> Option<Version> {
     Some(Version {
         name: name?,

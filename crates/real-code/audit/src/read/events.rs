@@ -1,4 +1,12 @@
-//! Turns lines into events, and keeps account of what is left out.
+//! Turns the lines of a log into events, and keeps account of the lines and fields that are left out.
+//!
+//! The *entries* of a line are its pairs of a key and a value. A line becomes an event in one of two ways. Either it has the fields of
+//! Fencepost's own format, such as `op`, `client` and `start`, or it matches a rule of a *profile*, which describes the log of one
+//! library. The second way is called *importing*.
+//!
+//! The *dialect* is what the user has said about the files, for example with `--map`. A line is *wrapped* if it is nested in another
+//! record, such as the record of a log collector, and *flattening* turns nested entries into dotted paths. A *plain* number is a time
+//! or a duration without a unit.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -29,8 +37,9 @@ pub(super) struct OtherLines {
     /// How many of them the audit tries as calls to the lock.
     tried: usize,
     first: Option<u32>,
+    /// The first line that begins like JSON but cannot be parsed.
     first_broken: Option<u32>,
-    /// The first that has an unknown `op` and a `start`, but no `client`.
+    /// The first line that has an unknown `op` and a `start`, but no `client`.
     first_without_client: Option<u32>,
     words: Listed,
     keys: Listed,
@@ -43,7 +52,7 @@ pub(super) struct Events {
     /// Whether the current file has bytes that are not UTF-8.
     is_lossy: bool,
     garbled: Garbled,
-    /// Whether it has events with an `op`, and so needs no profile.
+    /// Whether the current file has events with an `op`, and so does not need a profile.
     has_events: bool,
     pub(super) import: Import,
     /// For each file without a lock event, its name and the error.
@@ -52,9 +61,9 @@ pub(super) struct Events {
     /// The units in which plain times count from 1970, unless the user has given one.
     pub(super) unix_units: BTreeSet<Unit>,
     has_empty_lock: bool,
-    /// Whether some event has a value for each field.
+    /// For each field of `NAMES`, whether some event has a value for it.
     seen: [bool; NAMES.len()],
-    /// Whether some event has its key.
+    /// For each field of `NAMES`, whether some event has its key, even without a value.
     keys: [bool; NAMES.len()],
     ignored: Listed,
     lock_fields: LockFields,
@@ -110,6 +119,7 @@ impl Events {
         line: u32,
         dialect: &Dialect,
     ) -> Result<(), BadLine> {
+        // An item of a batch has no text of its own. `true` says that it is in a batch.
         let add = |item, line| self.add_line(item, "", true, line, dialect);
         if (Batch {
             text,
@@ -124,6 +134,7 @@ impl Events {
         self.add_line(entries, text, false, line, dialect)
     }
 
+    /// Adds one line as an event of Fencepost's own format, as a line that the profile matches, or as a line about other things.
     fn add_line(
         &mut self,
         mut entries: Entries<'_>,
@@ -138,12 +149,15 @@ impl Events {
         if entries.0.is_empty() && text.starts_with("{\"") {
             self.other.first_broken.get_or_insert(line);
         }
+        // Nested entries are only needed for a profile, for a line without an `op` at its top level, or for a `--map` with a dotted
+        // path.
         let flattens = dialect.profile.is_some()
             || !entries.0.iter().any(|it| dialect.is_op(&it.0))
             || dialect.renamed().any(|it| it.1.contains('.'));
         let is_wrapped = flattens
             && unwrap::flatten(&mut entries, dialect).map_err(|it| (line, it))?
             || is_in_batch;
+        // Without `--profile`, a built-in profile may still be recognised, unless the file has had events or `--map` names the events.
         let may_import = dialect.profile.is_some() || !self.has_events && !dialect.has_own_events();
         // Most lines of a library's log have no field of an event, and no error will list their names.
         if may_import && flattens && self.import.has_lines() && !may_be_event(&entries, dialect) {
@@ -159,7 +173,8 @@ impl Events {
         // The text of a message can mention an `op` by chance.
         let is_meant = !is_wrapped || has_client || has_start;
         if dialect.profile.is_none() && fields.is_event(dialect) && is_meant {
-            // If the first event lacks its client, earlier lines have been skipped for the same reason.
+            // If the first event does not have a client, earlier lines have been skipped for the same reason, so the error names the
+            // first of them.
             let earlier = self
                 .other
                 .first_without_client
@@ -281,7 +296,7 @@ impl Events {
         let matches = self
             .import
             .add(&Line::new(text, entries), line, history, dialect);
-        // The import defers its errors, but this one must end the reading.
+        // The import defers its errors, but running out of memory must end the reading immediately.
         history.memory.require(0).map_err(|why| (line, why))?;
         // A profile does not say which fields it uses, and collectors add many, so only the name of a field counts.
         if history.len() > count && dialect.profile.is_some() && !dialect.maps(LOCK) {
@@ -299,6 +314,8 @@ impl Events {
         line: u32,
         dialect: &Dialect,
     ) -> Result<(), String> {
+        // The file's first event shows that it does not need a profile. The lines that a profile has matched so far become other
+        // lines.
         if !std::mem::replace(&mut self.has_events, true)
             && let Some((count, first)) = self.import.discard_file(&mut self.history)
         {
@@ -327,6 +344,7 @@ impl Events {
         let units = [self.unit_of(fields), self.history.ttl_unit()];
         let (event, zones) = (fields.event(units, dialect), self.import.file_zones());
         zones.has_known |= event.is_ok();
+        // If the times follow RFC 2822 and only their zone is unclear, note that zone and read them by that standard.
         let mut event = event.or_else(|why| {
             for time in fields.values[START..=END]
                 .iter()
@@ -414,7 +432,7 @@ impl Events {
         Ok(())
     }
 
-    /// A file without a lock event is an error, except among the logs of a library.
+    /// Fails if a file has no lock event. If a profile has matched the lines of another file, there is only a warning.
     pub(super) fn require_events(&mut self) -> Result<(), Error> {
         let count = self.quiet_files.len();
         match self.quiet_files.drain(..).next() {
@@ -430,7 +448,7 @@ impl Events {
         Ok(())
     }
 
-    /// A misspelt name would leave its field out of every verdict.
+    /// Fails if no event has a field that `--map` names, because a misspelt name would leave its field out of every verdict.
     pub(super) fn require_mapped_fields(&self, dialect: &Dialect) -> Result<(), Error> {
         let has_events = self.seen[OP] || self.import.has_matches();
         let is_unused = |&(field, name): &(usize, &str)| {
@@ -533,7 +551,7 @@ fn profile_hint(text: &str, dialect: &Dialect) -> Option<String> {
     ))
 }
 
-/// A logger that writes every field leaves `based-on` empty if the program has no versions.
+/// Removes the empty values of `based-on`. A logger that writes every field leaves `based-on` empty if the program has no versions.
 fn ignore_empty_bases(history: &mut History) {
     let empty = history.name("");
     for record in &mut history.records {

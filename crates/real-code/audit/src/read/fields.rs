@@ -1,4 +1,8 @@
 //! Finds the fields of an event among the entries of a line, and reads their values.
+//!
+//! An *entry* is a pair of a key and a value, as the log has it. In a *flattened* line, the keys of nested objects are dotted paths. A
+//! *field* is one of the names of Fencepost's own format, such as `op` or `client`, and is identified by its index in `NAMES`. The
+//! *dialect* is what the user has said about the log, such as the other names that `--map` gives to fields.
 
 use std::borrow::Cow;
 
@@ -16,7 +20,7 @@ const EXACT: f64 = (1_u64 << 53) as f64;
 #[derive(Default)]
 pub(super) struct Fields<'a> {
     pub(super) values: [Scalar<'a>; NAMES.len()],
-    /// Whether the line has the key of each, even without a value.
+    /// For each field, whether the line has its key, even without a value.
     pub(super) has_key: [bool; NAMES.len()],
     /// A field that the line has twice.
     repeated: Option<usize>,
@@ -24,13 +28,14 @@ pub(super) struct Fields<'a> {
     pub(super) ignored: Vec<(Cow<'a, str>, Scalar<'a>)>,
 }
 
-/// A field with its name, for error messages.
+/// The name of a field in the log, which error messages use, and the field's value.
 struct Field<'a, 'n>(&'n str, &'a Scalar<'a>);
 
 impl<'a> Fields<'a> {
-    /// The fields are those of the outermost object that has `op`, and any that are mapped by their path.
+    /// Takes the fields from the outermost object that has `op`, and also any fields that `--map` names by their path.
     pub(super) fn of(entries: Entries<'a>, is_flattened: bool, dialect: &Dialect) -> Fields<'a> {
         let is_op = |key: &str| dialect.is_op(key);
+        // The line is flat if `op` is at its top level. Otherwise `prefix` is the path of the object that has `op`.
         let is_flat = !is_flattened
             || entries
                 .0
@@ -63,7 +68,7 @@ impl<'a> Fields<'a> {
         fields
     }
 
-    /// Gives a field a value, unless it has one.
+    /// Gives a field a value, unless it already has a value.
     pub(super) fn fill(&mut self, field: usize, value: impl FnOnce() -> Option<Cow<'a, str>>) {
         if !self.values[field].is_present() {
             self.values[field] = value().map_or(Scalar::Absent, Scalar::Text);
@@ -79,7 +84,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Whether the line is meant as an event. A misspelt one must not be skipped, as that could change a verdict.
+    /// Whether the line is meant as an event. A misspelt event must not be skipped, because that could change a verdict.
     pub(super) fn is_event(&self, dialect: &Dialect) -> bool {
         let has = |field: usize| self.values[field].is_present();
         match self.values[OP].word() {
@@ -99,7 +104,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// `units` are those of times and of leases.
+    /// Builds the event. `units` has the unit of times and the unit of leases, for numbers that do not state their unit.
     pub(super) fn event(&self, units: [Unit; 2], dialect: &Dialect) -> Result<Event<'_>, String> {
         self.event_with(units, dialect, |unit, text| unit.time(text, dialect.zone))
     }
@@ -191,7 +196,8 @@ impl<'a> Field<'a, '_> {
         format!("`{}` is {value}: {why}", self.0)
     }
 
-    /// The error suggests mapping an unknown word to the first of `names`, or the `other` way out.
+    /// Reads a word that `meaning` translates. For an unknown word, the error suggests mapping it to the first of `names`, or else the
+    /// advice in `other`.
     fn one_of<T>(
         self,
         names: &[&str],
@@ -212,7 +218,7 @@ impl<'a> Field<'a, '_> {
         known.map(Some).ok_or_else(wrong)
     }
 
-    /// The number 7 and the string "7" are the same name.
+    /// Reads a name. The number 7 and the string "7" are the same name.
     fn name(self) -> Result<Option<Cow<'a, str>>, String> {
         match self.1 {
             Scalar::Absent | Scalar::Empty => Ok(None),

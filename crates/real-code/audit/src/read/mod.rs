@@ -1,4 +1,8 @@
-//! Reads files into a history, and tells their formats apart by content.
+//! Reads files into a history, and recognises the format of each file by its content.
+//!
+//! A file can have events in Fencepost's own format, the operations of a Jepsen test, or a library's own log, which is read by the
+//! rules of a *profile*. The *dialect* is what the user has said about the files, such as the names of their fields. A *document* is a
+//! JSON or EDN value that is read as a whole rather than line by line. A *plain* number is a time or a duration without a unit.
 
 mod binary;
 mod clojure;
@@ -39,10 +43,10 @@ use lines::Lines;
 pub use profile::{Profile, Restart};
 use syntax::Values;
 
-/// Files that were joined have one in the middle.
+/// A byte order mark can also stand in the middle of a file that was made by joining other files.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// What is wrong with a line, and its number.
+/// The number of a line, and what is wrong with that line.
 type BadLine = (u32, String);
 
 /// Builds one history from any number of files.
@@ -53,7 +57,7 @@ pub struct Reader {
     files: usize,
     /// The file, if it is a Jepsen history.
     jepsen: Option<String>,
-    /// Whether it only looks for the first line about a lock.
+    /// Whether the reader only looks for the first line about a lock, to find out what kind of file this is.
     is_probing: bool,
 }
 
@@ -69,7 +73,8 @@ pub enum Content {
 }
 
 impl Content {
-    /// `None` if no line is about a lock. Indented lines and markup do not count, because reports quote logs in them.
+    /// Finds out what a file contains. Returns `None` if no line is about a lock. Indented lines and markup do not count, because
+    /// reports quote logs in them.
     pub fn of(input: impl BufRead, dialect: &Dialect) -> Option<Content> {
         let mut reader = Reader {
             is_probing: true,
@@ -193,7 +198,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Adds a line, and those that it runs into.
+    /// Adds a line. If missing line breaks have joined several log records on this line, each record is added.
     fn read_line(&mut self, mut text: &str, line: u32) -> Result<(), BadLine> {
         let (events, dialect) = (&mut self.events, &self.dialect);
         while !text.is_empty() && !events.add_familiar(text, line, dialect)? {
@@ -217,6 +222,7 @@ impl Reader {
         Ok(())
     }
 
+    /// Reads the rest of the input into memory, and returns it with the line `first` at its start.
     fn read_rest(
         &mut self,
         first: &str,
@@ -261,6 +267,8 @@ impl Reader {
         })
     }
 
+    /// Imports a Jepsen history, whose operations `read` supplies. If the times turn out to count from 1970 in another unit than
+    /// nanoseconds, the history is read a second time.
     fn import(
         &mut self,
         name: &str,

@@ -1,6 +1,10 @@
 //! Reads timestamps, in fields and in free text. A timestamp is either read with all of its parts or rejected.
 //!
 //! A pattern finds the time of day and the date before it. `day` reads that date, and `suffix` what follows the time.
+//!
+//! A *field* is a value that consists of one timestamp, while in *free text* a message can follow the timestamp. A `Reading` is either
+//! a `Stamp` or a `Refusal`, which says why the timestamp was rejected. A *zone* is a time zone, and `given` is the zone that the user
+//! has given for the log.
 
 mod abbreviation;
 mod day;
@@ -25,11 +29,13 @@ pub(crate) const CLOCK_LENGTH: usize = "00:00:00".len();
 pub(crate) const NOT_VALID: &str =
     "it is ambiguous or not valid; log times such as `2026-03-04 10:00:00.250+01:00`";
 
+/// A timestamp that has been read.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stamp {
     /// The time as it is written, counted from 1970.
     pub(crate) local: Nanos,
     pub(crate) zone: Option<Offset>,
+    /// The part of the date that the timestamp does not state.
     pub(crate) missing: Missing,
     /// Three digits after its seconds and a space, which may be milliseconds.
     pub(crate) later_number: Option<u16>,
@@ -51,7 +57,7 @@ pub(crate) struct Unclear {
     pub(crate) name: String,
     /// Whether the name is surely a zone, and not the one that the user has given.
     pub(crate) is_certain: bool,
-    /// The timestamp without it.
+    /// The timestamp without its zone.
     pub(crate) rest: Stamp,
 }
 
@@ -109,6 +115,7 @@ pub(crate) fn in_text(
         let found = STAMP.find_at(text, end)?;
         let before = &text[end..found.start()];
         let (day, clock) = split(found.as_str());
+        // `false` says that this is free text, and not a field.
         let mut parts = Parts::new(day, clock, &text[found.end()..], false);
         parts.suffix.add_leading_zone(before);
         let mut start = found.start();
@@ -122,7 +129,7 @@ pub(crate) fn in_text(
     })
 }
 
-/// Reads a text that is one timestamp. Nothing, unless it has a time of day.
+/// Reads a text that is one timestamp. Returns `None` if the text does not have a time of day.
 pub(crate) fn in_field(text: &str, given: Option<Zone>) -> Option<Reading> {
     let text = text.trim_start_matches(['[', '(']);
     let parts = match STAMP.find(text).filter(|it| it.start() == 0) {
@@ -166,13 +173,13 @@ pub(crate) fn in_field(text: &str, given: Option<Zone>) -> Option<Reading> {
     }))
 }
 
-/// The nanoseconds since 1970 by RFC 2822, which takes a zone that it does not define for UTC.
+/// The nanoseconds since 1970 according to RFC 2822, which treats a zone that it does not define as UTC.
 pub(crate) fn rfc_2822(text: &str) -> Option<Nanos> {
     let time = DateTimeParser::new().parse_timestamp(text).ok()?;
     time.as_nanosecond().try_into().ok()
 }
 
-/// Nothing, unless the field follows RFC 2822, and only its zone is unclear.
+/// The refusal of a field that follows RFC 2822 and in which only the zone is unclear. Returns `None` for any other field.
 pub(crate) fn unclear_in_rfc_2822(text: &str, given: Option<Zone>) -> Option<Refusal> {
     rfc_2822(text)?;
     let mut refusal = in_field(text, given)?.err()?;
@@ -180,7 +187,7 @@ pub(crate) fn unclear_in_rfc_2822(text: &str, given: Option<Zone>) -> Option<Ref
     Some(refusal)
 }
 
-/// The nanoseconds since 1970. Nothing, unless the field has a date and a time of day.
+/// The nanoseconds since 1970. Returns `None` unless the field has a date and a time of day.
 pub(crate) fn instant(text: &str, given: Option<Zone>) -> Option<Result<Nanos, String>> {
     // This is faster, but would skip a zone in brackets.
     if !text.ends_with(']')
@@ -191,6 +198,7 @@ pub(crate) fn instant(text: &str, given: Option<Zone>) -> Option<Result<Nanos, S
     let stamp = match in_field(text, given)? {
         Ok(stamp) => Some(stamp).filter(|it| it.missing == Missing::Nothing)?,
         Err(Refusal { why, unclear, .. }) => {
+            // These abbreviations are ambiguous in general, but RFC 2822 defines them.
             let is_defined = |it: Unclear| matches!(&*it.name.to_uppercase(), "CST" | "CDT");
             let time = unclear.is_some_and(is_defined).then(|| rfc_2822(text));
             return Some(time.flatten().ok_or(why));
@@ -219,9 +227,10 @@ fn split(text: &str) -> (&str, [&str; 3]) {
     (day, [&head[day.len()..], &tail[1..3], &tail[4..]])
 }
 
+/// The pieces of a timestamp, before they are validated and combined.
 struct Parts<'a> {
     day: Option<Day>,
-    /// The second may be empty.
+    /// The hour, the minute and the second. The second may be empty.
     clock: [&'a str; 3],
     /// The fraction of a second, with its separator.
     fraction: &'a str,
@@ -230,6 +239,7 @@ struct Parts<'a> {
 }
 
 impl<'a> Parts<'a> {
+    /// Reads the date, and the fraction and the suffix from `after`, which is the text that follows the time of day.
     fn new(date: &str, clock: [&'a str; 3], after: &'a str, is_field: bool) -> Parts<'a> {
         let group = |text: &'a str, separators: &[char]| {
             let digits = text.strip_prefix(separators)?;
@@ -250,7 +260,8 @@ impl<'a> Parts<'a> {
                 .trim_start_matches(['.', ':'])
                 .starts_with(char::is_numeric)
         {
-            // It is a fraction if the timestamp goes on.
+            // Three, six or nine digits after a space may be a fraction of a second. They count as a fraction in a field, or if more
+            // of the timestamp follows them.
             let mut longer = Suffix::default();
             longer.read(later, years, is_field);
             if is_field || longer.rest.len() < later.len() && !longer.is_malformed {

@@ -1,4 +1,8 @@
 //! Reads the part of a timestamp that follows the time of day: AM or PM, an offset, the name of a zone and the year, in any order.
+//!
+//! In free text, a message follows the timestamp, and its first words can look like these parts. Each word is therefore judged by its
+//! own form and by its *gap*, the spaces and punctuation before it. In a *field*, the whole value is the timestamp, so no message can
+//! follow. A *region* is a named time zone such as `Europe/Paris`.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -24,6 +28,7 @@ static WORD: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&format!("^(?:{})", words.join("|"))).expect("a valid pattern")
 });
 
+/// The name of a time zone.
 enum Name {
     Short(&'static Abbreviation),
     /// An abbreviation in lower case in free text, where it may be the name of a host.
@@ -35,7 +40,7 @@ enum Name {
 
 #[derive(Default)]
 pub(super) struct Suffix<'a> {
-    /// The text after it.
+    /// The text after the suffix.
     pub(super) rest: &'a str,
     pub(super) is_afternoon: Option<bool>,
     pub(super) year: Option<i16>,
@@ -52,7 +57,7 @@ pub(super) struct Suffix<'a> {
 }
 
 impl<'a> Suffix<'a> {
-    /// Adds the parts at the start of a text. In a field, unlike in free text, no message follows.
+    /// Adds the parts at the start of a text, and stops where the message begins. `years` has the numbers that are accepted as a year.
     pub(super) fn read(&mut self, text: &'a str, years: Range<i16>, is_field: bool) {
         self.rest = text;
         loop {
@@ -89,10 +94,12 @@ impl<'a> Suffix<'a> {
                     && year(after.trim_start_matches([')', ']']).trim_start(), &years).is_some();
                 self.add_word(word, gap, is_field || precedes_year)
             };
+            // An unknown word begins the message. If a single unknown word touches the timestamp, the timestamp is malformed instead.
             if !is_part && (!gap.is_empty() || word.contains(' ')) {
                 return;
             }
             self.is_malformed |= !is_part;
+            // A word that has not set the year, AM or PM belongs to the zone.
             if others == (self.year, self.is_afternoon) {
                 self.zone += word;
             }
@@ -100,9 +107,10 @@ impl<'a> Suffix<'a> {
         }
     }
 
-    /// Returns whether the number is meant as an offset.
+    /// Adds a number with a sign as an offset, and returns whether the number is meant as an offset.
     fn add_offset(&mut self, word: &str, gap: &str, is_field: bool) -> bool {
         let digits = word.bytes().filter(u8::is_ascii_digit).count();
+        // The offsets of today's time zones are multiples of 15 minutes.
         let is_in_use = |it: &Offset| it.nanos() % (15 * MINUTE) == 0;
         let offset = word.parse().ok().filter(|it| is_field || is_in_use(it));
         let is_meant = match gap {
@@ -126,7 +134,8 @@ impl<'a> Suffix<'a> {
         is_meant
     }
 
-    /// Returns whether the word belongs to the time. `is_inside` says that its position shows that.
+    /// Adds a word, and returns whether it belongs to the timestamp. `is_inside` says that the word's position already shows that it
+    /// does, because it is in a field or precedes the year.
     fn add_word(&mut self, word: &str, gap: &str, is_inside: bool) -> bool {
         // Most messages start with their level or a process id.
         if matches!(word.as_bytes(), b"INFO" | b"DEBUG" | [b'0'..=b'9', ..]) {
@@ -149,7 +158,8 @@ impl<'a> Suffix<'a> {
                 .first()
                 .copied()
                 .or((self.is_zulu || self.is_utc).then_some(Offset::UTC));
-            // `[WEST]` is rather a region of a cloud, and `[est]` a thread.
+            // An abbreviation can be the first word of the message. `[WEST]` is more likely a cloud region, and `[est]` the name of a
+            // thread.
             let is_message = name.is_also_a_word(has_capitals)
                 || word == "WEST" && !is_adjacent
                 || !has_capitals && (gap.contains('[') || !self.zone.is_empty())
@@ -177,7 +187,7 @@ impl<'a> Suffix<'a> {
         true
     }
 
-    /// Takes a zone that is written before the timestamp, unless one follows it.
+    /// Takes a zone that is written before the timestamp, unless a zone follows the timestamp.
     pub(super) fn add_leading_zone(&mut self, before: &str) {
         if !(self.has_offset() || self.is_utc)
             && self.names.is_empty()
@@ -190,7 +200,8 @@ impl<'a> Suffix<'a> {
         }
     }
 
-    /// Nothing for a region and a whole date, which is unclear only if the region has two offsets then.
+    /// The name under which an unclear zone is recorded. Returns `None` for a region with a complete date, which is only unclear if
+    /// the region has two offsets at that time.
     pub(super) fn zone_name(&self, missing: Missing) -> Option<&str> {
         let is_region = !self.has_offset() && matches!(self.names[..], [Name::Region(_), ..]);
         (!is_region || missing != Missing::Nothing).then_some(&self.zone)
@@ -204,7 +215,7 @@ impl<'a> Suffix<'a> {
         self.is_zulu || !self.offsets.is_empty()
     }
 
-    /// The offset on which all parts agree, if any states one. `given` is the user's zone for the log.
+    /// The offset on which all parts agree, if any part states an offset. `given` is the zone that the user has given for the log.
     pub(super) fn offset(
         &self,
         local: Nanos,

@@ -1,4 +1,8 @@
-//! Reads an application file.
+//! Reads an application file, the TOML file that tells `fencepost test` how to test a whole application.
+//!
+//! The file has the command that runs the application, its *servers* and its *checks*. Each entry of `servers` names an environment
+//! variable that gets the URL of a private server. A check is a command or a query that says whether the data is correct after a run.
+//! Errors are collected, so that they can be reported together.
 
 use std::path::Path;
 
@@ -15,6 +19,7 @@ use crate::server_kind::{self, RECORDER, ServerKind};
 use crate::time::Millis;
 
 const WHAT: &str = "the application file";
+/// The keys at the top level of the file. The second argument is an example of the key's value for error messages, and can be empty.
 const KEYS: &[Key] = &[
     key("format", ""),
     key("run", r#""python3 job.py""#),
@@ -31,7 +36,7 @@ const CHECK_KEYS: &[Key] = &[
     key("server", ""),
     key("expect", ""),
 ];
-/// An expectations file has these beside the names of the checks.
+/// A check cannot have these names, because an expectations file uses them as keys beside the names of the checks.
 const RESERVED_CHECKS: [&str; 2] = ["format", "defects"];
 const RESERVED_VARIABLES: [&str; 5] = ["PORT", "PATH", "HOME", "HOSTNAME", "TMPDIR"];
 
@@ -155,6 +160,8 @@ fn named_kind(entry: &Entry) -> Result<ServerKind, SpecError> {
     }
 }
 
+/// Validates the name of a server's environment variable. A server also sets related variables with the same stem, such as
+/// `REDIS_HOST` for `REDIS_URL`, so two servers must not have the same stem.
 fn variable(entry: &Entry, earlier: &[Server]) -> Result<String, SpecError> {
     let name = entry.key.as_str();
     let stem = |name: &str| {
@@ -233,7 +240,7 @@ fn server_of_query(
     }
 }
 
-/// `servers` is `None` if they have an error of their own.
+/// Reads one check. `servers` is `None` if the servers have an error of their own.
 fn check(entry: &Entry, servers: Option<&[Server]>, errors: &mut Errors) -> Option<Check> {
     let name = entry.key.as_str();
     let is_bare_key = name

@@ -1,4 +1,9 @@
 //! The parts of the report of `test` that differ when it tests an application instead of a lock library.
+//!
+//! The test runs several *copies* of the application. A *schedule* says which faults one run has, and a *check* is the user's command
+//! or query that judges the data after a run. The *recovery* is the time between the last fault and the checks. An *example* is the
+//! shortest failing run that the search has found with certain kinds of fault. The *baseline* is what the test has measured before the
+//! search, such as how long a lone copy needs.
 
 use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
@@ -183,7 +188,8 @@ impl Report {
         ))
     }
 
-    /// `shown` has the examples whose timelines were printed.
+    /// The section for a check, or `None` if the check has not failed. `shown` has the examples whose timelines have been printed, so
+    /// that no timeline is printed twice.
     fn failed_check<'a>(
         &'a self,
         check: &'static Check,
@@ -283,7 +289,7 @@ impl Report {
         Vec::from_iter((self.schedules() > 0).then_some(text))
     }
 
-    /// Why the schedules are no evidence, if most of them did not run as planned.
+    /// Why the schedules prove nothing, if more than half of them did not run as planned.
     pub(super) fn divergence(&self) -> Option<String> {
         let (diverged, planned) = (
             self.findings.diverged.len(),

@@ -1,4 +1,8 @@
 //! Imports the lock operations from a history that was recorded by Jepsen, a tool that tests distributed systems.
+//!
+//! A Jepsen *operation* has a `process`, a function `f` and a `type`. An operation of the type `invoke` starts a call, and the next
+//! operation of its process completes the call: `ok` is a success, `fail` is a rejection, and `info` is an unknown outcome. A process
+//! takes no further part after `info`. The *nemesis* is the process that injects faults, and is ignored. A *fence* is a fencing token.
 
 mod grants;
 mod values;
@@ -20,6 +24,7 @@ use crate::time::Nanos;
 use crate::unit::Unit;
 use crate::unix_times::SHORTEST_CALL;
 
+/// Whether a line has the keys of a Jepsen operation, and not the `op` of Fencepost's own format.
 pub(super) fn is_operation(entries: &Entries<'_>) -> bool {
     let has = |key| entries.0.iter().any(|it| it.0 == key);
     !has("op") && has("type") && has("f")
@@ -29,7 +34,7 @@ pub(super) fn is_operation(entries: &Entries<'_>) -> bool {
 #[derive(Clone, Copy, Default)]
 struct Stamp {
     time: Option<Nanos>,
-    /// The number of stamps up to it.
+    /// The number of stamps up to and including this stamp. It orders the operations of a history without times.
     position: Nanos,
 }
 
@@ -73,11 +78,11 @@ impl Call {
 
 pub(super) struct Import<'a> {
     dialect: &'a Dialect,
-    /// The mapped fields that no operation has had.
+    /// The fields that `--map` names and that no operation has had so far, each as its index in `NAMES` and its path.
     unseen: BTreeSet<(usize, &'a str)>,
     unit: Unit,
     calls: Vec<Call>,
-    /// The open call of each process.
+    /// For each process, the index in `calls` of its call that has not been completed.
     pending: HashMap<i64, usize>,
     /// The owner that each process acts for, where operations name it.
     clients: HashMap<i64, String>,
@@ -155,6 +160,7 @@ impl<'a> Import<'a> {
         Some(value)
     }
 
+    /// Starts a call for an invocation, or completes the open call of the process. `kind` is the operation's `type`.
     fn pair(
         &mut self,
         operation: &Value,
@@ -165,6 +171,7 @@ impl<'a> Import<'a> {
     ) -> Result<(), String> {
         let stamp = self.stamp(self.time(operation)?);
         self.is_untimed |= stamp.time.is_none();
+        // In a test of several independent locks, the value is a pair of the lock's key and the actual value.
         let (lock, value) = match operation["value"].as_array().map(Vec::as_slice) {
             Some([key, value]) => (key, value),
             _ => (&operation["value"]["lock"], &operation["value"]),
@@ -226,7 +233,7 @@ impl<'a> Import<'a> {
             Value::Null => None,
             fence => Some(fence.as_u64().ok_or("`fence` must be an integer from 0")?),
         };
-        // Fence 0 stands for none.
+        // A fence of 0 means that the call did not get a token.
         call.fence.take_if(|it| *it == 0);
         Ok(())
     }

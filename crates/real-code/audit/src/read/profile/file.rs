@@ -1,4 +1,8 @@
-//! Parses a profile file.
+//! Parses a profile file. A *profile* describes the log of one lock library, in TOML.
+//!
+//! Each of its *rules* has a pattern (`match`), conditions on the fields of a line (`when`), and the meaning of a matching line
+//! (`op`). A *template*, such as `"{name}"`, says how a field of the event is built from the line. A *sign* is a pattern for a line
+//! that is not an event, but shows that its process starts, shuts down or releases the lock.
 
 use std::sync::Arc;
 
@@ -33,6 +37,7 @@ const PROFILE_KEYS: &[&str] = &[
     "when",
 ];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
+/// The fields of an event that a template can fill, which are all fields except `op`.
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
 
 pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
@@ -111,6 +116,8 @@ fn rule(table: &Node) -> Parsed<Rule> {
     if table.entry("op").is_none() && rule.error.is_none() {
         return Err(error(table, "a `[[rule]]` needs an `op`, such as \"hold\""));
     }
+    // A group that is named after a field fills that field. Any other named group must be `expiry`, or be used by a template or a
+    // condition. A template is paired with its field, and a condition begins with the name that it tests.
     for group in rule.pattern.iter().flat_map(Regex::capture_names).flatten() {
         let is_used = rule
             .templates
@@ -149,6 +156,7 @@ fn add_key(rule: &mut Rule, entry: &Entry, keys: &[&str]) -> Parsed<()> {
     };
     for item in list(value) {
         let text = string(item)?;
+        // The braces must form pairs that are not nested.
         if !String::from_iter(text.matches(['{', '}']))
             .replace("{}", "")
             .is_empty()
@@ -164,6 +172,7 @@ fn add_key(rule: &mut Rule, entry: &Entry, keys: &[&str]) -> Parsed<()> {
     Ok(())
 }
 
+/// Adds the conditions of a `when` table. The keys of nested tables are joined with dots, and each pattern must match the whole value.
 fn add_conditions(rule: &mut Rule, path: &str, value: &Node) -> Parsed<()> {
     match (value.table(), path.strip_prefix('.')) {
         (Some(table), _) => table
@@ -214,17 +223,17 @@ fn field(name: &str) -> Option<usize> {
     index_of(name).filter(|it| *it != OP)
 }
 
-/// Sorted by key, which decides between two spellings of one field.
+/// The entries of a table, sorted by key. This order decides which of two spellings of one field is used.
 fn entries(table: &Node) -> Vec<&Entry> {
     table.table().map(Table::sorted).unwrap_or_default()
 }
 
-/// A single value counts as a list of one.
+/// The items of a list. A single value counts as a list with one item.
 fn list(value: &Node) -> &[Node] {
     value.list().unwrap_or(std::slice::from_ref(value))
 }
 
-/// Unlike [`Field::text`], it may be blank.
+/// The text of a string. Unlike with [`Field::text`], the text may be blank.
 fn string(value: &Node) -> Parsed<&str> {
     value
         .text()

@@ -1,6 +1,11 @@
 //! Adds the lines that a profile matches to a history. A *profile* is a set of rules that turn a library's own log into events.
 //!
 //! Values that depend on other lines are filled in at the end.
+//!
+//! A *log* is the lines of one process in one file, and a *mark* is a line that a rule has matched. A profile with a `kind` describes
+//! elections or tasks. For such a profile, the times of the unmatched lines are kept too, because they show that a process was
+//! running. A *collector*, such as a container runtime, can wrap a line and add its own timestamp. A *header* is the start of a line,
+//! with its time and its process. The *dialect* is what the user has said about the files, such as `--map`.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +37,9 @@ use crate::zone::Zone;
 /// The state of the file that is being read.
 #[derive(Debug, Default)]
 struct File {
+    /// For each process that writes to this file, the index of its log in `Import::logs`.
     logs: BTreeMap<Option<Source<Name>>, usize>,
+    /// The number of marks from this file.
     marks: usize,
     /// The number of lines that have matched, and the line number of the first match.
     matched: Option<(usize, u32)>,
@@ -41,7 +48,7 @@ struct File {
     zones: FileZones,
     /// The most words before the first time of an event.
     prefix_words: usize,
-    /// The log of the last line with a time, unless a line without one has followed.
+    /// The log of the last line with a time, unless a line without a time has followed.
     last_log: Option<usize>,
     headers: Headers,
 }
@@ -63,7 +70,7 @@ impl Import {
         self.file.matched.is_some()
     }
 
-    /// Lines that need no profile count here too.
+    /// What the current file shows about its time zones. Lines that do not need a profile are recorded here too.
     pub(in crate::read) fn file_zones(&mut self) -> &mut FileZones {
         &mut self.file.zones
     }
@@ -73,7 +80,8 @@ impl Import {
         self.logs.iter().any(|it| it.has_matches)
     }
 
-    /// Returns whether the line matches. The first that does selects the profile.
+    /// Adds a line, and returns whether a rule matches it. Unless the user has given a profile, the first matching line selects a
+    /// built-in profile.
     pub(in crate::read) fn add(
         &mut self,
         line: &Line<'_>,
@@ -103,7 +111,8 @@ impl Import {
         found.is_some()
     }
 
-    /// Adds a line that has a known header and shows nothing else. Returns whether it is such a line.
+    /// The fast path for the most common lines. Adds a line if it has a known header and shows nothing else, and returns whether it
+    /// did.
     pub(in crate::read) fn add_familiar(
         &mut self,
         text: &str,
@@ -131,6 +140,8 @@ impl Import {
         history.memory.charge(lines.growth()).map(|()| true)
     }
 
+    /// Whether a line can show no more than its header does: no pattern of the profile or of `--restart` matches it, and `--map`
+    /// renames no field.
     fn is_plain(&self, text: &str, dialect: &Dialect) -> bool {
         dialect.renamed().next().is_none()
             && self
@@ -187,7 +198,8 @@ impl Import {
         Ok((log, pid))
     }
 
-    /// Keeps the time of a line that is no event, if its profile may have a `kind`.
+    /// Keeps the time of a line that is not an event, unless the profile is known to have no `kind`. `has_rule` says whether a `skip`
+    /// rule has matched the line.
     fn push_other(
         &mut self,
         line: &Line<'_>,
@@ -253,7 +265,7 @@ impl Import {
         history.memory.charge(lines.growth())
     }
 
-    /// Such a line is from the process that its prefix names, or else continues the line before it.
+    /// Notes a line without a time. The line belongs to the process that its prefix names, or else continues the line before it.
     fn push_untimed(
         &mut self,
         line: &Line<'_>,
@@ -279,7 +291,8 @@ impl Import {
         Ok(())
     }
 
-    /// A file can begin with a restart, before any line has selected the profile.
+    /// What a line shows about its process, such as a restart or a shutdown. All built-in profiles are tried if none has been selected
+    /// yet, because a file can begin with a restart.
     fn sign(&self, line: &Line<'_>) -> Option<Shows> {
         let profiles = match &self.profile {
             Some(profile) => std::slice::from_ref(profile),
@@ -289,6 +302,7 @@ impl Import {
         signs.find(|(it, _)| it.fits(line)).map(|(_, shows)| *shows)
     }
 
+    /// Adds the event and the mark for a line that a rule has matched.
     fn push<'a>(
         &mut self,
         profile: &'a Profile,
@@ -324,6 +338,8 @@ impl Import {
                     .to_owned(),
             );
         }
+        // The times are read separately below. Zeros take their place in `fields`, so that the rest of the event can be built as
+        // usual.
         let [start, end] =
             [START, END].map(|it| std::mem::replace(&mut fields.values[it], Scalar::Integer(0)));
         let times = LineTimes::of(found.line, Message::At(found), dialect.zone);
@@ -423,7 +439,8 @@ impl Import {
         Ok(())
     }
 
-    /// The timestamp that is closest to the message. A collector's is later, but can tell its zone and year.
+    /// Chooses the time of an event, which is the timestamp that is closest to the message. A collector's timestamp is later, but can
+    /// show the time zone and the year.
     fn event_time(&mut self, times: &LineTimes, log: usize) -> Option<Reading> {
         let mut stamps = times.outwards().cloned();
         let own = stamps.next()?;
@@ -444,7 +461,8 @@ impl Import {
         Some(own)
     }
 
-    /// A timestamp, or else a number from any origin.
+    /// Reads the value of `start` or `end`, which is a timestamp or else a number that counts from any origin. Returns the time, and
+    /// the timestamp if the value is one.
     fn given_time(
         &mut self,
         text: &str,
@@ -466,7 +484,8 @@ impl Import {
         Ok((stamp.local, Some(stamp)))
     }
 
-    /// Takes back the lines of the current file. Returns their number and the first.
+    /// Removes everything that was imported from the current file. Returns the number of its matching lines and the line number of the
+    /// first match.
     pub(in crate::read) fn discard_file(&mut self, history: &mut History) -> Option<(usize, u32)> {
         let file = std::mem::take(&mut self.file);
         history.records.truncate(history.len() - file.marks);
@@ -520,6 +539,8 @@ impl Import {
         Ok(())
     }
 
+    /// Completes the history after the last file: fills in dates and clients, finds the grants or holds, and removes the marks that
+    /// have not become events.
     pub(in crate::read) fn finish(
         mut self,
         history: &mut History,

@@ -1,4 +1,8 @@
 //! Profiles: rules that turn the lines of a library's own log into events.
+//!
+//! An audit uses a profile for a log that is not in Fencepost's own format. The first rule whose pattern and conditions fit a line
+//! gives the line its `Meaning`, and the rule's *templates* fill the fields of the event. A *hold* is a period in which a client
+//! believes that it holds the lock. A *candidate* is a client that waits for the lock.
 
 mod activity;
 mod builtin;
@@ -59,12 +63,14 @@ struct Definition {
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
     kind: Option<Kind>,
-    /// Lines that are no events, but show a start or an end of their process. The first that fits counts.
+    /// The patterns of lines that are not events, but show that their process starts or ends, each with what it shows. The first
+    /// pattern that fits counts.
     signs: Vec<(Restart, Shows)>,
-    /// The conditions and fields of all rules.
+    /// The conditions and fields that apply to every rule.
     common: Rule,
     rules: Vec<Rule>,
-    /// The patterns of the rules, if each has one. Most lines fit none, and one search shows that.
+    /// The patterns of the rules, if every rule has a pattern. Most lines do not fit any rule, and a single search of this set shows
+    /// that.
     patterns: Option<RegexSet>,
     /// The patterns of the rules, of `signs` and of the exceptions of `headers`, in one set. The set is compiled when a log first needs
     /// it.
@@ -74,11 +80,13 @@ struct Definition {
 #[derive(Debug, Default)]
 struct Rule {
     pattern: Option<Regex>,
+    /// The conditions of `when`. Each has the name of a group or a field, and the pattern that its value must match.
     conditions: Vec<(String, Regex)>,
     meaning: Meaning,
     /// Why the line cannot be read, although it matters.
     error: Option<String>,
-    /// Each with an index into `NAMES`. A field's first template that has all its values counts.
+    /// The templates, each with the index in `NAMES` of the field that it fills. A field gets the first of its templates for which the
+    /// line has all values.
     templates: Vec<(usize, Template)>,
 }
 
@@ -110,7 +118,7 @@ enum Meaning {
 }
 
 impl Meaning {
-    /// Whether a candidate can log such a line too.
+    /// Whether such a line can only continue a hold. It cannot start a hold, because a candidate can log the same line.
     fn continues_hold(self) -> bool {
         matches!(self, Meaning::Alive | Meaning::Renewing)
     }
@@ -138,7 +146,8 @@ impl Definition {
     }
 }
 
-/// Text and the names of values, in turn.
+/// A text with placeholders, such as `"job-{id}"`, split at its braces. Literal text and the names of values alternate, starting with
+/// text.
 #[derive(Debug)]
 struct Template(Vec<String>);
 
@@ -249,6 +258,7 @@ impl<'a> Match<'a> {
             .or_else(|| self.line.field(name))
     }
 
+    /// Fills in a template. Returns `None` if one of its values is missing or empty.
     fn fill(&self, template: &'a Template) -> Option<Cow<'a, str>> {
         let mut text = Cow::Borrowed("");
         for pair in template.0.chunks(2) {

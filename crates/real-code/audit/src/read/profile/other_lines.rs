@@ -1,7 +1,12 @@
-//! The lines of a log that are no events. They show that its process was running, so few of them need to be kept.
+//! Stores the lines of a log that are not events. These lines only show that their process was running, so few of them need to be
+//! kept.
 //!
-//! Between two lines that the profile knows, the earliest and the latest line of each process give the same holds as all
-//! its lines. The audit looks closer only around a restart, and at the end of a log.
+//! An audit uses them to work out how long a client may have held the lock. Between two lines that the profile knows, the earliest and
+//! the latest line of each process give the same result as all of its lines. The audit looks closer only around a restart and at the
+//! end of a log.
+//!
+//! Lines are therefore *thinned* in batches: they are divided into groups, and only the earliest and the latest line of each group are
+//! kept. A *silence* is the time between two consecutive lines.
 
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
@@ -15,27 +20,28 @@ use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, SECOND};
 use crate::zone::Offset;
 
-/// So many lines stay as they are at each end of a log, and on each side of a restart. At two for each second, they cover a
+/// This many lines are not thinned at each end of a log, and on each side of a restart. At two lines for each second, they cover a
 /// shutdown and a start.
 const CONTEXT: usize = 256;
-/// So many are thinned at once.
+/// The number of lines that are thinned together.
 const BATCH: usize = 1024;
-/// The longest silences of a batch stay visible, since another file may show a restart in one.
+/// This many of the longest silences in a batch stay visible, because another file may show a restart during a silence.
 const SILENCES: usize = 4;
-/// A time without a date is placed by itself, so the lines that stand for others must be close.
+/// The longest time that one group can cover. A time without a date is placed by itself, so the lines that stand for other lines must
+/// be close together.
 const LONGEST_GROUP: Nanos = 60 * MINUTE;
 
 #[derive(Debug)]
 pub(super) struct OtherLines {
-    /// At most the first and the last of each second.
+    /// The lines that have a time. Of consecutive similar lines in one second, only the first and the last are kept.
     pub(super) timed: Vec<Activity<Stamps>>,
-    /// The indexes of those that also stand for lines since the time of the one before.
+    /// The indexes in `timed` of the lines that also stand for omitted lines since the time of the previous entry.
     pub(super) omissions: Vec<usize>,
-    /// The numbers of the lines without a time. Of consecutive ones, the first is enough.
+    /// The numbers of the lines without a time. Of several consecutive such lines, the first is enough.
     pub(super) untimed: Vec<u32>,
-    /// So many timed lines are not thinned any further.
+    /// The number of entries at the start of `timed` that are not thinned any further.
     settled: usize,
-    /// The numbers of the events among the rest.
+    /// The line numbers of the events among the lines that can still be thinned.
     events: Vec<u32>,
     /// Whether the last role of the process is that of a candidate.
     is_idle: bool,
@@ -90,7 +96,8 @@ impl OtherLines {
         self.timed.push(new);
     }
 
-    /// A holder that becomes a candidate without logging an end has restarted.
+    /// Notes an event between the other lines. A holder that becomes a candidate without logging an end has restarted, so the lines
+    /// around that event are kept.
     pub(super) fn add_event(&mut self, line: u32, meaning: Meaning) {
         match meaning {
             Meaning::Idle if !self.is_idle => {
@@ -116,7 +123,7 @@ impl OtherLines {
         words.flatten().map_or(Shows::Nothing, Shows::Silence)
     }
 
-    /// The bytes that the audit needs for these lines, beyond those of the last call.
+    /// The bytes that the audit needs for these lines, beyond the bytes that earlier calls have returned.
     pub(super) fn growth(&mut self) -> usize {
         let bytes = 3 * size_of_val(&self.timed[..]) + 4 * size_of_val(&self.untimed[..]);
         let growth = bytes.saturating_sub(self.counted);
@@ -124,13 +131,14 @@ impl OtherLines {
         growth
     }
 
+    /// Protects the last `CONTEXT` lines and the next `CONTEXT` lines from thinning.
     fn keep_context(&mut self) {
         self.thin();
         self.settled = self.timed.len() + CONTEXT;
         self.events.clear();
     }
 
-    /// Leaves out what is not needed of the lines that are not final, apart from the last [`CONTEXT`].
+    /// Thins the lines that are not settled yet, apart from the last [`CONTEXT`] lines.
     fn thin(&mut self) {
         if self.timed.len() <= self.settled + CONTEXT {
             return;
@@ -170,7 +178,8 @@ impl OtherLines {
         self.timed.extend(context);
     }
 
-    /// The lines with one process id and one form of time, between two that the profile knows or two long silences.
+    /// Divides a batch into groups. The lines of a group have the same process id and the same form of timestamp, and neither a long
+    /// silence nor a line that the profile knows lies between them.
     fn groups(&self, batch: &[Activity<Stamps>]) -> Vec<Group> {
         let time = |index: usize| batch[index].time.first.local;
         let form = |stamp: Stamp| (stamp.missing, stamp.zone.map(Offset::nanos));
@@ -226,6 +235,7 @@ struct Group {
 /// A hash of the longest run of plain words after a line's header, by which a repetition of the line is recognised.
 fn key_words(line: &str) -> Option<u32> {
     const MOST_WORDS: usize = 4;
+    // The header ends at the first closing bracket or colon that is followed by a space.
     let header = line
         .as_bytes()
         .windows(2)

@@ -1,4 +1,10 @@
 //! Works out which process wrote each log, and which client each line belongs to.
+//!
+//! A *log* is the lines of one process in one file, and a *mark* is a line that a rule of the profile has matched. A line's *source*
+//! is the name, unit and process id that a log collector has added to it. Processes are named after their files, unless the files mix
+//! processes or are parts of one merged log. In that case they are named after their sources.
+//!
+//! A profile with a `kind` describes elections or tasks. Logs are referred to by their index.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
@@ -22,8 +28,8 @@ pub(super) struct Clients {
     pub(super) unnamed: BTreeSet<Name>,
 }
 
-/// Gives each line a client and a lock: the last that its process has named in its file, or else the first. A process
-/// that names no client is one itself.
+/// Gives each line a client and a lock. These are the last client and lock that the line's process has named in the same file, or else
+/// the first that it names later. A process that never names a client is a client itself.
 pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind: bool) -> Clients {
     let (files, sources) = (by_file(history, logs), by_source(history, logs));
     let uses_sources = needs_sources(logs, &files, &sources);
@@ -44,6 +50,8 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
         None => Some(processes[log]),
     };
 
+    // The backward pass finds the first client and lock of each process and file. The forward pass starts from them, and updates the
+    // records.
     let mut latest = HashMap::new();
     let backwards = marks.iter().rev().map(|it| (it, false));
     for (mark, is_forwards) in backwards.chain(marks.iter().map(|it| (it, true))) {
@@ -115,7 +123,8 @@ pub(super) fn name_servers(history: &mut History, marks: &[Mark], logs: &[Log]) 
     history.servers = only.into_map();
 }
 
-/// Processes of one client that use the lock, and whose lines interleave, each become a client.
+/// Makes separate clients of the processes that share a client, use the lock, and overlap in time. Returns the original client of each
+/// new client.
 fn separate_pids(
     history: &mut History,
     marks: &[Mark],
@@ -157,7 +166,7 @@ fn separate_pids(
         .into_map()
 }
 
-/// The first line that needs a client and names none, in a log that names several.
+/// The first line that does not name its client, in a log that names several clients.
 pub(super) fn ambiguous_line<'a>(history: &History, marks: &'a [Mark]) -> Option<&'a Mark> {
     let named = marks.iter().filter(|it| it.has_client);
     let clients = grouped(named.map(|it| (it.log, history.records[it.record].client)));
@@ -166,7 +175,7 @@ pub(super) fn ambiguous_line<'a>(history: &History, marks: &'a [Mark]) -> Option
         .find(|it| !it.has_client && clients.get(&it.log).is_some_and(|it| it.len() > 1))
 }
 
-/// Whether the files are not one for each process: they mix processes, or are the parts of one merged log.
+/// Whether processes must be named after their sources, because the files mix processes or are the parts of one merged log.
 fn needs_sources(logs: &[Log], files: &[Name], sources: &[Option<Name>]) -> bool {
     let sourced = || matching(logs).filter_map(|it| Some((sources[it]?, it)));
     let of_file = grouped(sourced().map(|(source, log)| (files[log], source)));
@@ -180,7 +189,7 @@ fn needs_sources(logs: &[Log], files: &[Name], sources: &[Option<Name>]) -> bool
     is_split || of_file.values().any(|it| it.len() > 1)
 }
 
-/// The collector's name for each log's process, with the unit and the process id only where they tell two apart.
+/// The collector's name for each log's process. The unit and the process id are only added where they distinguish two processes.
 fn by_source(history: &mut History, logs: &[Log]) -> Vec<Option<Name>> {
     let sourced = || matching(logs).filter_map(|it| Some((logs[it].source?, it)));
     let units = grouped(sourced().map(|(source, _)| (source.name, source.unit)));
@@ -202,7 +211,7 @@ fn by_source(history: &mut History, logs: &[Log]) -> Vec<Option<Name>> {
     logs.iter().map(name).collect()
 }
 
-/// The name of each log's process, if each has its own files.
+/// The name of each log's process, assuming that each process has its own files.
 fn by_file(history: &mut History, logs: &[Log]) -> Vec<Name> {
     let has_one_directory = logs
         .array_windows()
@@ -248,8 +257,9 @@ fn are_concurrent<'a, K: Copy + Ord>(logs: impl Iterator<Item = (&'a Log, K)>) -
     !concurrent(logs.filter_map(|(log, key)| Some((log.period()?, key)))).is_empty()
 }
 
-/// The keys whose periods overlap one with another key.
+/// The keys that have a period which overlaps a period with another key. A period is a pair of a start and an end.
 fn concurrent<K: Copy + Ord>(periods: impl Iterator<Item = ((Nanos, Nanos), K)>) -> BTreeSet<K> {
+    // The periods are visited in the order of their starts. `longest` has the latest end so far, and its key.
     let (mut longest, mut keys) = (None, BTreeSet::new());
     for ((start, end), key) in periods.into_set() {
         if let Some((_, other)) = longest.filter(|&(until, other)| start < until && key != other) {

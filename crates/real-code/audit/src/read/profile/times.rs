@@ -1,5 +1,9 @@
 //! Chooses among the timestamps of a log line. A line can have several, because a *wrapper*, such as the record of a log collector, can
 //! enclose the original message. In this file, `zone` is the time zone that the user has given.
+//!
+//! A line is an *event* if a rule of the profile has matched it, and the event is *bare* if the rule has matched outside any wrapper.
+//! A `Reading` is a timestamp, or the reason why it was rejected. A `Doubt` is a sign that the event's real time is in a part of the
+//! line that could not be read. A time is *quoted* if it is part of the message rather than the time of the line.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -19,11 +23,11 @@ static LABELLED_DATE: LazyLock<Regex> = LazyLock::new(|| {
         .expect("a valid pattern")
 });
 
-/// A line has one timestamp for each wrapper.
+/// The most timestamps that are read from one text. A line has one timestamp for each wrapper.
 const MOST_STAMPS: usize = 8;
-/// So many words before a timestamp are a prefix, whatever they say.
+/// Up to this many words before a timestamp count as a prefix of the line, whatever they say.
 const SHORT_PREFIX: usize = 3;
-/// A number is no time after so many words.
+/// A plain number is only considered as a time if it is among this many first words.
 const LONGEST_PREFIX: usize = 12;
 
 /// The timestamps of a line.
@@ -36,9 +40,9 @@ pub(super) struct LineTimes {
     inner: Vec<Reading>,
     /// Whether a rule has matched outside any wrapper.
     is_bare: bool,
-    /// What is left between the closest of them and the message of an event.
+    /// The doubt that is raised by the unread text between the closest timestamp and the message of an event.
     unread: Option<Doubt>,
-    /// The number of words before the first.
+    /// The number of words before the first timestamp.
     pub(super) prefix_words: usize,
 }
 
@@ -46,7 +50,7 @@ pub(super) struct LineTimes {
 #[derive(Clone, Copy)]
 pub(super) enum Message<'a> {
     At(&'a Match<'a>),
-    /// The line is no event. Those of its file have up to so many words before their first time.
+    /// The line is not an event. The events of its file have up to `prefix_words` words before their first timestamp.
     Unknown {
         prefix_words: usize,
     },
@@ -55,6 +59,8 @@ pub(super) enum Message<'a> {
 impl LineTimes {
     pub(super) fn of(line: &Line<'_>, message: Message<'_>, zone: Option<Zone>) -> LineTimes {
         let mut prefix_words = 0;
+        // Finds the timestamps that start in the first `length` bytes of a text. In a line that is not an event, they are discarded if
+        // the first timestamp is only quoted.
         let mut header = |text: &str, length: usize| {
             let mut all = in_text(text, length, zone);
             if let Some((Range { start, .. }, _)) = all.first() {
@@ -85,14 +91,14 @@ impl LineTimes {
             }
             Message::Unknown { .. } => (header(text, text.len()), header(wrapped, wrapped.len())),
         };
-        // The field of its time may have an unknown name.
+        // The line's time may be in a field with an unknown name, so search the whole text.
         if matches!(message, Message::Unknown { .. }) && outer.is_empty() && fields.is_empty() {
             outer = header(line.text, line.text.len());
         }
         let lacks_zone =
             || zone.is_none() && matches!(fields.first(), Some(Ok(own)) if own.zone.is_none());
         let unread = match message {
-            // The field may as well be about the line's subject, so it is not applied.
+            // A field with a time zone may also describe what the line is about, so that zone is not applied.
             Message::At(_) if lacks_zone() && line.has_zone_field() => Some(Doubt::Time),
             Message::At(found) => {
                 let own = if is_bare { &outer } else { &inner };
@@ -114,12 +120,13 @@ impl LineTimes {
         }
     }
 
-    /// The first is a time of the line itself. A later one may be the logger's, or only quoted.
+    /// The timestamps in the order outer, fields, inner. The first is a time of the line itself. A later timestamp may come from the
+    /// logger, or may only be quoted.
     pub(super) fn leading(&self) -> impl Iterator<Item = &Reading> {
         self.outer.iter().chain(&self.fields).chain(&self.inner)
     }
 
-    /// Whether a time stands between that of a collector and the message.
+    /// Whether the line has a timestamp between the collector's timestamp and the message.
     pub(super) fn has_loggers_time(&self) -> bool {
         !self.inner.is_empty() || self.is_bare && self.outer.len() > 1
     }
@@ -129,7 +136,7 @@ impl LineTimes {
         self.is_overruled().then_some(Doubt::Time).or(self.unread)
     }
 
-    /// Whether a collector's time must replace the event's own, or shows that in another zone.
+    /// Whether the event's own time cannot be read, or states a zone that the collector's time contradicts.
     fn is_overruled(&self) -> bool {
         let mut all = self.outwards();
         match all.next() {
@@ -165,7 +172,8 @@ fn doubt_after(times: &[(Range<usize>, Reading)], text: &str) -> Option<Doubt> {
     doubt_in(text.get(end..)?)
 }
 
-/// Goes outwards from a message without a time, up to the first wrapper that has one.
+/// The doubt about a message without a timestamp. Examines its wrappers from the inside out, up to the first wrapper that has a
+/// timestamp.
 fn doubt_in_wrappers(line: &Line<'_>, zone: Option<Zone>) -> Option<Doubt> {
     let mut doubt = None;
     for wrapper in line.wrappers() {
@@ -219,6 +227,7 @@ fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(Range<usize>, 
     let stamps = stamp::in_text(text, zone).take(MOST_STAMPS);
     let mut all = Vec::from_iter(stamps.take_while(|(place, _)| place.start < length));
     let words = text[..length].split_ascii_whitespace().take(LONGEST_PREFIX);
+    // This is a cheap first test for a Unix time, which has at least ten digits.
     for word in words.filter(|word| word.len() >= 10 && word.starts_with(['1', '2', '3'])) {
         let Some(time) = since_1970(word) else {
             continue;
@@ -255,7 +264,7 @@ pub(super) fn of_value(value: &str, found: &Match<'_>, zone: Option<Zone>) -> Op
     in_message.map(|it| it.1).or_else(|| of_field(value, zone))
 }
 
-/// Reads a first word that counts from 1970.
+/// Reads the first word of a text as a Unix time.
 pub(super) fn since_1970(text: &str) -> Option<Stamp> {
     let word = text.split_whitespace().next()?;
     let number: f64 = word.parse().ok()?;

@@ -2,6 +2,14 @@
 //!
 //! The events of a log give the period that a hold certainly covers, and its other lines give the period that the hold may cover. A
 //! *mark* is a line that a rule of the profile has matched. A *candidate* is a client that does not hold the lock and waits for it.
+//!
+//! A *profile* is the set of rules for one library's log. Its `kind` is either an *election*, in which the holder is a leader and only
+//! a leader logs an end, or a *task*, in which each hold logs one start and one end. A client's *role* is whether it is a holder or a
+//! candidate, which is also called a follower or *idle*. A *demotion* is the process in which a leader steps down. The *activity* of a
+//! client is all of its lines, which show that its process was running. An `Extent` records the period that a hold may cover.
+//!
+//! `Holder::step` is a state machine that follows the marks of one client and one lock. Changing the meaning of a mark to `Skip`
+//! removes its event from the history.
 
 mod doubles;
 mod mid_term;
@@ -23,7 +31,7 @@ use crate::time::Nanos;
 
 const HOLD: Meaning = Meaning::Event(Op::Hold);
 
-/// A client's role for one lock. The numbers are indexes of its marks.
+/// A client's role for one lock. `first` and `last` are the indexes of the first and the latest mark of the hold or the wait.
 #[derive(Clone, Copy)]
 enum State {
     /// The log has not yet shown whether the client holds the lock.
@@ -45,7 +53,7 @@ enum State {
     },
 }
 
-/// A line that continues a hold and names no lock proves nothing if its log has several.
+/// Skips each line that continues a hold without naming its lock, if its log has several locks. Such a line proves nothing.
 pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
     let lock = |it: &Mark| history.records[it.record].lock;
     let locks = grouped(marks.iter().filter_map(|it| Some((it.log, lock(it)?))));
@@ -162,7 +170,7 @@ pub(super) fn follow(
     );
 }
 
-/// Passes on the marks of each client and lock, sorted by time.
+/// Calls `follow` with the marks of each client and lock, sorted by time. Skipped marks form a group of their own.
 fn for_each_holder(
     history: &mut History,
     marks: &mut [Mark],
@@ -178,7 +186,7 @@ fn for_each_holder(
     }
 }
 
-/// The lines from one time to another, with both ends. `activity` is sorted by time.
+/// The lines from one time to another, including both ends. `activity` is sorted by time.
 fn lines_in<'a>(activity: &'a [Logged<'a>], from: Nanos, until: Nanos) -> &'a [Logged<'a>] {
     let later = &activity[activity.partition_point(|(line, _)| line.time < from)..];
     &later[..later.partition_point(|(line, _)| line.time <= until)]
@@ -194,15 +202,17 @@ fn bound_at(line: &Activity, log: &Log) -> Bound {
     }
 }
 
-/// One client and one lock.
+/// Follows the marks of one client and one lock.
 struct Holder<'a> {
     history: &'a mut History,
     marks: &'a mut [Mark],
     /// All lines of the client, sorted by time.
     activity: &'a [Logged<'a>],
+    /// Whether the client is identified only by the name of its file.
     is_unnamed: bool,
     /// Whether `activity` also has lines from processes that run beside this client.
     has_siblings: bool,
+    /// The events that end a hold whose start is not logged.
     contradictions: &'a mut Vec<usize>,
     /// The file and the line of each restart that has ended a hold.
     restarts: &'a mut BTreeSet<(String, u32)>,
@@ -210,11 +220,13 @@ struct Holder<'a> {
     resignations: &'a mut BTreeSet<(String, u32)>,
     /// The file and the number of each line that has no time and may lengthen a hold.
     untimed: &'a mut BTreeSet<(String, u32)>,
+    /// The announced releases whose time cannot be compared with the time of their line, by the index of their event.
     unplaced: &'a BTreeMap<usize, Unplaced>,
     is_task: bool,
-    /// Whether the profile has another line than `drop` for a process that does not hold.
+    /// Whether the profile has an `idle` rule, so that a process can show without a `drop` that it does not hold the lock.
     has_idle_rule: bool,
-    /// Whether the profile has a line for the start of a demotion. The line for its end is then written after that.
+    /// Whether the profile has a rule for the start of a demotion. The line for the end of a demotion is then written after the hold
+    /// has ended.
     logs_ends_late: bool,
     /// Whether the client has logged `drop` as a follower. Its `hold` is then a change of role too.
     logs_roles: bool,
@@ -225,7 +237,7 @@ impl<'a> Holder<'a> {
         let start = self.before_first_role();
         let state = (0..self.marks.len()).fold(start, |state, index| self.step(state, index));
         self.abandon(state, None);
-        // One is enough to compare the zones of two clients.
+        // One expiry is enough to compare the time zones of two clients.
         let expiry = |mark: &Mark| mark.expiry.and_then(Stamp::absolute);
         let has_expiry = |mark: &Mark| mark.meaning == HOLD && expiry(mark).is_some();
         if let Some(last) = self.marks.iter().rposition(has_expiry) {
@@ -278,7 +290,8 @@ impl<'a> Holder<'a> {
         }
     }
 
-    /// A `drop` without a logged hold is no evidence of one, since a follower may log its role so.
+    /// Follows a `drop`. A `drop` without a logged hold does not prove that there was a hold, because a follower may log its role in
+    /// this way.
     fn step_at_drop(&mut self, state: State, index: usize) -> State {
         let may_end_hold = match state {
             State::Holding { .. } => true,
@@ -323,6 +336,7 @@ impl<'a> Holder<'a> {
         }
     }
 
+    /// Follows a mark that ends a hold. `is_complete` is false if the mark only starts a demotion, so that the hold may go on.
     fn end(&mut self, state: State, index: usize, is_complete: bool) -> State {
         let is_late = is_complete && self.logs_ends_late && !matches!(state, State::Ended { .. });
         let upper_bound = is_late.then(|| self.bound(index));
@@ -377,8 +391,9 @@ impl<'a> Holder<'a> {
         }
     }
 
-    /// A line such as `demoted self` shows that its process still held at its last check of the lock, or at its restart.
-    /// Turns the mark into a `hold` there, and returns whether the log has such a line since the previous mark.
+    /// Handles a line such as `demoted self`, which is written after the hold has ended. It only shows that its process was still the
+    /// holder at its last check of the lock, or at its restart. Turns the mark into a `hold` at that earlier line, and returns whether
+    /// the log has such a line since the previous mark.
     fn move_before_demotion(&mut self, index: usize) -> bool {
         let Bound { time, place } = self.bound(index);
         let previous = index.checked_sub(1).map(|mark| self.record(mark));
@@ -407,7 +422,8 @@ impl<'a> Holder<'a> {
         self.marks[index].meaning = Meaning::Event(record.op);
     }
 
-    /// A hold without a complete end may last until the last line before a restart. `next` is the client's next mark.
+    /// Works out how long the hold in `state` may have lasted, when the client takes another role or its log ends. A hold without a
+    /// complete end may last until the last line before a restart. `next` is the client's next mark.
     fn abandon(&mut self, state: State, next: Option<usize>) {
         if let State::Ended {
             first,
@@ -438,6 +454,7 @@ impl<'a> Holder<'a> {
         let idle_at = (is_idle && matches!(state, State::Holding { .. })).then_some(until);
         let restart = restart::find(lines, pid, idle_at, self.first_line());
         let (mut before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        // A leader is assumed to do no more work after a line that shows a release or a shutdown.
         if let Some(last) = restart::resignation(before).filter(|it| it + 1 < before.len())
             && self.history.is_election
         {
@@ -450,6 +467,7 @@ impl<'a> Holder<'a> {
         {
             self.restarts.insert((log.file.clone(), new.line));
         }
+        // The processes from before the restart can go on logging after it, and their lines extend the hold too.
         let older = after.first().map(|(new, _)| {
             restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });
@@ -469,7 +487,7 @@ impl<'a> Holder<'a> {
         if is_repeated && restart.is_none() && self.is_unnamed && self.history.is_election {
             self.extent(first).is_acquired_again = true;
         }
-        // The next mark shows the hold over, unless it starts a task, which can run in another thread.
+        // The next mark shows that the hold is over, unless that mark starts a task, which can run in another thread.
         let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
         let mut end = from;
@@ -507,7 +525,8 @@ impl<'a> Holder<'a> {
         }
     }
 
-    /// The key words of the client's first line, if that may be from a start. A process starts as a candidate.
+    /// The hash of the key words of the client's first line, if that line may come from the start of its process. A process starts as
+    /// a candidate.
     fn first_line(&self) -> Option<u32> {
         let may_be_start = self.marks[0].meaning == Meaning::Idle;
         match self.activity.first()?.0.shows {
