@@ -1,6 +1,9 @@
 //! Instruction and branch coverage of a search, used to report unreachable code and vacuous proofs.
 //!
 //! A proof is *vacuous* if the property holds only because the action that it is about never happens.
+//!
+//! The *trigger* of a property is that action, such as a write for `lost-update`. A *gap* is code that never ran, or a branch that
+//! always went the same way. An instruction is identified by its routine (`CodeId`) and its index in that routine (`Pc`).
 
 use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
@@ -16,7 +19,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug)]
 pub struct CoverageRecorder(CoverageBits);
 
-/// Whether [`CoverageRecorder::note`] would add nothing.
+/// Whether these instructions and branches are all recorded already, so that [`CoverageRecorder::note`] would add nothing. The `bool`
+/// of a branch is the result of its condition.
 pub fn has_noted(
     recorder: &CoverageRecorder,
     lines: &[(CodeId, Pc)],
@@ -123,6 +127,7 @@ impl CheckId {
     }
 }
 
+/// The triggers that occur when an instruction is executed.
 fn triggers(line: &Instruction) -> &'static [Trigger] {
     match line {
         Instruction::Grant {
@@ -175,6 +180,7 @@ impl Coverage {
     /// Computes coverage. `was` returns (executed, ever true, ever false) for an instruction.
     #[must_use]
     pub fn new(program: &Program, was: impl Fn(CodeId, Pc) -> (bool, bool, bool)) -> Coverage {
+        // `of_this` is the coverage of one instruction. The new `was` combines all copies of it that come from the same source text.
         let of_this = was;
         let written = SourceCoverage::of(program, &of_this);
         let was = |code: CodeId, pc: Pc| {
@@ -190,6 +196,7 @@ impl Coverage {
                 continue;
             }
             let lines = (0..).zip(&it.lines);
+            // An instruction that the compiler has generated has no source text, and is not reported.
             let is_written = |pc: Pc| {
                 it.spans
                     .get(usize::from(pc))
@@ -203,6 +210,7 @@ impl Coverage {
                 });
                 continue;
             }
+            // Only the first instruction of a run of unexecuted instructions is reported.
             let mut before_was_taken = true;
             for (pc, line) in lines {
                 let (executed, was_true, was_false) = was(code, pc);
@@ -310,8 +318,8 @@ fn place(program: &Program, code: CodeId, pc: Pc) -> Option<Place> {
     (!span.is_empty()).then_some((code.source, span.start, span.end))
 }
 
-/// Coverage per source location. Procedures, `repeat` bodies and client code can be instantiated
-/// several times, and a line is unreached only if every copy is.
+/// The coverage of each source location and kind of instruction, as (executed, ever true, ever false). Procedures, `repeat` bodies and
+/// client code can be instantiated several times, and a line is unreached only if every copy is.
 struct SourceCoverage(HashMap<(Place, Discriminant<Instruction>), (bool, bool, bool)>);
 
 impl SourceCoverage {

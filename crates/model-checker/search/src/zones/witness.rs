@@ -1,4 +1,12 @@
 //! Turns paths of the automaton into executions with concrete times, which the interpreter replays.
+//!
+//! The search of a timed model works on a *timed automaton*, whose *locations* are states without the ages of their timers, and
+//! whose *edges* are events. A path of edges therefore says what happens, but not when. A *witness* is the path with a concrete time
+//! for each event and a concrete rate for each clock.
+//!
+//! - A *busy loop* is a loop, such as polling, that a thread can run without changing the location. A *round* is one iteration.
+//! - An *accelerated* path leaves out the rounds of busy loops. *Unrolling* puts them back, and gives an *exact* path.
+//! - A *ghost* timer exists only for the code that checks the properties. Its expiry is not an event of the execution.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
@@ -115,7 +123,7 @@ impl Witness {
         Some(())
     }
 
-    /// The lasso in which only time passes from here on.
+    /// Makes the execution infinite by ending it with a loop in which only time passes, `step` at a time.
     pub(super) fn waiting_for_ever(
         mut self,
         automaton: &Automaton,
@@ -126,7 +134,8 @@ impl Witness {
         Some(self)
     }
 
-    /// Executes the first and the last rounds, and one event for all others.
+    /// Executes the first and the last `SHOWN_ROUNDS` rounds of a repetition, with a single event that stands for all rounds between
+    /// them.
     fn repeat(&mut self, automaton: &Automaton, repetition: &Repetition) -> Option<()> {
         let Repetition { round, times, .. } = repetition;
         (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))?;
@@ -135,7 +144,8 @@ impl Witness {
         (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))
     }
 
-    /// Executes edges. `times` has the current time, then that of each edge.
+    /// Executes edges, with a delay before each edge that needs it. `times[0]` is the current time, and `times[n]` is the time of the
+    /// `n`th edge, counted from 1. For a repetition, that is the time at which the repetition ends.
     pub(super) fn extend(
         &mut self,
         automaton: &Automaton,
@@ -206,6 +216,7 @@ pub(super) fn clock_choices(
             .any(|it| it.ahead > 0)
     });
     let each = choices.into_iter().flat_map(|(path, rates)| {
+        // If a clock jumps forwards, the timers that it overtakes may also be required to expire at the instant of the jump.
         let ways = [false].into_iter().chain(has_jump.then_some(true));
         ways.map(move |jumps_expire| {
             (
@@ -231,7 +242,7 @@ pub(super) fn with_clocks(
     with_times(automaton, path, clocks, loops, is_goal, solve)
 }
 
-/// As [`with_clocks`], at the times that `solve` chooses.
+/// Builds an execution like [`with_clocks`], but at the times that `solve` chooses.
 pub(super) fn with_times(
     automaton: &mut Automaton,
     path: &[EdgeId],

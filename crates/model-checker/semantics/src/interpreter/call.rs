@@ -1,4 +1,12 @@
-//! Calls: target selection, execution and loss on the instant network, and aggregation of replies.
+//! Executes a call to a service: selects the target servers, runs the operation at each of them, loses requests and replies, and
+//! combines the replies into one result.
+//!
+//! - A service without a `delay` is on the *instant network*: its operations run within the caller's step, and no message is in
+//!   flight. `message.rs` handles the other services, and uses this file to combine their replies.
+//! - The *outcome* at one server is a positive reply (`Yes`), a rejection (`No`), no reply (`Silence`), or an operation that is
+//!   blocked and may reply later (`Waits`). A call succeeds if it has at least `call.enough` positive replies.
+//! - *Observations* and *signals* report what happens to the code that checks the properties. They never affect the model.
+//! - A *snapshot* is a copy of a value whose reads and writes the properties follow.
 
 use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::{
@@ -47,7 +55,7 @@ impl Run<'_> {
         })
     }
 
-    /// Executes a call at each reachable target, in order.
+    /// Executes a call at each reachable target, in order. `sent` is true for a `send`, whose caller does not wait for the replies.
     pub(super) fn at_servers(
         &mut self,
         (executor, code): (Executor, CodeId),
@@ -105,7 +113,7 @@ impl Run<'_> {
         Ok(outcomes)
     }
 
-    /// Tells the properties which answers a thread takes, and what they carry.
+    /// Tells the properties which replies a thread receives, and which snapshots those replies contain.
     fn end_call(&mut self, thread: ThreadId, call: &Call, outcomes: &[(ServerId, Outcome)]) {
         let (invocation, operation) = (Invocation::of(thread, call), self.program().callee(call));
         let carries = self.program().returns_stored_snapshot(operation);
@@ -130,6 +138,7 @@ impl Run<'_> {
         self.signal(Signal::CallEnds(invocation));
     }
 
+    /// Reports a lost message. `answer` is true if the reply was lost, and false if the request was lost.
     fn emit_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
         if let Some(thread) = thread {
             self.emit(Observation::Lost {
@@ -191,7 +200,7 @@ impl Run<'_> {
         });
     }
 
-    /// An outcome as observations carry it. Its full results become a signal.
+    /// Converts an outcome into the simplified form that an observation has. The full results are emitted as a signal.
     fn observed(&mut self, outcome: &Outcome) -> (Response, super::Values) {
         match outcome {
             Outcome::Yes(values) => {
@@ -234,6 +243,7 @@ impl Run<'_> {
         what: LossKind,
     ) -> Fallible<Vec<bool>> {
         let rules = &self.program().adversary.losses;
+        // A rule applies if it has budget left, or if this event has already paid for a loss under it.
         let applies = |number: &usize| {
             let rule = &rules[*number];
             rule.service == service
@@ -247,6 +257,7 @@ impl Run<'_> {
         };
         let subsets = subsets(count);
         let choice = self.choose(subsets.len())?;
+        // Choice 0 is the largest subset, in which every message arrives.
         if choice > 0 && !self.scratch.charged_losses.contains(&number) {
             self.scratch.charged_losses.push(number);
             self.output.faults += 1;
@@ -318,7 +329,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// One value for each server.
+    /// The result number `at` of a call, as a table with one entry for each server. If the operation returns no values, an entry says
+    /// whether that server has replied positively.
     fn each(&self, call: &Call, at: usize, outcomes: &[(ServerId, Outcome)]) -> Value {
         let service = &self.program().services[call.service];
         let is_plain = self.program().callee(call).answers.is_empty();
@@ -377,7 +389,8 @@ impl CallState {
         self.is_decided_without(call, |reply| matches!(reply, Reply::Waits(_)))
     }
 
-    /// Whether the caller knows its result, which it cannot tell from a lost answer.
+    /// Whether the caller knows the result of its call. The caller cannot distinguish a lost reply from a reply that is still to come,
+    /// so a silent server counts as outstanding. That applies only to a call that `fails_at_any_time`.
     pub(super) fn is_decided(&self, program: &Program, call: &Call) -> bool {
         let is_missing = |reply: &Reply| matches!(reply, Reply::Waits(_) | Reply::Silence);
         self.is_decided_without(call, is_missing)
@@ -392,8 +405,7 @@ impl CallState {
     }
 }
 
-/// The subsets of servers that a call can reach, largest first. The empty set is included only for
-/// a single server.
+/// The subsets of servers that a call can reach, as bit masks, largest first. The empty set is included only for a single server.
 fn subsets(count: usize) -> Vec<u32> {
     if count == 1 {
         return vec![1, 0];

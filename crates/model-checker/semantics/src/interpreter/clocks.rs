@@ -2,6 +2,16 @@
 //!
 //! Every countdown is stored in ticks of its owner's clock, and a clock reading as an offset from
 //! true time.
+//!
+//! - A *tick* is the model's unit of time. *True time* is the time of a perfect clock.
+//! - A *countdown* is the time that a lease, a timer or a wait has left.
+//! - The *owner* of a clock is a server, a *node* (a machine on which clients run), or the state that the servers of a service share.
+//! - A drifting clock follows a table of phases, `beats`. A phase says how far the clock moves in one tick of true time, and which
+//!   phase comes next.
+//! - A *timed* program, which has `timing`, uses real durations instead of ticks. Its countdowns refer to a list of timers.
+//!
+//! The methods named `pass_…` let time pass for the countdowns in one part of the state. Their `Elapsed` has the ticks on the owner's
+//! clock (`own`), the ticks of true time (`real`) and, in a timed program, the timer that expires (`ends`).
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -15,6 +25,7 @@ use super::state::{BlockedOperation, DeliveryStage, Message, Reply, Value};
 use super::time::{Elapsed, ExpiredField, pass};
 use crate::exact_rates;
 
+/// Every owner of a clock. A service with a single server has no separate clock for its shared state.
 pub(super) fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
     for (service, it) in program.services.iter_enumerated() {
@@ -102,6 +113,7 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// Makes a clock jump forwards or backwards by a distance that the jump rule allows. This counts as one fault.
     pub(super) fn jump(&mut self, rule: u8, clock: u8) -> Fallible<()> {
         let clocks = &self.program().adversary.clocks;
         let it = &clocks.jumps[usize::from(rule)];
@@ -152,7 +164,8 @@ impl Run<'_> {
         }
     }
 
-    /// Advances the state and the rules of one server, or else those that the servers share.
+    /// Advances the variables and the `when` deadlines of one server. If `server` is `None`, it advances the variables and deadlines
+    /// that the servers share.
     fn pass_at_service(&mut self, service: ServiceId, server: Option<ServerId>, elapsed: Elapsed) {
         let program = self.program();
         let it = &program.services[service];
@@ -226,7 +239,7 @@ impl Run<'_> {
 
     fn pass_on_node(&mut self, node: u8, elapsed: Elapsed) {
         let program = self.program();
-        // Only servers hold leases, so none expires here.
+        // Only servers hold leases, so no lease expires here, and this list stays empty.
         let mut none = Vec::new();
         let variables = &program.nodes[usize::from(node)].state;
         for (variable, value) in variables

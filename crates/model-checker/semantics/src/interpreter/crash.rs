@@ -1,7 +1,11 @@
-//! Crashes and restarts.
+//! Executes the crashes and restarts of servers and of *nodes*, which are the machines on which clients run.
 //!
-//! A server loses its `volatile state`. A node loses all memory of its clients except their
-//! `durable state`. A lease stays live for the monitors even if its server has forgotten it.
+//! After a *crash*, a machine stays down until it *recovers*. A *restart* is a crash and a recovery in one event. The *budget* of a
+//! crash rule is the number of crashes that the rule still allows.
+//!
+//! A server loses its `volatile state`. A node loses all memory of its clients except their `durable state`. The *monitors*, which
+//! check the properties, still count a lease as valid after its server has forgotten it. A server records a lease in a *lock field*,
+//! which is a variable of type `grant`.
 
 use fencepost_language::program::{
     ClientId, Instruction, LockId, Machine, Program, ServerId, ServiceId, ThreadId, Type, Variable,
@@ -18,7 +22,8 @@ impl State {
         !self.down.contains(&machine)
     }
 
-    /// The first matching crash rule with budget left.
+    /// The first crash rule that covers a machine and has budget left. `stays_down` is true to ask for a crash, and false to ask for
+    /// an immediate restart.
     pub(super) fn crash_rule(
         &self,
         program: &Program,
@@ -57,6 +62,7 @@ impl<'a> Run<'a> {
         self.boot(machine, false)
     }
 
+    /// Counts one fault, and takes it from the budget of the rule that `crash_rule` finds.
     fn charge_crash(&mut self, machine: Machine, stays_down: bool) {
         if let Some(rule) = self.state.crash_rule(self.program(), machine, stays_down) {
             let left = &mut self.state.crashes_left[rule];
@@ -93,6 +99,7 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// The clients that run on a node.
     fn inhabitants(&self, node: u8) -> impl Iterator<Item = ClientId> + use<'a> {
         let program = self.program();
         let clients = program.clients.keys();
@@ -120,7 +127,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// At how many servers the field of a lock names a client.
+    /// The number of servers whose lock field records this client as the holder.
     pub(super) fn fields_naming(&self, lock: LockId, client: ClientId) -> usize {
         let service = self.program().locks[lock].service;
         let (known, state) = (
@@ -138,7 +145,7 @@ impl<'a> Run<'a> {
         named.into_iter().filter(|it| *it == (lock, client)).count()
     }
 
-    /// Operations that wait at a server are never answered.
+    /// Aborts the operations that are blocked at a server, so that their callers never get a reply.
     fn silence(&mut self, service: ServiceId, server: ServerId) {
         let program = self.program();
         for (thread, state) in program.threads.iter().zip(&mut self.state.threads) {
@@ -157,7 +164,7 @@ impl<'a> Run<'a> {
         self.abort_blocked(service, server);
     }
 
-    /// Clears a client's variables, beliefs, reads and notifications, and stops its threads.
+    /// Stops a client's threads, and clears its volatile variables, its reads, its notifications and its belief that it holds any lock.
     fn lose_client(&mut self, client: ClientId) {
         let program = self.program();
         let it = &program.clients[client];
@@ -191,7 +198,8 @@ impl<'a> Run<'a> {
         self.emit(Observation::Rests(client));
     }
 
-    /// Reinitialises a machine and runs `on restart`.
+    /// Reinitialises a machine and runs `on restart`. If `acted` is true, the machine's threads count as having used their step in
+    /// this tick.
     fn boot(&mut self, machine: Machine, acted: bool) -> Fallible<()> {
         let program = self.program();
         self.choose_initial(&program.open_after_restart(machine))?;
@@ -213,6 +221,7 @@ impl<'a> Run<'a> {
                     locals,
                     executor,
                 };
+                // The code is not an operation, starts at its first instruction, and does not resume from a wait.
                 self.run_server_code(&mut frame, None, 0, false).map(|_| ())
             }
             Machine::Node(node) => {

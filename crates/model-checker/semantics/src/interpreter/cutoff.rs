@@ -1,6 +1,15 @@
-//! Run-time guards: the ways in which a search can find that it does not cover every execution exactly.
+//! Cutoffs: the ways in which a search can find that it does not cover every execution exactly.
 //!
-//! Counterexamples stay valid after a cutoff. Proofs of the properties that it affects become *unknown*.
+//! For example, the search may drop an execution that exceeds a bound, or the model's annotations may not say enough to judge an
+//! execution. Counterexamples stay valid after a cutoff. Proofs of the properties that it affects become *unknown*.
+//!
+//! - A *link* is the connection between one sender and one server. The setting `under-way` bounds its messages in flight.
+//! - An *instant* is a stored reading of a clock. An *instant call* is a call to a service that has no `delay`.
+//! - A *snapshot* is a copy of a stored value, and the *basis* of a write is the version from which the write was computed.
+//! - A client's code has *annotations*: `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` says
+//!   that a thread relies on the lock that its client was granted.
+//!
+//! A thread is *at work* while it is in the critical section. A grant is *dead* if no code can use it any more.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
@@ -98,7 +107,8 @@ impl Cutoff {
         Cutoff::LiveIds,
     ];
 
-    /// The one for a message that a link has no room for. Only the model's own `under-way` is a bound.
+    /// The cutoff for a message that does not fit on its link. A full link counts as a bound of the model only if the model sets
+    /// `under-way` itself.
     pub fn of_full(network: &Network, link: usize) -> Cutoff {
         let delay = network.delay(network.links[link].service);
         if delay.is_some_and(|delay| delay.under_way.is_some()) {
@@ -108,7 +118,7 @@ impl Cutoff {
         }
     }
 
-    /// What happened, and the way out.
+    /// A message that says what happened, and how the user can avoid it.
     pub fn reason(self) -> &'static str {
         match self {
             Cutoff::CounterBound => {
@@ -200,7 +210,7 @@ impl Cutoff {
 #[derive(Debug, Default)]
 pub struct Cutoffs(AtomicU32);
 
-// Each cutoff needs a bit and its place in `ALL`. The last one stays last, so that this notices a new one.
+// Each cutoff needs a bit and an entry in `ALL`. Keep `LiveIds` as the last variant, so that this assertion notices a new variant.
 const _: () = assert!(
     Cutoff::ALL.len() == Cutoff::LiveIds as usize + 1 && Cutoff::ALL.len() <= u32::BITS as usize
 );

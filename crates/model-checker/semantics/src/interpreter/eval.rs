@@ -1,4 +1,12 @@
 //! Expression evaluation, and bounds-checked loads and stores of variables.
+//!
+//! - A *place* is something that code can read or assign: a variable (its *base*), followed by a *path* of indices and fields.
+//! - A *frame* has the local variables of the running routine, and its *executor*, which is a thread or a server.
+//! - A *domain* is a finite set that can index a table, such as the clients or a range of numbers.
+//! - A *protected value* is data whose reads and writes the properties follow. A *snapshot* is a copy of a protected value.
+//! - An *instant* is a reading of a clock. A *timed* program, which has `timing`, uses real durations instead of ticks.
+//!
+//! Evaluation can make a nondeterministic choice, as for `any`. The caller executes the event again for each alternative.
 
 use fencepost_language::program::{
     Base, ClassId, ClientId, DataId, DataPlace, Domain, Expr, PathStep, Place, Program, ServerId,
@@ -22,6 +30,7 @@ pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
     }
 }
 
+/// The index of a value among the members of a domain, or `None` if the value is not a member.
 fn position(domain: &Domain, value: &Value) -> Option<usize> {
     match (domain, value) {
         (Domain::Client, stored) => holder(stored).map(usize::from),
@@ -65,6 +74,7 @@ impl<'a> Run<'a> {
             }
             Expr::Is(one, other) => {
                 let (a, b) = self.compared(frame, one, other)?;
+                // Two values whose order depends on time are equal if neither is less than the other.
                 Value::YesNo(match self.is_less_in_time((one, &a), (other, &b))? {
                     Some(is_less) => {
                         !is_less && self.is_less_in_time((other, &b), (one, &a))? == Some(false)
@@ -144,7 +154,8 @@ impl<'a> Run<'a> {
         Ok(self.eval(frame, expr)? == Value::YesNo(true))
     }
 
-    /// An undefined guard enables its event. The event evaluates it again, to report the error and record the reads.
+    /// Evaluates the guard of an event again, to report its error and to record its reads. A guard whose evaluation fails counts as
+    /// true when the events are listed, so that the error is reported here.
     pub(super) fn check_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
         self.is_true(frame, guard).map(drop)
     }
@@ -174,6 +185,7 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// Adds two values if `sign` is 1, and subtracts the second value if `sign` is -1.
     fn sum(&self, one: &Value, other: &Value, sign: i32) -> Fallible<Value> {
         let with_none = || ModelError {
             way_out: Some(NONE_HELP),
@@ -192,6 +204,7 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// Whether the thread with this number among the threads of the executor's client is stopped.
     fn is_stopped(&mut self, executor: Executor, number: u8) -> bool {
         let Executor::Thread(thread) = executor else {
             return true;
@@ -202,6 +215,7 @@ impl<'a> Run<'a> {
         !self.state.threads[first + number].running
     }
 
+    /// Creates an id that differs from all ids in use. Each client numbers its ids separately, in its own *pool*.
     fn fresh_id(&mut self, executor: Executor) -> Value {
         let pool = self
             .client_of(executor)
@@ -232,6 +246,7 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// The members that satisfy a condition. The condition comes with the index of the local variable that stands for the member.
     pub(super) fn filter_members(
         &mut self,
         frame: &mut Frame,
@@ -358,6 +373,7 @@ impl<'a> Run<'a> {
                 if *at > i32::from(*ahead) {
                     self.cut(Cutoff::InstantRange);
                 }
+                // An instant that is older than the tracked range is stored as the oldest instant of that range.
                 Ok(Value::Instant((*at).max(-i32::from(*past))))
             }
             (Type::Record(fields), Value::Record(values)) => {
@@ -396,6 +412,7 @@ impl<'a> Run<'a> {
         Ok(path)
     }
 
+    /// A slice whose first element is the value of the variable.
     fn base<'b>(&'b self, frame: &'b Frame, base: Base) -> &'b [Value] {
         let (variables, at) = match base {
             Base::Local(local) => (&frame.locals, local),
@@ -460,6 +477,8 @@ impl<'a> Run<'a> {
         usize::from(self.program().clients[client].node)
     }
 
+    /// The protected value that a place names. The ids of a table's entries are consecutive, and each server's copy of the table
+    /// follows the previous server's copy.
     pub(super) fn data(&mut self, frame: &mut Frame, place: &DataPlace) -> Fallible<DataId> {
         let index = match &place.index {
             None => 0,
@@ -502,6 +521,7 @@ pub(super) fn holder(stored: &Value) -> Option<ClientId> {
     }
 }
 
+/// The value of `left of` a timer or a lease. It is `none` for a lease that never expires.
 fn left_of(stored: &Value) -> Value {
     match stored {
         Value::Timer(left) => Value::Number(i32::from(*left)),

@@ -2,6 +2,15 @@
 //!
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
+//!
+//! - An *event* is one atomic transition, such as a thread's step, a delivery or a fault. It is *enabled* if it can happen next.
+//! - The *tick* is the event that advances time by one unit. An event is *urgent*, or *due*, if it must happen before the tick.
+//! - An *internal action* is code that a service runs by itself: a `when` rule, or an `action`, which is optional. An *instance* is
+//!   one such action, or one declared fault, with its server and its parameters chosen.
+//! - A *handler* is client code that runs when a notification arrives.
+//! - A *cutoff* records that a bound has removed an event, so that the search is not exhaustive.
+//!
+//! `highest` has the highest value in use for each class of counters, which an event needs in order to raise a counter.
 
 use fencepost_language::program::{
     ClientId, Link, PauseTarget, Program, ServerId, ServiceId, ThreadId,
@@ -31,7 +40,8 @@ impl Interpreter {
         self.guarded_events(state, highest, &Cutoffs::default()).0
     }
 
-    /// The events of a state, and whether a bound or guard removed a fault-free one. Notes the guards that trip.
+    /// The events of a state, and whether a bound or another cutoff has removed an event without a fault. The cutoffs that occur are
+    /// recorded in `cutoffs`.
     pub(super) fn guarded_events(
         &self,
         state: &State,
@@ -73,12 +83,13 @@ impl Interpreter {
 
 /// The events of one state.
 struct EventList<'a> {
-    /// `None` if choices are not enumerated.
+    /// Where cutoffs are recorded. It is `None` if choices are not enumerated.
     cutoffs: Option<&'a Cutoffs>,
     interpreter: &'a Interpreter,
     state: &'a State,
     highest: &'a [u16],
     events: Vec<Event>,
+    /// Whether a cutoff has removed an event without a fault.
     is_cut: bool,
 }
 
@@ -179,11 +190,14 @@ impl<'a> EventList<'a> {
         found
     }
 
+    /// Evaluates a guard. A guard whose evaluation fails counts as true, so that executing the event reports the error.
     fn is_true(&self, check: impl Fn(&mut Run<'_>) -> Fallible<bool>) -> bool {
         let mut run = Run::new(self.interpreter, self.state, Choices::new(), self.highest);
         check(&mut run).unwrap_or(true)
     }
 
+    /// Whether an internal action must run now. A rule without `within` must run as soon as it is enabled, and a rule with `within`
+    /// must run when its countdown reaches 0.
     fn is_due(&self, at: usize, instance: &Instance) -> bool {
         let service = &self.program().services[instance.service];
         match service.acts[usize::from(instance.number)].within {
@@ -235,7 +249,8 @@ impl<'a> EventList<'a> {
         }
     }
 
-    /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
+    /// Whether a pause may begin in this state, which requires that the pause delays a thread or a handler. A pause that begins in any
+    /// other state can be postponed to such a state.
     fn can_pause(&self, of: PauseTarget) -> bool {
         let (program, state) = (self.program(), self.state);
         let is_paused = state.paused.iter().any(|paused| paused.of == of);
@@ -245,6 +260,8 @@ impl<'a> EventList<'a> {
             return false;
         };
         let is_endless = program.adversary.pauses[rule].length.is_none();
+        // A thread at an unbounded wait (`is_free`) can be late without a pause. A pause that never ends also matters where a
+        // holder may wait forever, because a paused holder does not count as healthy.
         let delays_thread = |id: ThreadId| {
             let thread = &state.threads[id];
             state.is_ready(program, id) && !state.is_free(program, id)
@@ -274,6 +291,7 @@ impl<'a> EventList<'a> {
         }
     }
 
+    /// Lists the blocked operations of a thread's call that can resume, in the order of their servers.
     fn proceed(&mut self, thread: ThreadId) {
         let Some(call) = &self.state.threads[thread].call else {
             return;
@@ -313,6 +331,7 @@ impl<'a> EventList<'a> {
         }
     }
 
+    /// Lists the arrival of each notification that is still in flight.
     fn late_notices(&mut self) {
         for (client, it) in self.state.clients.iter_enumerated() {
             for (notice, pending) in (0..=u8::MAX).zip(&it.notices) {
@@ -334,6 +353,7 @@ impl<'a> EventList<'a> {
         self.with_choices(&event);
     }
 
+    /// Lists the rules with `within` whose countdown is running. They may run now, before their deadline.
     fn late_actions(&mut self) {
         for instance in self.instances(actions, |at, it| self.countdown(at, it).is_some()) {
             self.serve(&instance);
@@ -428,6 +448,7 @@ impl<'a> EventList<'a> {
                 .clone()
                 .all(|thread| !self.state.is_due(program, thread))
         };
+        // `can_proceed` and `can_deliver` return `Some(true)` for an event that is possible and urgent.
         let nothing_proceeds = threads.clone().all(|thread: ThreadId| {
             let call = self.state.threads[thread].call.as_ref();
             let servers = call.map_or(0, |call| call.replies.len());

@@ -1,7 +1,16 @@
 //! Executes `want`, `hold`, `drop` and `under`, and follows the timers of `hold while`.
 //!
-//! A [`Contender`] has holds of its own, and its client acts as holder while any of them does. Other code acts for the
-//! client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
+//! These annotations tell the checker what a client believes. `want` asks for a lock. From `hold` to `drop`, the client *acts as
+//! holder*: it believes that it holds the lock, whatever the servers record. With `hold while TIMER`, this *belief* lasts only while
+//! the timer runs. `under` says that a thread relies on its client's hold.
+//!
+//! A [`Contender`] is a thread with its own `want`. It has holds of its own, and its client acts as holder while any of its contenders
+//! does. Other code acts for the client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
+//!
+//! - A contender has *rivals* if other threads of its client want the same lock or a conflicting lock.
+//! - A *section* is the code between a `hold` and its `drop`. Sections can nest, and a contender's `depth` counts its open sections.
+//! - A contender's `mode` says what its next `hold` means: its own hold, a nested hold, or a share in its client's hold.
+//! - A thread's *work* is its stay in the critical section, which can outlast its client's hold.
 
 use fencepost_language::program::annotations::{Contender, Mode};
 use fencepost_language::program::work::Change;
@@ -17,7 +26,7 @@ use super::state::{TimedBelief, Value};
 /// Whose `hold while` is meant. A client's state has one list for all of them.
 #[derive(Clone, Copy)]
 pub(super) enum Believer {
-    /// The client itself, for this lock. These come first in the list.
+    /// The client itself, for this lock. The entries of this kind come first in the list.
     Client(LockId),
     /// A contender or a working thread, by the position that the program gives to its belief in a lock.
     Thread(usize),
@@ -29,7 +38,7 @@ impl<'a> Run<'a> {
         Some((thread, self.program().contender(thread, lock)?))
     }
 
-    /// A variable of a contender.
+    /// The client variable that stores a contender's `depth` or `mode`.
     fn variable_of(&mut self, client: ClientId, index: usize) -> &mut i32 {
         match &mut self.state.clients[client].state[index] {
             Value::Number(number) => number,
@@ -54,6 +63,7 @@ impl<'a> Run<'a> {
         &mut self.state.clients[client].holds[index]
     }
 
+    /// Tells the properties whether a thread acts as holder from now on. Only a thread with rivals is followed separately.
     fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: bool) {
         if self.program().is_rival(thread, lock) {
             self.signal(Signal::Acts(thread, lock, acts));
@@ -146,6 +156,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Counts a contender's `hold`. It opens a further section only if the contender is nesting, and otherwise renews the open section.
     fn open_section(&mut self, client: ClientId, own: &Contender, max: i32) {
         let mut depth = *self.variable_of(client, own.depth);
         if self.is_in_mode(client, own, Mode::Nesting) {
@@ -163,14 +174,17 @@ impl<'a> Run<'a> {
         client: ClientId,
         lock: LockId,
     ) -> Fallible<()> {
+        // `only` is the contender whose hold ends. If it stays `None`, the holds of all contenders of the client end.
         let (program, mut only) = (self.program(), None);
         if let Some((thread, own)) = self.contender(frame, lock) {
             let was_nesting = self.is_in_mode(client, own, Mode::Nesting);
             let was_sharing = self.is_in_mode(client, own, Mode::Sharing);
             self.set_mode(client, own, Mode::Own);
+            // The inner attempt has not reached its `hold`, so this `drop` ends only that attempt.
             if was_nesting && program.thread_code(thread).is_inner_drop(pc, lock) {
                 return Ok(());
             }
+            // The `drop` closes an inner section, and the outer section stays open.
             if let depth @ 2.. = self.variable_of(client, own.depth) {
                 *depth -= 1;
                 return Ok(());
@@ -223,6 +237,7 @@ impl<'a> Run<'a> {
             self.follow_work_timers(None, client)?;
             for lock in self.locks() {
                 let contenders = self.program().contenders(client, lock);
+                // `None` stands for the client itself, and is followed by each of its contenders.
                 for own in [None].into_iter().chain(contenders.map(Some)) {
                     let believer = match own {
                         Some((_, it)) => Believer::Thread(it.belief),
@@ -279,6 +294,8 @@ impl<'a> Run<'a> {
         (thread, first.unwrap_or(at))
     }
 
+    /// Whether the timer of a `hold while` is still running. `running` is the code that is being executed, whose local variables are
+    /// in its frame and not in the state.
     pub(super) fn timer_runs(
         &mut self,
         running: Option<&Frame>,

@@ -6,6 +6,13 @@
 //!
 //! Observations identify a message as a pseudo-thread of its client (see
 //! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
+//!
+//! - A *link* is the connection from one sender to one server. In this file, `at` is the index of a link, and `number` is the position
+//!   of a message on its link.
+//! - One `Message` is first the request and then the reply. Its stage, `way`, goes from `Asks` (the request is in flight) through
+//!   `Works` (the operation is blocked) and `Answers` (the reply is in flight) to `Answered` or `Lost`.
+//! - A message is *awaited* while its caller waits for the reply. A delivery is *due* if it cannot be delayed any longer.
+//! - A *timed* program, which has `timing`, uses real durations instead of ticks.
 
 use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::{
@@ -20,7 +27,7 @@ use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value
 use super::{Event, Observation};
 
 impl DeliveryStage {
-    /// The payload.
+    /// The values that the message carries: the operation's arguments and local variables, or its results.
     pub(super) fn payload(&self) -> Option<&Vec<Value>> {
         match self {
             DeliveryStage::Asks { locals, .. }
@@ -60,6 +67,7 @@ impl Message {
         }
     }
 
+    /// Whether the message is a request in flight.
     pub(super) fn asks(&self) -> bool {
         matches!(self.way, DeliveryStage::Asks { .. })
     }
@@ -142,8 +150,8 @@ impl State {
             })
     }
 
-    /// Whether a message is a reply that can come after the end of its call. A delayed thread may still see it, or may
-    /// have taken the call's result before it was delayed.
+    /// Whether a message is a reply that may be discarded, because it can come after the end of its call. A thread that is paused or
+    /// slow may still see the reply, or may have taken the call's result before it was delayed.
     pub(super) fn can_ignore(&self, program: &Program, message: ThreadId) -> bool {
         let Some(at) = program.network.link_of(message) else {
             return false;
@@ -166,6 +174,8 @@ impl State {
             .is_some_and(|it| it.is_due(left));
         let is_delayed =
             self.pause_of(program, id).is_some() || program.kind_of_thread(id).any_pace;
+        // If the call is decided, discarding the reply matters only if a further reply could change the result. Otherwise the
+        // reply can be too late only if the call's timeout is over.
         (is_timed || !is_due)
             && if self.is_call_decided(program, id, call) {
                 is_delayed && program.uses_surplus_replies(call)
@@ -180,7 +190,7 @@ impl State {
             && (self.can_deliver(program, *message).is_none() || choices.first() == Some(&1)))
     }
 
-    /// `Some(is_urgent)` if a message can advance now.
+    /// `Some(is_urgent)` if a message can advance to its next stage now. An urgent message must do so before time passes.
     pub(super) fn can_deliver(&self, program: &Program, message: ThreadId) -> Option<bool> {
         let at = program.network.link_of(message)?;
         let link = &program.network.links[at];
@@ -201,6 +211,7 @@ impl State {
         let may = program.timing.is_some()
             || delay.is_due(left)
             || self.nobody_has_acted() && delay.may_arrive(left);
+        // Requests arrive in sending order unless the network reorders them. `turn` records that order between two servers.
         let is_next = !it.asks()
             || delay.reorders
             || match link.from.server {
@@ -211,11 +222,13 @@ impl State {
     }
 }
 
+/// Whether a link leads from this thread to the service that it calls.
 fn is_of(link: &Link, thread: ThreadId, call: &Call) -> bool {
     (link.from, link.service) == (Sender::of(thread), call.service)
 }
 
-/// Whether a request is first in its connection's FIFO order. Duplicates are unordered.
+/// Whether a request is first in its connection's FIFO order. Duplicates are unordered. A request with `is_last` has closed an earlier
+/// connection, so neither it nor the requests before it hold up later requests.
 fn is_next(messages: &[Message], number: usize) -> bool {
     let earlier = messages[..number].iter().rev();
     let mut same = earlier
@@ -328,6 +341,7 @@ impl Run<'_> {
             Machine::Server(link.service, link.server),
         );
         if self.state.can_ignore(program, id)
+            // If the reply can also be delivered, choice 0 delivers it and choice 1 discards it.
             && (self.state.can_deliver(program, id).is_none() || self.choose(2)? == 1)
         {
             self.state.messages[at][number].way = DeliveryStage::Lost;
@@ -354,6 +368,7 @@ impl Run<'_> {
                     self.duplicate(at, number)?;
                 }
                 let mut frame = self.frame_of(link, operation, id, locals.clone());
+                // The operation starts at its first instruction. In the next arm, it resumes from its wait instead.
                 let outcome = self.run_server_code(&mut frame, Some(operation), 0, false)?;
                 self.emit_answered(id, link.service, operation, link.server, &outcome);
                 if is_duplicated {
@@ -398,7 +413,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the adversary loses this message: one fault.
+    /// Chooses whether the network loses this message, which counts as one fault.
     fn is_lost(
         &mut self,
         id: ThreadId,

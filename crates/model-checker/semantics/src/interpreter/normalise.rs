@@ -1,11 +1,18 @@
 //! Normalisation of counters, ids and instants, which keeps the state space finite.
 //!
-//! Counters are only compared, and a raised one exceeds all of its class, so replacing the live
-//! values by their ranks 1, 2, 3, … preserves behaviour; 0 stays lowest. Ids are only tested for
-//! equality, and are renumbered per pool in order of creation.
+//! A counter, such as a fencing token, can grow without bound. A *class* is a set of counters that can be compared with each other,
+//! and to *raise* a counter is to increment it. A value is *live* if the state still stores it somewhere.
+//!
+//! Counters are only compared, and a raised counter exceeds all others of its class, so replacing the live values by their *ranks* 1,
+//! 2, 3, … preserves behaviour; 0 stays lowest. Ids are only tested for equality, and are renumbered in order of creation within
+//! each *pool*, which has the ids that one client has created.
 //!
 //! Raising a counter that lags behind its class breaks this argument. That is detected at run time
-//! and reported in [`Successor::lagged`](super::Successor::lagged). In a class with keys, each key is ranked alone.
+//! and reported in [`Successor::lagged`](super::Successor::lagged). In a class with keys, each key is ranked alone, and a counter is
+//! stored as the *offset* of its key plus its rank.
+//!
+//! The *monitors*, which check the properties, also store counters and ids, in the numbered *slots* of `memory`. A *strong* slot keeps
+//! its value live. A *weak* slot does not, and becomes 0 when its value is no longer live.
 
 use fencepost_language::program::{ClassId, Program, Type, Variable};
 use smallvec::SmallVec;
@@ -98,11 +105,12 @@ impl State {
         }
     }
 
+    /// The highest value that the state stores for each class of counters, and for each key of a class with keys.
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
         match program.classes.len() {
             0 => {}
-            // With one class the types are not needed, nor a copy of the state.
+            // With a single class, neither the types nor a copy of the state are needed.
             1 => self.visit_values(&mut |value| {
                 if let Value::Counter(number) = value {
                     note_maximum(program, &mut highest, ClassId(0), *number);
@@ -140,6 +148,7 @@ impl State {
             if let Some(it) = remembered(program, *slot, *meaning) {
                 *slot = match rank(&live, it) {
                     0 => 0,
+                    // `it.1` is the old number. Adding the difference keeps the offset and the pool that the slot also encodes.
                     rank => *slot + rank - it.1,
                 };
             }
@@ -194,9 +203,11 @@ enum Series {
     Pool(u16),
 }
 
+/// A number, with the series in which it is ranked.
 type Ranked = (Series, u16);
 
-/// The rank of a number among the live ones of its series, from 1 above the offset of its key; 0 if it is dead.
+/// The rank of a number among the live numbers of its series, counted from 1 and added to the offset of its key. The result is 0 if
+/// the number is not live.
 fn rank(live: &[Ranked], it: Ranked) -> u16 {
     live.binary_search(&it).map_or(0, |place| {
         let first = live.partition_point(|other| other.0 < it.0);
@@ -289,7 +300,7 @@ impl State {
         highest
     }
 
-    /// Shrinks the wide gaps between past instants, where their order is kept.
+    /// Shrinks the wide gaps between stored clock readings that lie in the past, and keeps the order of those readings.
     pub(super) fn shrink_gaps(&mut self, program: &Program) {
         let (mut instants, mut horizon) = (Vec::new(), None);
         self.for_each(program, &mut |ty, value| {

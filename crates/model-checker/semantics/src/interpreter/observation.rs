@@ -50,7 +50,7 @@ pub type Values = SmallVec<ObservedValue, 2>;
 /// A visible action. An event emits them in execution order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Observation {
-    /// A client opened an attempt to get the lock, or asks again in one that is open.
+    /// A client executed `want`, which begins an attempt to get the lock or continues an open attempt.
     Wanted(ClientId, LockId),
     /// A thread of the client that has a `want` is at `wait any`, or has stopped.
     Rests(ClientId),
@@ -140,7 +140,7 @@ pub enum Observation {
         /// Whether the belief starts now; false if its timer has already expired.
         now: bool,
     },
-    /// A belief resumed or ended with its timer.
+    /// A client began or ceased to act as holder, because the timer of its `hold while` was restarted or has ended.
     Believes {
         /// The client.
         client: ClientId,
@@ -168,9 +168,9 @@ pub enum Observation {
     },
     /// An operation that can write ended without writing.
     WriteRefused(ThreadId, DataId),
-    /// A thread's last read became dead.
+    /// No code can use a thread's last read of this value any more.
     Forgot(ThreadId, DataId),
-    /// A thread or handler served a snapshot, or its basis.
+    /// A thread or handler executed `serve`, which hands out a snapshot, or else the version that the thread has last read.
     Served(ThreadId, DataId, Provenance, Window),
     /// An external effect.
     Effect {
@@ -178,7 +178,7 @@ pub enum Observation {
         thread: ThreadId,
         /// The effect's index.
         effect: u8,
-        /// For which job.
+        /// The job for which the effect happened.
         job: ObservedValue,
     },
     /// A node or thread was paused.
@@ -217,7 +217,7 @@ pub enum Observation {
         thread: ThreadId,
         /// The server.
         server: ServerId,
-        /// Whether it was the answer.
+        /// Whether the answer was lost, rather than the request.
         answer: bool,
     },
     /// A message was sent. It acts as a pseudo-thread with its sender's grant and reads.
@@ -248,7 +248,7 @@ pub enum Observation {
     Doubled {
         /// The message that has arrived.
         message: ThreadId,
-        /// The one that is still in flight.
+        /// The copy, which is still in flight.
         copy: ThreadId,
     },
     /// A message was removed.
@@ -297,7 +297,7 @@ pub enum Response {
     Yes,
     /// Negative.
     No,
-    /// None at all.
+    /// The server does not answer.
     Silence,
     /// The operation is blocked and replies later.
     Later,
@@ -328,7 +328,7 @@ pub enum Window {
 pub enum Provenance {
     /// The last read of the thread.
     LastRead,
-    /// A kept snapshot: whether it is the current one.
+    /// A stored snapshot. The flag says whether that snapshot is still the current version.
     Kept(bool),
     /// Nothing.
     Nothing,

@@ -1,5 +1,12 @@
 //! Executes server code (operations, internal actions, faults) atomically until it ends or blocks.
 //! A `send` is deferred until then.
+//!
+//! An *operation* is code that a client or another server calls. An *internal action* is code that a service runs by itself. An
+//! operation *blocks* at a `wait`, and a later event resumes it. On the *instant network*, a service has no `delay`, so a `send`
+//! executes its operation within the same event.
+//!
+//! If an operation ends without reading or writing a value that its code can read or write, the properties are told of a *refusal*, as
+//! when a store rejects a write with an old fencing token.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
@@ -15,12 +22,17 @@ use super::state::{BlockedOperation, Value};
 /// How an operation ended at one server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
+    /// The operation succeeded, and returned these values.
     Yes(Vec<Value>),
+    /// The operation rejected the request.
     No,
+    /// The caller gets no reply.
     Silence,
+    /// The operation is blocked, and may reply later.
     Waits(BlockedOperation),
 }
 
+/// What server code has done since it was started or resumed.
 #[derive(Default)]
 struct Progress {
     read: Vec<DataId>,
@@ -33,6 +45,7 @@ struct Progress {
 const MAX_SEND_DEPTH: u32 = 64;
 
 impl Run<'_> {
+    /// Runs an operation at one server from its beginning. `thread` is the caller, if there is one.
     pub(super) fn operate(
         &mut self,
         service: ServiceId,
@@ -69,7 +82,8 @@ impl Run<'_> {
         Ok(locals)
     }
 
-    /// Executes server code from an instruction until it ends or blocks.
+    /// Executes server code from the instruction `from` until it ends or blocks. `operation` is `None` for code that is not an
+    /// operation. `leaving` is true if the code resumes from a wait at `from`, so that it does not wait there again.
     pub(super) fn run_server_code(
         &mut self,
         frame: &mut Frame,
@@ -89,6 +103,7 @@ impl Run<'_> {
         ) = (operation, frame.executor)
             && !matches!(outcome, Outcome::Waits(_))
         {
+            // `progress` covers only this event. A generated local variable remembers a write from before a wait.
             let flag = self.program().codes[frame.code].written_flag();
             let has_written = progress.has_written
                 || flag.is_some_and(|it| frame.locals[usize::from(it)] == Value::YesNo(true));
@@ -258,8 +273,8 @@ impl Run<'_> {
         Ok(min + u16::try_from(choice).unwrap_or(0))
     }
 
-    /// Emits a refusal for each value that the operation could have read here and did not. If it `refuses_write`,
-    /// also for each that it has read or could have written.
+    /// Emits a refused read for each value that the operation could have read at this server and did not. If `refuses_write` is true,
+    /// it also emits a refused read for each value that was read, and a refused write for each value that could have been written.
     fn refused(
         &mut self,
         service: ServiceId,

@@ -3,6 +3,14 @@
 //!
 //! A *monitor* follows an execution in order to decide a property. A state of the *product* is a state of the model together
 //! with the state of each monitor.
+//!
+//! - A state of the product is called a `node` here. The monitors keep their state in the numbered *slots* of its `memory`.
+//! - *Normalisation* renumbers counters and ids, so that equivalent states are equal and the state space is finite.
+//! - A liveness property is violated by a cycle of states that meets an *acceptance condition*. Such a condition refers to *marks*,
+//!   which are bits that say what happened in a transition, and to *facts*, which are bits that say what is true in a state.
+//! - A *user property* is stated in the model file. A program is specialised for at most one of them, the *selected* property.
+//!   A *response* property says that a condition must eventually follow its *trigger*.
+//! - A *cutoff* records that the search does not cover every execution exactly.
 
 use std::sync::Arc;
 
@@ -28,8 +36,9 @@ pub struct Product {
     /// The properties to check.
     pub asked: CheckSet,
     monitors: Arc<Monitors>,
+    /// The type of each slot of the built-in monitors, which tells normalisation how to renumber it.
     meanings: Arc<Vec<SlotType>>,
-    /// The guards that have tripped so far. Clones share them.
+    /// The cutoffs that have occurred so far. Clones of the product share them.
     pub cutoffs: Arc<Cutoffs>,
 }
 
@@ -143,6 +152,7 @@ impl Product {
         let Some(monitor) = UserMonitor::of(&self.world.program) else {
             return Ok(None);
         };
+        // Each instance of the property gives a pair of the value of its trigger and the value of its condition.
         let holds = monitor
             .evaluate(&node.state, self.user_memory(node))?
             .iter()
@@ -174,10 +184,7 @@ impl Product {
         Ok(self.told(node, event)?.node)
     }
 
-    /// As [`Product::step`], with cost, marks and coverage.
-    ///
-    /// # Errors
-    /// On a run-time error in the model.
+    /// Computes the normalised successor like [`Product::step`], and also returns its faults, marks and coverage.
     pub fn told(&self, node: &ProductState, event: &Event) -> Result<ObservedStep, ModelError> {
         let triggered = self.triggered(node)?;
         let mut observed = self.monitored_step(node, event, &mut Vec::new())?;
@@ -243,7 +250,7 @@ impl Product {
         self.monitor(node, event, executed, seen, before)
     }
 
-    /// [`Product::told`] for an event with each combination of its choices. Notes the guards that trip.
+    /// Computes [`Product::told`] for an event with each combination of its choices, and records the cutoffs that occur.
     /// `highest` is the result of [`Product::highest`] for the node.
     pub fn outcomes(
         &self,
@@ -302,7 +309,7 @@ impl Product {
         let mut memory = node.memory.clone();
         let timers = &mut successor.state.timers;
         let mut watch = self.watch(&mut memory, &node.state.timers, timers);
-        // The signals are in the order of their positions.
+        // Each signal comes with the number of observations before it, and the signals are sorted by that number.
         let mut next = signals.iter().peekable();
         for at in before..=seen.len() {
             let mut is_new = false;
@@ -371,6 +378,7 @@ impl Product {
             .selected
             .is_some()
             .then(|| self.response_loops());
+        // Each instance of a response property has one condition and one slot. The slot is not 0 while the response is pending.
         let responses = loops.into_iter().flatten().zip(self.user_memory(node));
         let facts = responses
             .filter(|it| *it.1 != 0)
@@ -385,7 +393,8 @@ impl Product {
         })
     }
 
-    /// The acceptance conditions, with weak fairness for `pace = "any"` threads.
+    /// The acceptance conditions, with weak fairness for `pace = "any"` threads: a cycle counts only if each such thread takes a step
+    /// in it, or has nothing to do at some point.
     #[must_use]
     pub fn acceptance(&self) -> Vec<AcceptanceCondition> {
         let mut loops = self.monitors.acceptance();
@@ -399,8 +408,8 @@ impl Product {
         loops
     }
 
-    /// The `pace = "any"` threads with their "acted" mark and "idle" fact, as far as bits are
-    /// available.
+    /// The threads with `pace = "any"`, which may be arbitrarily slow. Each comes with the mark that says that it has taken a step,
+    /// and the fact that says that it is idle. Threads for which no bits are left are omitted.
     fn slow(&self) -> impl Iterator<Item = (ThreadId, u32, u64)> + '_ {
         let program = &self.world.program;
         let is_slow = |thread: &ThreadId| {
@@ -482,7 +491,7 @@ impl stateright::Model for Product {
     }
 }
 
-/// The property as an invariant over nodes. Properties of infinite executions are none.
+/// The property as an invariant over states. The result is `None` for a property of infinite executions.
 fn as_invariant(property: Property) -> Option<stateright::Property<Product>> {
     macro_rules! never {
         ($property:ident) => {

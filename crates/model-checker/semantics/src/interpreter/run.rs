@@ -2,6 +2,11 @@
 //!
 //! `execute` creates a [`Run`], dispatches the event, and reads the new state and the [`Output`]. The other modules of
 //! the interpreter implement instructions and faults as methods of `Run`.
+//!
+//! - An *event* is one atomic transition of the model, such as a thread's step or a delivery.
+//! - *Observations* and *signals* report what happens to the *monitors*, which check the properties.
+//! - A variable is *dead* if no code can read its value any more. It is reset, so that states that differ only in it are equal.
+//! - A *class* is a set of counters that can be compared with each other. States store *ranks* 1, 2, 3, … in place of their values.
 
 use std::borrow::Cow;
 use std::ops::{Deref, DerefMut};
@@ -95,6 +100,7 @@ pub(super) struct Run<'a> {
     pub(super) highest: &'a [u16],
     /// The state so far.
     pub(super) state: CopyOnWrite<'a>,
+    /// Supplies the event's nondeterministic choices.
     pub(super) chooser: Chooser,
     pub(super) output: Output,
     pub(super) scratch: Scratch,
@@ -135,7 +141,7 @@ pub(super) struct Scratch {
     pub(super) written: Vec<DataId>,
 }
 
-/// An activation record.
+/// One running routine, with its local variables.
 #[derive(Clone, Debug)]
 pub(super) struct Frame {
     pub(super) code: CodeId,

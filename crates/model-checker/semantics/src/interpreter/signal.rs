@@ -65,11 +65,11 @@ pub enum Signal {
     PassesMark(ThreadId, Pc),
     /// Whether a thread with rivals acts as holder from now on. What that means for its client is observed next.
     Acts(ThreadId, LockId, bool),
-    /// Such a thread has executed `hold`, and acts as holder.
+    /// A thread with rivals has executed `hold`, and acts as holder.
     Holds(ThreadId, LockId),
-    /// Such a thread executes `under`.
+    /// A thread with rivals executes `under`.
     Shares(ThreadId, LockId),
-    /// Whether a thread or handler is at work may change. What that means for the hold of its client is observed next.
+    /// A thread or handler may enter or leave the lock's critical section. What that means for the hold of its client is observed next.
     Work(Agent, LockId, Change),
     /// A thread opens more holds than are counted.
     NestsTooDeep,
@@ -79,11 +79,11 @@ pub enum Signal {
     Acknowledged(Invocation),
     /// A call or `send` of this service and operation is about to be issued.
     Calls(Agent, ServiceId, u8),
-    /// A call is over, with enough positive answers or without.
+    /// A call is over. The flag says whether it has had enough positive answers.
     Answered(Agent, bool),
     /// A thread with a `serve` begins a [request](fencepost_language::analysis::requests).
     BeginsRequest(ThreadId),
-    /// A thread is started.
+    /// The agent starts the thread.
     Starts(Agent, ThreadId),
     /// A handler or `on restart` begins. Until it ends, observations that name the client's first thread are its own.
     HandlerBegins(ClientId),
@@ -155,14 +155,14 @@ impl Agent {
             .chain(has_handlers.then_some(Agent::Handler(client)))
     }
 
-    /// The one that a worker stands for.
+    /// The agent that a worker stands for.
     pub fn of_worker(worker: &Worker) -> Agent {
         worker
             .thread
             .map_or(Agent::Handler(worker.client), Agent::Thread)
     }
 
-    /// The thread that it is.
+    /// The agent's thread, or `None` for a handler.
     pub fn thread(self) -> Option<ThreadId> {
         match self {
             Agent::Thread(thread) => Some(thread),

@@ -2,6 +2,13 @@
 //!
 //! Leases, waits, pauses and timers are stored as remaining ticks, never as absolute times.
 //! Together with [`super::normalise`] this keeps the state space finite.
+//!
+//! - A *tick* is the model's unit of time. A *timed* program uses real durations instead, and keeps a list of timers.
+//! - A *node* is a machine on which clients run. A *link* is the connection from one sender to one server.
+//! - The *adversary* injects the faults. The *budget* of a fault rule is the number of faults that the rule still allows.
+//! - On the *instant network*, a service has no `delay`, so a call is executed without messages in flight.
+//! - A *protected value* is data whose reads and writes the properties follow. A *snapshot* is a copy of a protected value.
+//! - A *contender* is a thread that asks for a lock with its own `want`.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
@@ -81,7 +88,7 @@ pub struct PendingNotification {
     pub late: Option<Ticks>,
 }
 
-/// A belief that a timer ends.
+/// A `hold while TIMER` in force: the client believes that it holds the lock for as long as the timer runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TimedBelief {
     /// The thread whose line names the timer.
@@ -101,7 +108,7 @@ pub struct ThreadState {
     pub pc: Pc,
     /// The remaining ticks of the thread's wait.
     pub left: Ticks,
-    /// Whether the thread has used this tick.
+    /// Whether the thread has already taken its step in this tick.
     pub acted: bool,
     /// The values of the thread's local variables.
     pub locals: Vec<Value>,
@@ -195,7 +202,7 @@ pub struct PausedState {
 /// An active partition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Partition {
-    /// One side, sorted: those that are cut off. The others are on the other side.
+    /// The machines that are cut off, sorted. All other machines are on the other side of the partition.
     pub cut_off: Vec<Machine>,
     /// Ticks until it ends by itself, at least 1; `None` if only the adversary ends it.
     pub left: Option<Ticks>,
@@ -223,7 +230,7 @@ pub enum Value {
         /// The id's number in its pool, from 1.
         number: u16,
     },
-    /// A counter: 0 is below all that were raised.
+    /// A counter, such as a fencing token. The value 0 is lower than every value that `raise` has produced.
     Counter(u16),
     /// A timer: how many ticks it has left; 0 is over.
     Timer(Ticks),
@@ -244,9 +251,9 @@ pub enum Value {
     List(Vec<Value>),
     /// The fields of a record.
     Record(Vec<Value>),
-    /// One for each member of a domain.
+    /// A table, with one value for each member of the set that indexes it.
     Table(Vec<Value>),
-    /// A lock field.
+    /// A variable of type `grant`, in which a server records who holds a lock.
     Grant {
         /// The holder.
         to: Option<ClientId>,
@@ -267,7 +274,7 @@ impl Value {
         }
     }
 
-    /// As [`Value::parts`], to change them.
+    /// The same members as [`Value::parts`], but mutable.
     #[inline]
     pub(super) fn parts_mut(&mut self) -> Option<&mut [Value]> {
         match self {
@@ -498,7 +505,7 @@ pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value
     }
 }
 
-/// The default of a type: `none` if it has one, otherwise its lowest value.
+/// The default value of a type: `none` if the type allows that, and otherwise the type's lowest value.
 pub(super) fn absent(program: &Program, ty: &Type) -> Value {
     match ty {
         Type::YesNo => Value::YesNo(false),

@@ -1,5 +1,15 @@
 //! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
 //! handler. Also resumes the blocked operations of instant calls.
+//!
+//! - A *yield point* is a place at which a thread is suspended so that other threads can run: a wait, a call that has to wait for
+//!   replies, or a label (`Instruction::Step`).
+//! - A *handler* is client code that runs when a notification, or *notice*, arrives. It runs under the id of its client's first thread.
+//! - An *instant call* goes to a service without a `delay`, and its operation runs within the caller's step.
+//! - A *timed* program, which has `timing`, uses real durations instead of ticks.
+//!
+//! What a thread does at a label depends on its `Progress` in this step. If it has done nothing that depends on when it runs (`Idle`),
+//! it passes the label. If it has only read something that can change (`Tested`), it yields and can continue in the same tick. If it
+//! has had an effect (`Effective`), it yields and has used up its step.
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
@@ -13,6 +23,7 @@ use super::run::{Executor, Fallible, Frame, Run};
 use super::signal::{Agent, Signal};
 use super::state::{CallState, Reply, Value};
 
+/// What a thread does after an instruction.
 enum Next {
     Line(Pc),
     /// Yield at this instruction for this many ticks.
@@ -21,6 +32,7 @@ enum Next {
 }
 
 impl Run<'_> {
+    /// Runs one step of a thread.
     pub(super) fn act(&mut self, id: ThreadId) -> Fallible<()> {
         let code = self.program().threads[id].code;
         let thread = &mut self.state.threads[id];
@@ -78,6 +90,8 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// Executes one instruction of a thread. `is_leaving` is true for the first instruction of the step, at which the thread was
+    /// suspended. A wait or a call that the thread was suspended in then ends, instead of beginning again.
     fn line(
         &mut self,
         id: ThreadId,
@@ -213,8 +227,9 @@ impl Run<'_> {
         })
     }
 
-    /// Whether the caller waits on the instant network. A lost call can also fail at once, and
-    /// must if it has no tick left.
+    /// Whether the caller has to wait after a call on the instant network. It waits if blocked operations can still change the result.
+    /// If only lost replies could have changed the result, the search tries both a wait and an immediate failure. Such a call must
+    /// fail immediately if its timeout has no tick left.
     fn waits_for(
         &mut self,
         frame: &mut Frame,
@@ -292,6 +307,7 @@ impl Run<'_> {
         let queue = self.notice_queue(client, notice);
         let notices = &mut self.state.clients[client].notices;
         let taken = notices[usize::from(notice)].take();
+        // The remaining notifications move up by one place in the queue.
         for &[place, next] in queue.places.array_windows() {
             notices.swap(place.into(), next.into());
         }
@@ -383,6 +399,7 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// Resumes the operation that a thread's instant call has left blocked at a server, and records its outcome.
     pub(super) fn proceed(&mut self, id: ThreadId, server: ServerId) -> Fallible<()> {
         let thread = &self.state.threads[id];
         let line_code = self.program().threads[id].code;

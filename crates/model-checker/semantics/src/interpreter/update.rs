@@ -1,5 +1,12 @@
-//! Executes the instructions that update state without affecting control flow: assignments, grants,
-//! reads, writes, notifications and beliefs.
+//! Executes the instructions that update state without affecting control flow: assignments, grants, reads, writes, notifications, and
+//! annotations such as `hold` and `drop`.
+//!
+//! - A *lock field* is a variable of type `grant`, in which a server records who holds a lock. A *promise* is one server's lease to
+//!   one client. A client gets a *grant* when the lock fields of a quorum of servers name it.
+//! - A *protected value* is data whose reads and writes the properties follow. A *snapshot* is a copy of a protected value, and
+//!   becomes *outdated* when that value is written. The *basis* of a write is the version from which it was computed.
+//! - `serve` hands a value out, as a cache does to its user.
+//! - *Observations* and *signals* report what happens to the code that checks the properties. They never affect the model.
 
 use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{
@@ -126,6 +133,8 @@ impl Run<'_> {
         }
     }
 
+    /// Assigns a lock field. `length` is the time until the field expires, and `promised` is the duration that the client may rely on,
+    /// if that differs. `joins` is true if the server only copies a lease that another server has given.
     fn grant(
         &mut self,
         frame: &mut Frame,
@@ -233,6 +242,7 @@ impl Run<'_> {
         let Type::Grant(first) = place.ty else {
             return Err(self.error("a promise of something that is not a lock"));
         };
+        // In a table of lock fields, each entry is a lock of its own. `at` becomes the entry's position in the flattened table.
         let mut at = 0;
         for step in &place.path {
             if let fencepost_language::program::PathStep::Index(index, domain) = step {
@@ -317,6 +327,8 @@ impl Run<'_> {
         }
     }
 
+    /// Executes `serve`, and reports when the served value must have been current: at some time during the thread's current request,
+    /// or else now. A replaced snapshot has the thread's bit in `marks` if it was still current during that request.
     fn serve(&mut self, frame: &mut Frame, snapshot: &Snapshot) -> Fallible<()> {
         let thread = self.agent(frame).and_then(Agent::thread);
         let (data, from, is_in_request) = match snapshot {
@@ -374,6 +386,7 @@ impl Run<'_> {
                 notices: waiting,
                 ..
             } = &mut self.state.clients[client];
+            // The handler ignores a notification that carries the id of another session, so the place of such a notification is free.
             let is_void = |it: &PendingNotification| {
                 queue
                     .session
@@ -394,6 +407,7 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// The thread with this number among the threads of the executor's client.
     fn sibling(&self, executor: Executor, number: u8) -> Option<ThreadId> {
         let client = self.client_of(executor)?;
         Some(self.program().clients[client].threads.start + number)
@@ -449,7 +463,7 @@ impl Run<'_> {
         }
     }
 
-    /// Resets the locals of a stopped thread. Those that a property reads keep their `last` values.
+    /// Resets the locals of a stopped thread. The locals that a property reads keep their `last` values.
     pub(super) fn reset_locals(&mut self, id: ThreadId, last: Vec<Value>) {
         let program = self.program();
         let mut locals = super::state::initials(program, &program.thread_code(id).locals);
@@ -461,6 +475,7 @@ impl Run<'_> {
         self.state.threads[id].locals = locals;
     }
 
+    /// Whether the code of a thread contains a `want`.
     pub(super) fn wants(&self, id: ThreadId) -> bool {
         let lines = &self.program().thread_code(id).lines;
         lines

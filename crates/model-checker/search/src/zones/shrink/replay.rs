@@ -1,6 +1,15 @@
-//! Follows an edited script with zones. It inserts the events that the next entry needs, and skips impossible entries.
+//! Replays an edited counterexample of a timed model, to find out whether it still reaches its goal, such as a violation.
 //!
-//! It never inserts a fault and never backtracks over an entry, so its cost is linear in the length of the script.
+//! A counterexample is shrunk by editing its *script*, which is a list with one *entry* for each event. After an edit, an entry may
+//! need events that the script does not have, or may have become impossible. The replay inserts the events that the next entry needs,
+//! and skips impossible entries. It never inserts a fault and never backtracks over an entry, so its cost is linear in the length of
+//! the script.
+//!
+//! - A *location* is a state of the model without the ages of its timers. A *zone* is a set of possible ages of those timers, so the
+//!   replay can follow a path without choosing concrete times.
+//! - An *action* is an event that a location offers, and its *guard* is the timer that the event waits for. An action has one *edge*
+//!   to another location for each of its outcomes.
+//! - A *rule* is a `when` block of a service, which the service runs by itself.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,32 +27,35 @@ use crate::zones::edge::{EdgeId, LocationId};
 use crate::zones::paths::{Paths, Visited};
 use crate::zones::rates::Rates;
 
-/// The zones that one search for missing events may use.
+/// The largest number of zones that one search for missing events may visit before it gives up.
 const MAX_ZONES: usize = 48;
 
-/// In that search, an event of another thread counts as this many of the entry's own.
+/// The cost of inserting an event of another thread than the entry's. An event of the entry's own thread costs 1, so the search
+/// prefers such events.
 const OTHER_THREAD: usize = 4;
 
-/// An inserted event replaces an equal one among this many next entries.
+/// If an inserted event equals one of this many next entries, that entry is removed, because its event has now happened.
 const LOOKAHEAD: usize = 8;
 
-/// At most this many rules and timers are taken promptly after one entry. They can start each other for ever.
+/// The largest number of rules and timer expiries that a `Prompt` adds after one entry. A limit is needed because they can start each
+/// other forever.
 const MAX_PROMPT: usize = 32;
 
 pub(super) struct Replay<'a> {
     automaton: &'a mut Automaton,
     abstraction: Abstraction,
-    /// The zones that it has computed.
+    /// The number of zones that the replay has computed, which measures its effort.
     pub(super) zones: usize,
     pub(super) prompt: Option<Prompt>,
 }
 
-/// Lets each rule run as soon as it can, and timers end after one entry.
+/// Asks the replay to take some events as early as possible, without waiting for their entries. Each rule runs as soon as it can, and
+/// timers expire directly after one chosen entry.
 #[derive(Clone, Copy)]
 pub(super) struct Prompt {
-    /// The edge of that entry. Unless it is a pause, the timers of threads go on.
+    /// The edge of the entry after which timers expire. A timer that a thread waits for expires there only if that entry is a pause.
     pub(super) after: Option<EdgeId>,
-    /// Longer timers go on too.
+    /// Timers that can last longer than this duration are left running.
     pub(super) longest: Nanos,
 }
 
@@ -61,7 +73,8 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// A path to a goal. At most `failures` searches for missing events may be in vain.
+    /// Replays the entries, and returns the path if it reaches a goal. `failures` is the number of searches for missing events that
+    /// may fail. Each failed search skips its entry.
     pub(super) fn run(
         &mut self,
         entries: &[Entry],
@@ -82,7 +95,7 @@ impl<'a> Replay<'a> {
             let entry = entries.pop_front()?;
             let is_step = matches!(entry.action, ActionKey::Step(..));
             let is_fault = self.automaton.edges[entry.edge].faults > 0;
-            // Its message or timer has been removed.
+            // An entry is obsolete if the message or timer that it refers to has been removed.
             let is_obsolete = !is_step && !is_fault && self.actions(at, entry).is_empty();
             let (edges, next) = match self.take(at, &zone, entry) {
                 Some((edge, zone)) => (vec![edge], zone),
@@ -138,7 +151,8 @@ impl<'a> Replay<'a> {
             .find_map(|action| self.follow(at, zone, action, None))
     }
 
-    /// Removes the entry whose event has been inserted early. The entries of `waiting` keep their order.
+    /// Removes the entry whose event has been inserted early. `waiting` is the thread of the entry for which the event was inserted.
+    /// No entry of that thread is removed, so its entries keep their order.
     fn remove_equal(
         &self,
         entries: &mut VecDeque<&Entry>,
@@ -162,6 +176,7 @@ impl<'a> Replay<'a> {
         Vec::from_iter((0..all.len()).filter(|it| key(&all[*it]) == entry.action))
     }
 
+    /// Takes the edge that an entry stands for, if that is possible without inserting other events.
     fn take(&mut self, at: LocationId, zone: &Zone, entry: &Entry) -> Option<(EdgeId, Zone)> {
         let mut actions = self.actions(at, entry);
         // A link can have several messages with the same outcome.
@@ -171,7 +186,7 @@ impl<'a> Replay<'a> {
         actions.find_map(|it| self.follow(at, zone, it, Some(entry)))
     }
 
-    /// Takes the edge of an action that has an entry's outcome. Without an entry, it takes the first without a fault.
+    /// Takes the edge of an action that has an entry's outcome. Without an entry, it takes the action's first edge that has no fault.
     fn follow(
         &mut self,
         at: LocationId,
@@ -191,7 +206,7 @@ impl<'a> Replay<'a> {
         Some((edge, self.abstraction.follow(automaton, edge, &enabled)))
     }
 
-    /// The cheapest events after which an entry is possible, and its own edge.
+    /// Searches for the cheapest sequence of events that makes an entry possible. The result ends with the entry's own edge.
     fn search(&mut self, start: LocationId, zone: &Zone, entry: &Entry) -> Option<Continuation> {
         let mut paths = Paths::default();
         let mut zones = vec![zone.clone()];

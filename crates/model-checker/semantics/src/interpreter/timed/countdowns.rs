@@ -1,6 +1,10 @@
 //! A traversal of every countdown in a state, in a fixed order.
 //!
 //! A *countdown* is a place in the state that measures the time until something happens, such as the end of a lease or a wait.
+//!
+//! This file serves *timed* programs, which use real durations instead of ticks. There, a countdown is 0 if it is not running. A
+//! countdown that has just started encodes its duration, and after the event it refers to an entry in the state's list of *timers*.
+//! Several countdowns can share a timer. The *site* of a countdown says what it measures.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr, Instruction, Program, Ticks};
@@ -34,7 +38,7 @@ pub trait Countdowns {
 struct Visitor<'a, F> {
     program: &'a Program,
     visit: F,
-    /// The number of timer variables and grants passed.
+    /// The number of timer variables and grants that the traversal has passed. It gives each of them a number for its site.
     variables: u16,
 }
 
@@ -63,6 +67,7 @@ impl Countdowns for State {
 }
 
 impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
+    /// Visits one countdown, unless it is 0 and therefore not running.
     #[inline]
     fn one(
         &mut self,
@@ -81,6 +86,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
         }
     }
 
+    /// Visits a countdown that is only an upper bound, so that its shortest duration is 0.
     fn deadline(&mut self, site: Site, owner: Option<ClockOwner>, value: &mut Option<Ticks>) {
         if let Some(value) = value {
             self.one(site, owner, Some(0), value);
@@ -204,6 +210,7 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
                             Some(delay) => {
                                 self.one(Site::Message(thread), None, Some(delay.least), left);
                             }
+                            // A delay without an upper bound needs no timer.
                             None => *left = 0,
                         }
                     }

@@ -1,4 +1,16 @@
 //! Lists and executes the events of continuous time, and applies the conditions that timers put on all events.
+//!
+//! In a *timed* program, which uses real durations, three events replace the tick. A *delay* lets time pass, an *expiry* ends one
+//! timer, and a *repetition* stands for many iterations of a loop such as polling.
+//!
+//! - A *timer* has an *age*, and can end between its shortest and its longest duration. Its *site* says what it measures.
+//! - A *countdown* is a place in the state, such as a lease or a wait, that refers to a timer.
+//! - A *ghost* timer exists only for the code that checks the properties. A *dead* timer can no longer be read by any code.
+//! - A *threshold* timer measures when a clock will have passed a stored reading by some distance.
+//! - The *settlement* rebuilds the list of timers after each event.
+//!
+//! A path is stored as one number, or *choice*, for each event. That is usually the event's index among the enabled events. Most
+//! delays are not listed there, so their choices encode their durations.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
@@ -54,7 +66,7 @@ pub fn shift_timers(timers: &mut [Timer], timing: &Timing, clock: u8, by: i32) {
         |it: &Timer| it.clock == Some(clock) && !matches!(it.site, Site::Threshold { .. });
     for timer in timers.iter_mut().filter(|it| is_moved(it)) {
         if by > 0 {
-            // A timer that is over gets no further over.
+            // The jump is counted only up to the point at which the timer is over.
             timer.ahead = (timer.ahead + distance).min(timer.most + timer.back);
         } else {
             timer.back += distance;
@@ -90,7 +102,7 @@ impl State {
         }
     }
 
-    /// Replaces the tick in a list of events by the expiries. Returns whether there was one.
+    /// Replaces the tick in a list of events by the expiries. Returns whether the list had a tick, which means that time may pass.
     fn replace_tick(&self, events: &mut Vec<Event>) -> bool {
         let may_wait = events.pop_if(|it| *it == Event::Tick).is_some();
         if self.has_begun {
@@ -121,6 +133,8 @@ impl State {
     ) {
         let may_wait = self.replace_tick(events);
         let remaining = self.remaining(program);
+        // Leases, and the other half-open timers, expire before all other events of the same instant. While such an expiry is
+        // due, only the expiries of such timers are kept. Each pair in `remaining` is the shortest and the longest time left.
         let is_lease = |timer: usize| self.timers[timer].site.is_half_open();
         let lease_ends = (0..remaining.len()).any(|it| is_lease(it) && remaining[it].1 <= 0);
         events.retain(|event| match self.awaited_timer(program, event) {
@@ -191,6 +205,7 @@ impl Product {
             _ => return None,
         };
         let choice = first.checked_add(number)?;
+        // A delay this long cannot be encoded, because its choice would be read as a repetition.
         if first < FIRST_REPEAT && choice >= FIRST_REPEAT && node.state.has_begun {
             return None;
         }
@@ -209,6 +224,7 @@ impl Run<'_> {
     pub(in crate::interpreter) fn pass_time(&mut self, event: TimeEvent) {
         match event {
             TimeEvent::Repeat(time) => {
+                // The threads keep stepping during a repetition, so their step deadlines must not age. This cancels the delay below.
                 let steps = self.state.timers.iter_mut().filter(|it| it.site.is_step());
                 steps.for_each(|it| it.age -= time);
                 self.pass_time(TimeEvent::Delay(time));

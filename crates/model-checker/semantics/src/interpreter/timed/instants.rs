@@ -1,8 +1,17 @@
-//! Reads clocks and compares instants, without looking at the age of any timer.
+//! Reads clocks and compares instants in a timed program, without looking at the age of any timer.
+//!
+//! Suppose that code stores `t = now`, and later tests whether 10 s have passed since `t`. The search does not need the value of `t`.
+//! It starts a timer of 10 s, and the test asks whether that timer still runs.
+//!
+//! - An *instant*, stored as a `Stamp`, is a *reading* of a clock plus a constant, `plus`.
+//! - A *threshold* is a distance by which the code can test a later reading to exceed an earlier reading, like the 10 s above.
+//! - A *setting* is a clock after a certain number of jumps. The *skew* is the range of distances between two settings.
+//! - A reading is `Current` in the event that makes it, and `Stored` afterwards. It can become `Past` once every clock has reached all
+//!   its thresholds. A reading that is never compared is `Untracked`.
 //!
 //! A stored reading has a [`Site::Threshold`] timer for each of its thresholds and each setting of a clock, which ends
-//! when that clock reaches the threshold. A later reading records which of them still run. So no constraint relates
-//! two ages.
+//! when that clock reaches the threshold. A later reading records which of these timers still run. So no constraint relates
+//! the ages of two timers.
 
 use fencepost_language::program::clocks::{ClockOwner, Rate};
 use fencepost_language::program::stamps::Precision;
@@ -76,17 +85,21 @@ impl Run<'_> {
         }
     }
 
+    /// Whether the instant `one` is strictly before the instant `other`.
     fn is_before(&mut self, timing: &Timing, one: &Stamp, other: &Stamp) -> Fallible<bool> {
         if timing.stamps.precision == Precision::Concrete
             && self.can_use_values(timing, [one, other])
         {
             return Ok(one.lead + one.plus < other.lead + other.plus);
         }
+        // The rank orders the readings by when they were made, because `exceeds` needs to know which reading is the later.
         let rank = |it: &Stamp| match it.reading {
             Reading::Past | Reading::Untracked => 0,
             Reading::Stored(position) => usize::from(position) + 1,
             Reading::Current(_) => usize::MAX,
         };
+        // `one` is before `other` if the reading of `other` exceeds the reading of `one` by more than the gap. Times are whole
+        // nanoseconds, so that means by at least `gap + 1`.
         let gap = one.plus - other.plus;
         if rank(one) <= rank(other) {
             self.exceeds(timing, other, one, gap + 1)
@@ -131,8 +144,11 @@ impl Run<'_> {
             });
         };
         let threshold = timing.stamps.thresholds.binary_search(&by).ok();
+        // `lowest` is the index of the lowest threshold that the later reading has not reached, or `None` if it has reached all.
         let lowest = match (earlier.reading, later.reading) {
             (Reading::Current(_), _) => {
+                // Both readings are from this event, so only the skew separates them. If its range allows both results, the
+                // search tries both.
                 return Ok(by + most <= 0 || by + least <= 0 && self.choose(2)? == 1);
             }
             (Reading::Past, Reading::Current(_)) => None,
@@ -153,7 +169,8 @@ impl Run<'_> {
         Ok(lowest.is_none_or(|it| threshold < it.into()))
     }
 
-    /// The timers of the stored readings, given the timers before the event. Numbers the readings anew.
+    /// Returns the threshold timers of the stored readings after an event, given the timers before the event. The readings that the
+    /// event has made become stored, and all stored readings are renumbered without gaps.
     pub(super) fn settle_stamps(&mut self, timing: &Timing, old: &[Timer]) -> Fallible<Vec<Timer>> {
         let (program, stamps) = (self.program(), &timing.stamps);
         if stamps.sources.is_empty() {
@@ -180,6 +197,7 @@ impl Run<'_> {
         };
         let mut timers: Vec<Timer> = old.iter().filter(is_needed).cloned().collect();
         let first = stored.last().map_or(0, |it| it + 1);
+        // For each new reading, `relations` lists the earlier readings, each with its lowest threshold that has not been reached.
         let mut relations = Vec::new();
         for (reading, (setting, code)) in (first..).zip(&current) {
             let earlier = stored.iter().filter(|_| stamps.compares_stored);
@@ -189,6 +207,7 @@ impl Run<'_> {
             timers.extend(self.start_thresholds(timing, reading, *setting, *code)?);
             stored.push(reading);
         }
+        // If stored readings are only compared with `now`, a reading without a running timer is dropped, and becomes `Past`.
         if !stamps.compares_stored {
             stored.retain(|own| {
                 let mut sites = timers.iter().map(|it| it.site);
@@ -241,6 +260,7 @@ impl Run<'_> {
             };
             let all = &stamps.sources[&code];
             let distance = |it: u8| stamps.thresholds[usize::from(it)];
+            // The skew may put the clock past some thresholds from the start. The search tries each number that its range allows.
             let reached = |skew: Nanos| all.partition_point(|it| distance(*it) + skew <= 0);
             let reached = reached(most) + self.choose(reached(least) - reached(most) + 1)?;
             timers.extend(all[reached..].iter().map(|&threshold| {

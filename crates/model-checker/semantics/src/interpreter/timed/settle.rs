@@ -1,4 +1,14 @@
-//! Rebuilds a state's list of timers after an event: starts the new ones and drops the unused ones.
+//! Rebuilds a state's list of timers after an event: starts the new timers and drops the unused timers. This is called *settling*.
+//!
+//! Only *timed* programs, which use real durations instead of ticks, have timers.
+//!
+//! - A *countdown* is a place in the state that measures a duration, such as a lease or a wait. When it starts, it encodes its
+//!   duration. Settling replaces that by a *handle*, which is the position of a timer in the list.
+//! - The *site* of a timer says what the timer measures.
+//! - A thread or handler that is ready to run has a *deadline*, a timer that bounds the time until its next step.
+//! - A *remainder* is a timer that ends when another timer has only a certain time left.
+//! - A *promise* is a lease as the *monitors*, which check the properties, record it. A *ghost* is a timer that only they see.
+//! - A *dead* timer belongs to a variable that no code can read any more.
 
 use std::mem::{Discriminant, discriminant};
 
@@ -26,10 +36,15 @@ pub(super) fn clock_id(program: &Program, owner: ClockOwner) -> Option<u8> {
 /// Countdowns with equal keys share a timer.
 #[derive(PartialEq)]
 enum Key {
-    /// A lease or an operation's wait for `left of` a timer, and a timer on another clock, get a copy of it.
+    /// A countdown that refers to a running timer: the timer's old position, the countdown's clock, and the kind of its site. A lease
+    /// or an operation's wait for `left of` a timer, and a timer on another clock, have another key than the original, and so get a
+    /// copy of the timer.
     Running(usize, Option<u8>, Discriminant<Site>),
+    /// Leases that have just started, with this duration and on this clock.
     Leases(Ticks, Option<u8>),
+    /// Timer variables that have just started, with this duration and this owner.
     Variables(Ticks, Option<ClockOwner>),
+    /// Messages that have just been sent, with this longest and this shortest delay.
     Messages(Ticks, Option<Ticks>),
     Single,
 }
@@ -155,7 +170,7 @@ impl<'a> Settlement<'a> {
 }
 
 impl Run<'_> {
-    /// Does nothing in a tick program.
+    /// Rebuilds the list of timers at the end of an event. It does nothing in a program that counts ticks.
     pub(in crate::interpreter) fn settle(&mut self) -> Fallible<()> {
         let program = self.program();
         let Some(timing) = &program.timing else {
@@ -224,6 +239,7 @@ impl Run<'_> {
 /// Whether a timer has the same possible ends on both clocks.
 fn run_alike(program: &Program, one: Option<u8>, other: Option<u8>) -> bool {
     let clocks = &program.adversary.clocks;
+    // The result is `None` for a clock that can jump, and an empty table for a clock that keeps true time.
     let rates = |clock: Option<u8>| match clock.map(usize::from) {
         Some(it) if clocks.jumps_of(it).next().is_some() => None,
         Some(it) if !clocks.keeps_time(it) => Some(&clocks.all[it].beats[..]),
@@ -232,6 +248,8 @@ fn run_alike(program: &Program, one: Option<u8>, other: Option<u8>) -> bool {
     one == other || rates(one).is_some() && rates(one) == rates(other)
 }
 
+/// Creates the timer of a countdown that has just started. The countdown is either the index of one duration, or the indices of the
+/// shortest and the longest duration, encoded as `(min + 1) * RADIX + max`.
 fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer {
     let (min, max) = (
         (*countdown.value / RADIX).checked_sub(1),
@@ -248,6 +266,7 @@ fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer
 
 /// Gives the timers the sites and the order that a [`Settlement`] would, after their countdowns have moved.
 pub(super) fn reorder_timers(state: &mut impl Countdowns, program: &Program) {
+    // An entry is `Err(timer)` until the timer has been moved to the new list, and then `Ok` with its new position.
     let mut old: SmallVec<_, 12> = state.timers().drain(..).map(Err).collect();
     let mut timers = std::mem::take(state.timers());
     state.each_countdown(program, |countdown| {

@@ -1,6 +1,10 @@
 //! Hashes what a state says about each client or server, regardless of its name.
 //!
-//! Sorting by these signatures picks a representative of the symmetric states. Members that differ may get equal
+//! States that differ only in the names of interchangeable clients or servers are *symmetric*, and the search needs to visit only one
+//! of them. The *domain* is the set that is being sorted: the clients, or the servers of one service. The *signature* of a *member* of
+//! the domain is the sum of the hashes of all parts of the state that belong to the member or name it.
+//!
+//! Sorting the members by these signatures picks a representative of the symmetric states. Members that differ may get equal
 //! signatures; that only leaves several representatives.
 
 use fencepost_language::program::PauseTarget;
@@ -25,6 +29,7 @@ struct Place {
 }
 
 impl Place {
+    /// The start of a path. The number only distinguishes the parts of a state, such as the services and the threads.
     fn root(number: u8) -> Place {
         Place {
             member: None,
@@ -33,6 +38,7 @@ impl Place {
         .then(number)
     }
 
+    /// Extends the path by one step, by mixing the step into the hash. The factor is the usual constant of Fibonacci hashing.
     fn then(self, step: impl Into<u64>) -> Place {
         let mixed = (self.path ^ step.into())
             .wrapping_add(1)
@@ -108,6 +114,7 @@ impl SignatureBuilder<'_> {
         self.client(place.then(thread.number), thread.client)
     }
 
+    /// Adds the hash of a place to the signature of its member. A sum does not depend on the order in which places are visited.
     fn add(&mut self, place: Place) {
         // The pool of an id may belong to no client.
         if let Some(sum) = place
@@ -182,7 +189,8 @@ impl SignatureBuilder<'_> {
             (_, Value::Number(it)) => self.add(place.then(it.cast_unsigned())),
             (_, Value::Choice(it)) => self.add(place.then(*it)),
             (_, Value::Counter(it)) => self.add(place.then(*it)),
-            // The handle depends on the order of the members.
+            // Only the fact that the timer runs is hashed, because its position in the list of timers depends on the order of the
+            // members.
             (_, Value::Timer(1..)) => self.add(place),
             _ => {}
         }

@@ -1,4 +1,11 @@
 //! Exchanges the names of two clients, or of two servers, in a state and its monitors.
+//!
+//! Such an exchange is a *transposition*. The search of a timed model uses transpositions to rename a state into a standard order, so
+//! that it visits only one of the states that differ just in those names.
+//!
+//! The *monitors* check the properties, and keep their state in numbered *slots*. An exchange does two things: it swaps the parts of
+//! the state that belong to the two members, and it rewrites every value that names one of them. The methods of `Pair` map a client, a
+//! thread, a node or a clock to its counterpart, and return anything unrelated to the pair unchanged.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -85,6 +92,7 @@ impl SlotExchange {
                     renamed(value, offset + 1, IDS_PER_POOL)
                 }
                 _ => {
+                    // The value is a set of clients with one bit each. Flipping the two bits if they differ exchanges them.
                     let has_one_of_them = (value >> one ^ value >> other) & 1;
                     value ^ has_one_of_them << one ^ has_one_of_them << other
                 }
@@ -229,7 +237,8 @@ impl Transposition {
             return None;
         }
         let clocks = &program.adversary.clocks;
-        // Instants name their clock, and remainders their timer.
+        // A stored clock reading names its clock, and the timer for a comparison of `left of` names another timer. Neither is
+        // renamed here, so there is no transposition if it would affect them.
         let mut compared = clocks.all.iter().filter(|it| it.is_read);
         if compared.any(|it| pair.clock(program, it.of) != it.of)
             || !program.stamps()?.remainders.is_empty()
@@ -299,7 +308,7 @@ impl Transposition {
         }
     }
 
-    /// The sites of countdowns are left to [`reorder_timers`](super::settle::reorder_timers).
+    /// Renames the members in one timer. The sites of countdowns are left to [`reorder_timers`](super::settle::reorder_timers).
     pub(super) fn timer(&self, program: &Program, timer: &mut Timer) {
         match &mut timer.site {
             Site::Step(thread) => *thread = self.pair.thread(program, *thread),
@@ -323,7 +332,7 @@ impl Transposition {
     }
 }
 
-/// The owner of each slot, and its position among those of that owner.
+/// The owner of each slot, and the slot's position among the slots of that owner.
 pub(super) fn places(slots: &[Slot]) -> Vec<(Owner, usize)> {
     let mut counts = HashMap::new();
     let place = |slot: &Slot| {
