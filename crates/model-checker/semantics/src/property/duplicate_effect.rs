@@ -1,4 +1,11 @@
 //! `duplicate-effect`: an external effect happens twice for the same job.
+//!
+//! An *effect* is an action outside the model, such as a payment, and its *job* is the value in `effect … for JOB`. This *monitor*
+//! follows an execution, and remembers the completed jobs in numbered *slots* of the state.
+//!
+//! To keep the state space finite, *normalisation* renumbers the ids and counters that are still stored somewhere, which are
+//! called *live*. Such a counter is replaced by its *rank* among the live counters. A *weak* reference does not keep its value live,
+//! and becomes 0 when nothing else stores the value.
 
 use std::ops::Range;
 
@@ -30,8 +37,9 @@ pub(super) struct DuplicateEffect {
 /// The slots of one effect.
 #[derive(Debug, Default)]
 struct JobSlots {
+    /// The bit for an effect without a job, or whose job is `none`.
     none: Option<SlotIndex>,
-    /// The bit for `no`; that for `yes` follows.
+    /// The bit for the job `no`. The bit for `yes` is the next slot.
     yes_no: Option<SlotIndex>,
     /// The lowest number, and the bits from there.
     numbers: Option<(i32, Range<SlotIndex>)>,
@@ -42,7 +50,8 @@ struct JobSlots {
     ids: Range<SlotIndex>,
     /// Sorted, zeros first.
     counters: Range<SlotIndex>,
-    /// The highest counter. It keeps its rank alive, so that a counter that is reset and raised again lags.
+    /// The highest counter that has been a job. This slot keeps its rank live, so that a counter that is reset and raised again is
+    /// detected as lagging behind.
     highest: Option<SlotIndex>,
 }
 
@@ -224,7 +233,8 @@ fn range(slots: impl Iterator<Item = SlotIndex>) -> Range<SlotIndex> {
     })
 }
 
-/// Adds a name to a sorted list.
+/// Adds an id or a counter to a sorted list of completed jobs. Free entries are 0 and come first, so the list is full if its first
+/// entry is not 0.
 fn add(memory: &mut [u16], list: &Range<SlotIndex>, name: u16) -> MonitorResult {
     let list = &mut memory[usize::from(list.start)..usize::from(list.end)];
     if list.contains(&name) {

@@ -25,7 +25,7 @@ use crate::interpreter::signal::{Activity, Agent};
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
 pub const MOST_FACTS: usize = 44;
 
-/// A client that has no promise.
+/// An imaginary further client, to which no server has promised the lock.
 const NEWCOMER: ClientId = ClientId::MAX;
 
 /// A predicate over one state, about one party and one lock.
@@ -60,9 +60,9 @@ pub(crate) enum Fact {
 pub(super) struct ThreadCode {
     /// See [`Program::marked_locks`].
     marked: BTreeMap<Pc, Vec<Vec<LockId>>>,
-    /// The calls that can do the work of a lock.
+    /// The calls that can write the data of a lock. Each entry is the position of a call, with its entry of `Work`.
     writes: BTreeSet<(Pc, (ServiceId, u8, LockId))>,
-    /// The locks that it can get for an attempt of another thread.
+    /// The locks that this thread can get for an attempt of another thread.
     can_get: BTreeSet<LockId>,
     has_handlers: bool,
 }
@@ -127,6 +127,7 @@ impl ThreadCode {
             ghost.beliefs.believes(memory, party.client, **it)
                 && ghost.rivals.takes_part(memory, thread, **it)
         };
+        // Each name in the mark stands for a list of locks. It counts if this lock is the only one of them that the client holds.
         let mut names = self.marked.get(&pc).into_iter().flatten();
         names.any(|it| it.iter().filter(believes).eq([&lock]))
             && ghost.ledger.holds_quorum(memory, lock, party.client)
@@ -138,7 +139,7 @@ impl ThreadCode {
     }
 }
 
-/// The services and operations that can write the [`work_data`] of a lock.
+/// The operations that can write the [`work_data`] of a lock, each as its service, its index in that service, and the lock.
 pub(super) type Work = BTreeSet<(ServiceId, u8, LockId)>;
 
 /// The data that a lock guards, or all data if it guards none.
@@ -156,6 +157,7 @@ pub(super) fn work(program: &Program) -> Work {
     let of_lock = |lock| {
         let operations = work_data(program, lock).flat_map(|it| program.operations_with(it));
         operations
+            // The flag says whether the operation can write the value.
             .filter(|it| it.1)
             .map(move |((service, operation), _)| (service, operation, lock))
     };
@@ -216,6 +218,7 @@ impl View<'_> {
                         .conflicting(client, lock)
                         .any(|it| has_quorum(it.0, it.1))
             }
+            // In a model without a `grant` variable, a client has the lock while it acts as holder.
             Fact::IsFree if ghost.sharing.is_implicit() => {
                 !ghost.is_excluded(client, lock, has_quorum)
             }
@@ -245,6 +248,7 @@ impl View<'_> {
         parties.any(|party| self.has(Fact::Asks, party, lock))
     }
 
+    /// Whether a new client could not get a quorum, because of the leases of clients that neither have a quorum nor ask for the lock.
     fn is_blocked_by_minorities(&self, lock: LockId) -> bool {
         let (ledger, memory) = (&self.ghost.ledger, self.memory);
         !ledger.is_quorum(lock, |server| {
@@ -256,7 +260,8 @@ impl View<'_> {
         })
     }
 
-    /// The attempt of a thread that has ended stays open while other code of its client can still get the lock.
+    /// Whether an attempt is open. The attempt of a thread that has ended stays open while other code of its client can still get the
+    /// lock.
     fn is_open(&self, attempt: &Attempt) -> bool {
         let can_continue = |thread: ThreadId| {
             let code = &self.codes[usize::from(thread)];

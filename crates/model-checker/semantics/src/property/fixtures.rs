@@ -1,4 +1,8 @@
 //! Test fixtures: a minimal lock service, store and worker, built directly as a [`Program`].
+//!
+//! The instructions are written in their compiled form. `Branch(condition, n)` continues with the next instruction if the condition is
+//! true, and otherwise jumps to instruction `n`, counted from 0. `Step` is a label, at which other threads can run. `Base::Server(n)`
+//! and `Base::Client(n)` are the variable number `n` of the server and of the client.
 
 use fencepost_language::program::*;
 use fencepost_language::program::{
@@ -7,6 +11,7 @@ use fencepost_language::program::{
 
 pub(crate) const LOCK: ServiceId = ServiceId(0);
 pub(crate) const STORE: ServiceId = ServiceId(1);
+// The indices of the lock service's operations, and then of the store's operations.
 pub(crate) const ACQUIRE: u8 = 0;
 pub(crate) const RELEASE: u8 = 1;
 pub(crate) const READ: u8 = 0;
@@ -48,7 +53,7 @@ pub(crate) fn value() -> DataPlace {
     }
 }
 
-/// A call of an operation at all servers, by a majority of positive answers.
+/// A call of an operation at all servers, which needs one positive answer. `into` receives the highest result.
 pub(crate) fn call(service: ServiceId, operation: u8, into: Option<Place>) -> Instruction {
     Instruction::Call(Call {
         service,
@@ -161,9 +166,9 @@ pub(crate) struct Small {
     pub(crate) acquire: Vec<Instruction>,
     pub(crate) release: Vec<Instruction>,
     pub(crate) write: Vec<Instruction>,
-    /// The locks, by their longest lease; one is the server's `owner`.
+    /// The longest lease of each lock. The first lock is the server's `owner`.
     pub(crate) longest: Vec<Option<Ticks>>,
-    /// The data, by their guard.
+    /// For each stored value, the lock that guards it.
     pub(crate) data: Vec<Option<LockId>>,
 }
 

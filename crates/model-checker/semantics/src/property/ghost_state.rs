@@ -1,8 +1,20 @@
-//! Ghost state shared by the monitors: leases, beliefs, attempts and reads. It is computed from
-//! observations and signals alone, and never affects the model.
+//! The ghost state that the monitors share. A *monitor* follows an execution in order to decide a property, and *ghost state* is what
+//! it remembers, in the numbered *slots* of `memory`. The ghost state is computed from the *observations* and *signals* that the
+//! interpreter emits, and never affects the model.
+//!
+//! | Component | What it remembers |
+//! |---|---|
+//! | `ledger` | The leases that the servers have promised, and the order of the grants |
+//! | `beliefs` | Which clients believe that they hold a lock |
+//! | `attempts` | Who has asked for a lock with `want`, and is still trying to get it |
+//! | `bases` | The version of each value from which each thread and request computes |
+//! | `decisions` | Whether a value that a holder has read has been replaced since |
+//! | `rivals` | Which of the competing threads of one client believe that they hold a lock |
+//! | `workers` | Which threads are in a lock's critical section |
 //!
 //! Most components are updated without branches on a [`Store`], so the same code changes a state and computes its
-//! [`Footprint`]. The ledger and its grant orders branch on the state, so they declare their footprints separately.
+//! [`Footprint`], the set of slots that it reads and writes. The ledger and its grant orders branch on the state, so they declare
+//! their footprints separately.
 
 use fencepost_language::program::{ClientId, DataId, IdRange, LockId, Program, Sharing, ThreadId};
 
@@ -102,8 +114,8 @@ impl GhostState {
         self.guards[usize::from(data)]
     }
 
-    /// Whether other clients leave no room for this one: they have all permits of the lock, or one of them has a
-    /// conflicting lock.
+    /// Whether other clients exclude this client from a lock: they have all permits of the lock, or one of them has a conflicting
+    /// lock. `has` says whether a client has a lock.
     pub(crate) fn is_excluded(
         &self,
         client: ClientId,
@@ -131,8 +143,9 @@ impl GhostState {
             .filter(move |it| *it != client)
     }
 
-    /// Each component writes only its own slots. One that reads another's needs the old values, so it comes first: the
-    /// rivals read the ledger's promise, and the grant orders read the attempts.
+    /// Updates the ghost state after an observation. Each component writes only its own slots. A component that reads the slots of
+    /// another component needs their old values, so it is updated first: the rivals read the ledger's promise, and the grant orders
+    /// read the attempts.
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
         if let Observation::Granted {
             lock,

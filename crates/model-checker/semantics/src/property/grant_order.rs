@@ -16,6 +16,15 @@
 //!
 //! A write without a grant is only an `unlocked-write`, unless the thread's node has had a grant. Then it needs
 //! `under`.
+//!
+//! - *Ghost state* is what the checker remembers about an execution, in the numbered *slots* of `memory`.
+//! - A *grant* begins when a client's leases reach a quorum. Code is *under* the grant that it relies on, much as a request carries a
+//!   fencing token. The properties use this to recognise a write or a release from an earlier holder.
+//! - An *agent* is a thread, or the notification handlers of a client. A *principal* is an agent, a client or a message.
+//! - A *contender* is a thread that asks for the lock with its own `want`. It has *rivals* if other threads of its client do so too.
+//!   An *attempt* is open from a `want` until the thread gets the lock or gives up.
+//! - A grant is *dead* if no code can use it any more, and it is then forgotten. Where that is only assumed, a later use raises
+//!   a *cutoff*, which prevents a proof.
 
 mod footprint;
 mod ranks;
@@ -48,14 +57,17 @@ pub(crate) struct GrantOrder {
     clients: TiVec<ClientId, Client>,
     /// For each thread and message: its client, and the thread that it is or that has sent it.
     origins: Vec<(ClientId, ThreadId)>,
-    /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
+    /// For each message that can obtain a grant, the slot that says whether a handler has sent it. No thread takes the grant that such
+    /// a message obtains.
     of_handler: BTreeMap<ThreadId, SlotIndex>,
-    /// Whether a thread with rivals has obtained a grant by its own call, which it then keeps at `hold`.
+    /// For each thread with rivals, the slot that says whether it has obtained a grant by its own call. It then keeps that grant at
+    /// `hold`.
     obtained: BTreeMap<Agent, SlotIndex>,
     /// The operations that can write guarded data, if a checked property depends on their grant.
     writes: BTreeSet<(ServiceId, u8)>,
 }
 
+/// The state of one client. The fields without a comment are copied from `TrackedClient`, which describes them.
 #[derive(Clone, Debug)]
 struct Client {
     node: u8,
@@ -235,7 +247,7 @@ impl GrantOrder {
             .max_by_key(|it| self.rank(memory, *it))
     }
 
-    /// The guard that a signal raises by writing, or showing a token, under no grant.
+    /// The cutoff that a signal raises by writing, or showing a token, under no grant.
     pub(crate) fn cutoff(&self, memory: &[u16], signal: &Signal) -> Option<Cutoff> {
         let (agent, under) = match *signal {
             Signal::Calls(agent, service, operation)
@@ -285,7 +297,7 @@ impl GrantOrder {
         }
     }
 
-    /// Puts an agent under the grant of a principal, or under none.
+    /// Puts an agent under the grant of a principal, or under no grant if `from` is `None`.
     fn take(&self, memory: &mut [u16], agent: Agent, from: Option<Principal>) {
         self.ranks.copy(memory, from, Principal::Agent(agent));
     }
@@ -303,6 +315,8 @@ impl GrantOrder {
         self.take(memory, agent, from);
     }
 
+    /// Records a new grant to the client `id`, and moves the agents that get it to that grant. `caller` is the thread or message whose
+    /// request has obtained the grant.
     fn begin_grant(
         &self,
         attempts: &Attempts,
@@ -312,6 +326,7 @@ impl GrantOrder {
         caller: Option<ThreadId>,
     ) {
         let (client, newest) = (self.client(id), Principal::Client(id));
+        // The new grant continues the client's previous grant if neither a `drop` nor another client's grant came between them.
         let continues =
             self.is_newest(memory, newest) && client.dropped.is_some_and(|it| get(memory, it) == 0);
         let caller = caller.and_then(|it| match self.principal(memory, it) {
@@ -328,6 +343,7 @@ impl GrantOrder {
         let is_of_rival = caller.and_then(Agent::thread).is_some_and(|it| {
             rivals.contains(it, self.lock) && self.origins[usize::from(it)].0 == id
         });
+        // An agent takes the grant if it made the call, or if its attempt is open and it does not keep a grant of its own.
         let takes = |agent: &Agent| {
             // A handler takes the newest grant when it begins, and has none in between.
             let is_active = matches!(agent, Agent::Thread(_))
@@ -339,6 +355,8 @@ impl GrantOrder {
             is_active && (Some(*agent) == caller || !keeps && own.any(|it| it.is_open(memory)))
         };
         let is_separate = |it| rivals.is_separate(memory, it, self.lock) == 1;
+        // An agent that was under the previous grant follows to a grant that continues it, unless the grant is a rival's and the
+        // agent is a rival with a hold of its own.
         let follows = |agent: &Agent| {
             continues
                 && !(is_of_rival && agent.thread().is_some_and(is_separate))
@@ -466,6 +484,7 @@ impl GrantOrder {
     }
 }
 
+/// Assigns a slot, if it exists.
 fn put(memory: &mut [u16], slot: Option<&SlotIndex>, value: u16) {
     slot.into_iter().for_each(|it| set(memory, *it, value));
 }

@@ -72,7 +72,8 @@ impl PropertyId {
         ])
     }
 
-    /// What its name means in a program, where a table can have the name of a built-in property.
+    /// The property that this name means in a program. A `[property.NAME]` table can have the name of a built-in property, and then
+    /// replaces it.
     pub fn in_program(self, program: &Program) -> PropertyId {
         self.declaration(program)
             .map_or(self, |_| PropertyId::Named(self.name()))
@@ -83,7 +84,7 @@ impl PropertyId {
         self == PropertyId::LEAKED_LOCK && self.declaration(program).is_none()
     }
 
-    /// The property, unless it has a search of its own.
+    /// The built-in property, or `None` for any other property, which needs a search of its own.
     pub fn built_in(self) -> Option<Property> {
         match self {
             PropertyId::BuiltIn(property) => Some(property),
@@ -142,7 +143,7 @@ impl PropertyId {
             .is_some_and(|it| it.kind == PropertyKind::Reachable)
     }
 
-    /// Whether its counterexamples are lassos.
+    /// Whether the property is about infinite executions, so that a counterexample ends in a loop that repeats forever.
     pub fn is_liveness(&self, program: &Program) -> bool {
         match self {
             PropertyId::BuiltIn(property) => property.is_about_loops(),
@@ -184,8 +185,8 @@ impl PropertyId {
     }
 }
 
-/// The promise and the violation of a built-in property. With a shared grant, two holders need not be too many, and
-/// holders of different locks never conflict.
+/// The sentence for a built-in property that holds, and the sentence for its violation. The wording depends on the program: a shared
+/// lock allows more than one holder, and holders of different locks never conflict.
 fn sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
     let has_shared = program.locks.keys().any(|it| program.sharing.is_shared(it));
     match property {

@@ -1,7 +1,11 @@
 //! Ghost state: which lease each in-flight release is meant for.
 //!
 //! A release targets the lease that its client has, or has requested. It is *late* if it arrives
-//! after the client has acquired a newer one. Only links on which that can happen have slots.
+//! after the client has acquired a newer lease. The checker then does not count it as the client's release of that newer lease.
+//!
+//! *Ghost state* is what the checker remembers about an execution, in the numbered *slots* of `memory`. A *link* is the connection
+//! from one sender to one server, and each position on it has a `ThreadId` for the message there. Only the messages of links on which
+//! a release can be late have slots. A slot holds one of the four constants below.
 
 use fencepost_language::program::{
     ClientId, IdRange, Instruction, Link, LockId, Program, ServerId, ThreadId,
@@ -12,7 +16,7 @@ use super::uses::Uses;
 
 /// No message, or not a release.
 const NONE: u16 = 0;
-/// Sent without a lease to cancel a request: targets the client's next one, until it says `want` again.
+/// The release was sent without a lease, to cancel a request. It targets the client's next lease, until the client executes `want` again.
 const NEXT: u16 = 1;
 /// Targets the current or most recent lease.
 const THIS: u16 = 2;
@@ -105,7 +109,8 @@ impl LateCalls {
         can_clear.then_some((call.server, call.client))
     }
 
-    /// Records a release being sent. A forwarded one inherits the target of the original.
+    /// Records that the thread or message `by` sends a release. A forwarded release inherits the target of the original. `has_lease`
+    /// says whether the client has a lease that the release could end, and `is_late` whether `by` itself is already late.
     pub(super) fn sent(
         &self,
         memory: &mut [u16],
@@ -220,6 +225,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
     });
     let can_arrive_late =
         program.network.reorders(service) || program.adversary.doubles(service) != Some(0);
+    // In these cases, a release on any link can be overtaken by a new grant. `is_overtaken` has the cases that depend on the link.
     let can_be_granted_later = waits || can_arrive_late || program.is_granted_to_others(lock);
     let to_it = || {
         let links = program.network.links.iter();

@@ -3,6 +3,14 @@
 //! A *lease* is one server's promise to one client. It is live until it expires in true time, its
 //! owner releases it or the service revokes it, even if the server has forgotten it. A *grant*
 //! begins when a client's live leases reach the quorum.
+//!
+//! - *Ghost state* is what the checker remembers about an execution, in the numbered *slots* of `memory`. It never affects the model.
+//!   The *footprint* of an update is the set of slots that it can read and write, in any state. The methods named `add_…` declare the
+//!   footprints, and must be kept consistent with the updates.
+//! - *True time* is the time of a perfect clock, which can differ from the time on a server's clock.
+//! - A lease *runs* while it is live. A server *joins* a lease when it copies that lease from another server.
+//! - A release is *late* if it was meant for an earlier lease than the client now has. It does not end the newer lease.
+//! - A client's *belief* is that it holds the lock, from its `hold` to its `drop`.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, TiVec, Ticks};
 
@@ -32,7 +40,7 @@ pub(crate) struct Ledger {
 struct LockLedger {
     quorum: u8,
     servers: u8,
-    /// Whether leases are replicated, so that ending one ends it at all servers.
+    /// Whether leases are replicated, so that ending a lease at one server ends it at all servers.
     joins: bool,
     /// Indexed by server, then client; `None` for clients that are never granted the lock.
     leases: Vec<Option<Lease>>,
@@ -45,6 +53,7 @@ struct LockLedger {
 #[derive(Clone, Debug)]
 struct Lease {
     name: String,
+    /// The slot that is 1 while the lease is live.
     runs: SlotIndex,
     /// The remaining ticks; 0 if unlimited or not live. No slot if leases never expire.
     left: Option<SlotIndex>,
@@ -89,6 +98,7 @@ impl Ledger {
         }
         let (lock, server, client) = self.may_begin(seen)?;
         let entry = self.entry(lock)?;
+        // Neither a copy of a lease that is no longer live nor a lease of length 0 adds a live lease.
         let is_joined_to_nothing =
             matches!(seen, Observation::Joined { .. }) && self.running(memory, lock, client) == 0;
         let is_empty = matches!(seen, Observation::Granted { lease: Some(0), .. });
@@ -127,6 +137,7 @@ impl Ledger {
         }
     }
 
+    /// Whether a client has a live lease at one server.
     pub(crate) fn runs(
         &self,
         memory: &[u16],
@@ -138,6 +149,7 @@ impl Ledger {
             .is_some_and(|lease| get(memory, lease.runs) == 1)
     }
 
+    /// The number of servers at which a client has a live lease.
     pub(crate) fn running(&self, memory: &[u16], lock: LockId, client: ClientId) -> u8 {
         count(
             self.leases_of(lock, client)
@@ -416,7 +428,7 @@ impl Ledger {
             .filter_map(move |server| self.lease(lock, server, client))
     }
 
-    /// One tick part per lease that can expire.
+    /// For each lease that can expire, the slots that a tick updates independently of all other slots.
     pub(crate) fn parts(&self) -> Vec<TickPart> {
         let part = |lease: &Lease| {
             let slots = vec![lease.runs, lease.left?];
@@ -476,7 +488,8 @@ impl Ledger {
     }
 }
 
-/// The lease that an observation releases or revokes, with the call, which may still be late.
+/// The lock, server and client of the lease that an observation releases or revokes, and the releasing thread or message, if any. The
+/// caller must still check whether that release is late.
 pub(super) fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<ThreadId>)> {
     match *seen {
         Observation::GivenBack {
@@ -623,6 +636,7 @@ impl Lease {
     }
 }
 
+/// Counts a lease down by one tick, and ends the lease when its time is up.
 pub(crate) fn tick(memory: &mut [u16], runs: SlotIndex, left: SlotIndex) {
     match get(memory, left) {
         0 => {}

@@ -1,7 +1,19 @@
 //! Encodes the liveness properties as [`AcceptanceCondition`]s, and computes the marks of transitions and the facts of
-//! states that those refer to.
+//! states that these conditions refer to.
 //!
-//! Events that no condition tells apart share a bit, and so do facts.
+//! A *liveness* property says that something good eventually happens, such as that a waiting client gets the lock. It is violated by a
+//! cycle of states, or *loop*, that can repeat forever. An *acceptance condition* describes such loops in terms of bits.
+//!
+//! - A *mark* is a bit that says that an *event*, such as a write, happens in a transition. The names `PassesMark` and `StaysAtMark`
+//!   mean something else: the annotation `indefinitely`, at which a holder may stay forever.
+//! - A *fact* is a bit that says that something is true in a state, such as that a client has a quorum.
+//! - A *party* is a client, or one of its threads if several of them compete for the lock.
+//! - A *relaxed* condition is a weaker form that does not distinguish the clients, so that the search can treat them as
+//!   interchangeable. Every loop that meets an exact condition meets a relaxed condition.
+//! - The *ghost state* is what the checker remembers about an execution, in the numbered *slots* of `memory`. A *footprint* lists the
+//!   slots that a computation can read and write.
+//!
+//! The number of bits is limited, so events that no condition distinguishes share a bit, and so do facts.
 
 mod conditions;
 
@@ -97,6 +109,7 @@ impl Liveness {
             locks: count(program.locks.len()),
             ..Liveness::default()
         };
+        // Some marks have fixed bits, which the events of the conditions must not use.
         let slow = threads()
             .filter(|it| program.kind_of_thread(*it).any_pace)
             .filter_map(marks::acted);
@@ -113,6 +126,8 @@ impl Liveness {
         liveness
     }
 
+    /// Assigns bits to the events and facts, and translates the conditions. `reserved` has the marks that are already in use. Returns
+    /// `None` if there are too few bits.
     fn encode(&mut self, conditions: &Conditions, reserved: u32) -> Option<()> {
         let all = || conditions.exact.iter().chain(&conditions.relaxed);
         let sets = || all().flat_map(|it| it.again_and_again.iter().chain([&it.never]));
@@ -191,7 +206,7 @@ impl Liveness {
             })
     }
 
-    /// The other marks of an input, given the ghost state before it.
+    /// The marks of an observation, given the ghost state before it. The marks of a party that gets the lock come from `gets` instead.
     pub(super) fn marks(&self, ghost: &GhostState, memory: &[u16], input: &Input<'_>) -> u32 {
         let granted = input.grant.map(|(lock, client)| {
             marks::granted(lock).unwrap_or(0) | self.is_granted(client, lock)
@@ -208,6 +223,7 @@ impl Liveness {
                         && ghost.ledger.holds_quorum(memory, lock, client)
                 })
                 .fold(0, |all, (.., mark)| all | mark),
+            // The client believes from now on that it holds the lock. Multiplying a mark by a condition keeps the mark or gives 0.
             (_, Some((client, lock, true))) => {
                 let begins = !ghost.beliefs.believes(memory, client, lock);
                 let lacks_quorum = !ghost.ledger.holds_quorum(memory, lock, client);

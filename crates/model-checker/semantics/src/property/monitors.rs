@@ -5,6 +5,15 @@
 //! A *monitor* follows an execution in order to decide a property. The *ghost state* is what the monitors remember about the
 //! execution, and it never affects the model. A *cutoff* is a reason why some executions cannot be judged, so it prevents a
 //! proof.
+//!
+//! - The interpreter reports what happens as *observations*, and adds detail in *signals*.
+//! - The monitors keep their state in `memory`, a list of numbered *slots*. The *footprint* of an observation or a signal is the set
+//!   of slots that it can read and write, in any state.
+//! - The *ledger* is the part of the ghost state that records the leases. A *grant* begins when a client's leases reach a quorum, and
+//!   is *dead* once no code can use it any more.
+//! - An *attempt* is open from a `want` until an *acquisition* gives the client the lock, or until the client gives up.
+//! - A liveness property is violated by a cycle that meets an *acceptance condition*. Such a condition refers to *marks*, which are
+//!   bits of a transition, and to *facts*, which are bits of a state.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -51,12 +60,14 @@ use crate::slots::{Slot, TickPart};
 pub struct Monitors {
     asked: CheckSet,
     slots: Vec<Slot>,
-    /// The first slot that did not fit.
+    /// The name of the first slot that did not fit into the state, if there are too many slots.
     excess: Option<String>,
     pub(super) ghost: GhostState,
     monitors: Vec<(CheckId, Arc<dyn Monitor>)>,
     liveness: Liveness,
+    /// The servers at which each client has released a lock, for `leaked-lock`.
     turnover: Turnover,
+    /// For each property and lock, the clients that have taken part in what the property is about.
     subjects: Arc<Subjects>,
 
     parts: Vec<TickPart>,
@@ -252,6 +263,7 @@ impl Monitors {
         (self.reads_beliefs && matches!(signal, Signal::NestsTooDeep)).then_some(Cutoff::Nesting)
     }
 
+    /// The way in which a signal may give a client or a thread the lock that it has asked for.
     fn acquisition(&self, signal: &Signal) -> Option<Acquisition> {
         let rival = |thread| Party {
             client: self.ghost.client(thread),
@@ -328,6 +340,7 @@ impl Monitors {
         seen: &Observation,
         is_new: bool,
     ) -> MonitorOutput {
+        // An `Idle` observation, and in some models a `Wanted`, lets the monitors forget a grant, but only if the grant is dead.
         if let Some((client, lock, condition)) = self.ending(seen) {
             let is_dead = match condition {
                 DeadGrant::Always => true,
@@ -420,7 +433,7 @@ impl Monitors {
         footprint
     }
 
-    /// One tick part per lease that can expire.
+    /// For each lease that can expire, the slots that a tick updates independently of all other slots.
     #[must_use]
     pub fn parts(&self) -> Vec<TickPart> {
         self.parts.clone()
@@ -433,8 +446,8 @@ impl Monitors {
         }
     }
 
-    /// Pairs of slots where the first is 1 if the second is non-zero, and 0 otherwise. Most steps
-    /// read only the first, which keeps their read projections small.
+    /// Pairs of slots where the first is 1 if the second is non-zero, and 0 otherwise. Most steps read only the first slot, so their
+    /// results depend on fewer distinct values.
     #[must_use]
     pub fn derived(&self) -> Vec<(u16, u16)> {
         self.ghost.ledger.derived()

@@ -7,6 +7,9 @@
 //!
 //! Ghost state is what the monitors remember, in numbered slots that never affect the model. Like the
 //! [bases](super::basis), this code never branches on a slot, so it also yields its read and write sets and its Promela.
+//!
+//! It computes with `Term`s, in which 0 is false, `x.is(0)` negates `x`, and `c.choose(a, b)` is a conditional. Promela is the
+//! language of the model checker SPIN, to which a model can be exported.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,8 +23,10 @@ use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::slots::Owner;
 
-/// The values of [`Rival::claims`]. At 0 the thread has nothing to do with the promise.
+/// A value of [`Rival::claims`]: the thread has relied on the promise at a `hold` or an `under`, but has not obtained it. At 0 the
+/// thread has nothing to do with the promise.
 const USED: u16 = 1;
+/// A value of [`Rival::claims`]: the thread's own call has obtained or renewed the promise.
 const OBTAINED: u16 = 2;
 
 /// The threads that compete for a lock with others of their client.
@@ -40,6 +45,7 @@ struct Rival {
     lock: LockId,
     /// The messages that certainly belong to this rival.
     messages: BTreeSet<ThreadId>,
+    /// Whether the rival acts as holder.
     acts: SlotIndex,
     /// Whether the rival has executed `under` before it began to act as holder.
     shares: SlotIndex,
@@ -56,6 +62,7 @@ impl Rival {
             .copied()
     }
 
+    /// Marks every promise on which the rival has no claim yet as used.
     fn use_promises<S: Store + ?Sized>(&self, store: &mut S) {
         for claim in &self.claims {
             store.set(
@@ -68,6 +75,7 @@ impl Rival {
         }
     }
 
+    /// Sets whether the rival shares its client's hold. That does not change while the rival acts as holder.
     fn set_sharing<S: Store + ?Sized>(&self, store: &mut S, shares: bool) {
         let value = store
             .get(self.acts)
@@ -188,7 +196,8 @@ impl Rivals {
             .map_or(Term::number(0), |it| store.get(it.shares).is(0))
     }
 
-    /// For each rival of a client, whether it acts as a holder of its own. With `workers`, no other code can end that.
+    /// For each rival of a client, whether it acts as holder without sharing its client's hold. A rival also counts while `workers`
+    /// records it as at work by its own `hold`, which a `drop` in other code cannot end.
     pub fn holders<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -203,7 +212,8 @@ impl Rivals {
         })
     }
 
-    /// Whether a thread has a part in its client's hold. It has none if that is only its rivals'.
+    /// Whether a thread has a part in its client's hold. It has no part if only its rivals act as holder, and it does not share their
+    /// hold.
     pub(crate) fn takes_part(&self, memory: &[u16], thread: ThreadId, lock: LockId) -> bool {
         self.find(thread, lock).is_none_or(|it| {
             get(memory, it.acts) == 1
@@ -267,7 +277,8 @@ impl Rivals {
         found
     }
 
-    /// Records a promise of a lock, by a server, to a client. It is a renewal if the last one still `runs`.
+    /// Records a server's promise of a lock to a client. It is a renewal if the previous promise still `runs`, and the other rivals
+    /// then keep their claims.
     pub fn promise<S: Store + ?Sized>(
         &self,
         store: &mut S,

@@ -1,6 +1,12 @@
-//! Flow-insensitive analysis of reachable code: who can acquire, hold, release, read or write what.
+//! Answers from a program's code alone who can acquire, hold, release, read or write what. The analysis looks at every instruction of
+//! the reachable routines, and ignores the order and the conditions under which they run.
 //!
-//! It decides which slots the monitors allocate, so every answer must over-approximate.
+//! The *monitors*, which check the properties, use the answers to decide what they need to remember. Every answer must therefore
+//! over-approximate: it may say that something can happen that never does, but not the reverse.
+//!
+//! A lock's *field* is the variable of type `grant` in which a server records the holder, and to *clear* it is to free the lock at
+//! that server. A server *joins* a lease when it copies the lease from another server. A *protected value* is data whose reads and
+//! writes the properties follow.
 
 use std::collections::BTreeSet;
 
@@ -63,6 +69,7 @@ impl<'a> Uses<'a> {
         self.client_lines(client).any(|line| line.holds(lock))
     }
 
+    /// Whether any code can give the lock to a client, other than by copying a lease.
     pub(crate) fn is_granted(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Grant {
@@ -182,7 +189,7 @@ impl<'a> Uses<'a> {
             .flat_map(move |code| &program.codes[code].lines)
     }
 
-    /// Whether a message on a link can write this value or, unless `writes`, read it.
+    /// Whether a message on a link can write this value. If `writes` is false, a read of the value counts too.
     pub fn can_touch(&self, link: &Link, data: DataId, writes: bool) -> bool {
         let known = &self.program.data[data];
         let service = &self.program.services[link.service];
@@ -215,6 +222,7 @@ impl<'a> Uses<'a> {
 
     /// Whether the lock can be granted to a client, as the caller or otherwise.
     pub fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
+        // `caller` says whether the line can run for a call of this client, so that a grant to `caller` goes to this client.
         let can_be = |line: &Instruction, caller: bool| match line {
             Instruction::Grant { place, to, .. }
                 if self.program.locks_of(place).contains(&lock) =>

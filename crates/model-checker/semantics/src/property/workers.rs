@@ -7,6 +7,12 @@
 //!
 //! Ghost state is what the monitors remember, in numbered slots that never affect the model. Like the
 //! [bases](super::basis), this code never branches on a slot, so it also yields its read and write sets and its Promela.
+//!
+//! It computes with `Term`s, in which 0 is false, `x.is(0)` negates `x`, and `c.choose(a, b)` is a conditional. Promela is the
+//! language of the model checker SPIN, to which a model can be exported.
+//!
+//! A *contender* is a thread with its own `want`, and it has *rivals* if other threads of its client want the same lock or a
+//! conflicting lock. A *job* of a contender is a thread that the contender has started as holder, directly or through another job.
 
 use std::collections::BTreeSet;
 
@@ -25,12 +31,13 @@ use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::slots::Owner;
 
+/// The state of a worker that is not at work. The constants below are the other values of `Worker::state`.
 const IDLE: u16 = 0;
-/// At work by `under`, or since its start.
+/// The worker is at work because of an `under`, or because code that holds the lock has started it.
 const JOINED: u16 = 1;
-/// At work by its own `hold`.
+/// The worker is at work because of its own `hold`.
 const HOLDS: u16 = 2;
-/// The timer of that `hold` is over.
+/// The worker is not at work, because the timer of its own `hold while` has ended.
 const EXPIRED: u16 = 3;
 
 /// The threads whose work can differ from their client's hold.
@@ -43,6 +50,7 @@ pub struct Workers {
 struct Worker {
     agent: Agent,
     lock: LockId,
+    /// The client whose hold the work relies on. For a client without `hold`, that is another client on the same node.
     holder: ClientId,
     node: u8,
     state: SlotIndex,
@@ -56,7 +64,7 @@ struct Worker {
     begins_by_asking: bool,
     /// The thread and the messages on its connections. `None` if no other code releases the lock.
     own_requests: Option<BTreeSet<ThreadId>>,
-    /// Which of those are a handler's, if handlers share the thread's id and connections.
+    /// Which of the `own_requests` come from a handler, if handlers share the thread's id and connections.
     of_handler: Option<ReleaseTags>,
 }
 
@@ -129,7 +137,7 @@ impl Worker {
         }
     }
 
-    /// Begins work that outlasts an inner section, or else no work.
+    /// If `works` is true, begins work that outlasts an inner section. Otherwise makes the worker idle.
     fn begin<S: Store + ?Sized>(&self, store: &mut S, works: S::Term) {
         store.set(
             self.state,
@@ -140,6 +148,7 @@ impl Worker {
         }
     }
 
+    /// Moves the worker to its next state. `is_held` says whether its client acts as holder.
     fn apply<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -264,7 +273,8 @@ impl Workers {
         }
     }
 
-    /// The agent, holder and lock of the work that a signal can begin. That of a `hold` is checked with its observation.
+    /// The agent, holder and lock of the work that a signal can begin. The work that a `hold` begins is left out, because it is
+    /// checked with the observation of that `hold`.
     pub fn begun_by(&self, signal: &Signal) -> impl Iterator<Item = (Agent, ClientId, LockId)> {
         let begun = self.all.iter().filter(move |it| match *signal {
             Signal::Work(
@@ -344,6 +354,8 @@ impl Workers {
                 Signal::Starts(starter, thread) if Agent::Thread(thread) == it.agent => {
                     // The starter's timer does not limit the new thread, even if it is already over.
                     let own = self.find(starter, it.lock);
+                    // `own` is the starter's worker. The loop runs for each entry of `job_of`, or not at all if the starter has no
+                    // worker.
                     for (own, &(rival, slot)) in own.into_iter().cycle().zip(&it.job_of) {
                         let has_held = store
                             .get(own.state)

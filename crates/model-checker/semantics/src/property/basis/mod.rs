@@ -1,9 +1,21 @@
 //! The ghost state of `lost-update` and `stale-read`: the version of each protected value that every thread and
-//! request computes from, called its basis.
+//! request computes from, called its *basis*.
+//!
+//! In a read-modify-write, the basis is the version that was read. A write loses an update if its basis does not include the version
+//! that the write replaces. A `serve`, which hands a value out, is stale if its basis was out of date.
 //!
 //! A call that can write copies the basis of its thread and takes it to the servers. What it reads or writes there
 //! becomes the thread's basis when the answer arrives. Versions are not numbered. It is enough to know which of the
 //! versions that can still be replaced a basis descends from, and that is finite (see `table.rs`).
+//!
+//! - *Ghost state* is what the checker remembers about an execution, in numbered *slots* that never affect the model.
+//! - A *protected value* is data whose reads and writes the properties follow. A *snapshot* is a copy of it in a variable.
+//! - The *provenance* of a write says what it was computed from: the thread's last read, a snapshot (`Kept(true)` if the snapshot is
+//!   current), or nothing.
+//! - A *party* is a thread or a message in flight. Both are identified by a `ThreadId`.
+//!
+//! The code never branches on a slot. It computes with `Term`s, in which 0 is false, `x.is(0)` negates `x`, and `c.choose(a, b)` is a
+//! conditional. So the same code updates a state, finds the slots that it reads and writes (its *footprint*), and is exported.
 
 mod acknowledged;
 mod continued;
@@ -55,6 +67,7 @@ impl Bases {
         }
     }
 
+    /// The table that tracks a value, and the index of the value among that table's replicas.
     fn find(&self, data: DataId) -> Option<(&Table, usize)> {
         let mut tables = self.tables.iter();
         tables.find_map(|it| Some((it, it.replica(data)?)))
@@ -71,6 +84,8 @@ impl Bases {
         }
     }
 
+    /// Whether a `serve` hands out a version that is out of date. With `Window::Request`, a version that was still current at some
+    /// time during the thread's request does not count as stale.
     fn is_stale<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -96,6 +111,7 @@ impl Bases {
         }
     }
 
+    /// Whether a write loses an update.
     fn is_lost<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -109,6 +125,7 @@ impl Bases {
         let party = table.party(thread);
         match from {
             Provenance::Kept(_) => {
+                // A further copy of the write that the server currently stores, such as a retry, loses nothing.
                 let is_new = self
                     .repeats
                     .iter()
@@ -222,7 +239,7 @@ impl Table {
         })
     }
 
-    /// Where the state of a thread is while a handler runs, if elsewhere.
+    /// Where the state of a thread is kept while a handler runs under the thread's id. `None` if no handler uses that id.
     fn suspended(&self, thread: ThreadId) -> Option<&Party> {
         let mut all = self.suspended.values();
         all.find(|it| it.0 == thread).map(|it| &it.1)
@@ -302,6 +319,7 @@ impl Table {
     }
 
     fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        // The result is `None` if the operation has nothing to do with the value, and otherwise says whether it can write the value.
         let can_write = |service, operation| self.operations.get(&(service, operation)).copied();
         match *signal {
             Signal::CallBegins(call) if can_write(call.service, call.operation) == Some(true) => {
@@ -341,6 +359,7 @@ impl Table {
                     (Some(replica), Some(version)) => {
                         self.write_from(store, &self.party(thread).request, replica, version);
                     }
+                    // The write is from a variable that is `none`. The flag tells that to the write that is observed next.
                     (Some(_), None) => put_number(store, self.flag, 1),
                     (None, _) => {}
                 }
@@ -361,6 +380,7 @@ impl Table {
         }
     }
 
+    /// Gives a started thread the basis of its starter, or clears the basis if the thread cannot use it.
     fn start<S: Store + ?Sized>(&self, store: &mut S, starter: Agent, thread: ThreadId) {
         let started = self.party(thread);
         let (from, to) = match starter {

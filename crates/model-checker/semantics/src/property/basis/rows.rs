@@ -1,4 +1,18 @@
 //! What reads, writes and answers do to the rows of a [`Table`].
+//!
+//! The rows track which version of a stored value each thread and request has computed from, in order to detect lost updates and stale
+//! reads.
+//!
+//! - A *row* describes one version: the *basis* that a thread or request computes from, or the version that a replica stores. A
+//!   version *includes* itself and the versions from which it was computed, its *ancestors*. It *lacks* all other versions.
+//! - A *request* is a call or a message in progress. Each request that can write has a *column*, and a row's cells in that column say
+//!   whether the request's write has been `issued` by the row's thread, and whether it is an ancestor (`inherited`).
+//! - A *cell* is one slot of the checker's memory. A cell that is not needed is `None`, reads as 0, and ignores assignments.
+//! - A *blind* write is not computed from any version. A *snapshot* is a copy of the value in a variable.
+//!
+//! The code never branches on a cell. It computes with `Term`s, in which 0 is false, `x.is(0)` negates `x`, and `c.choose(a, b)` is a
+//! conditional. A term may be evaluated as late as its assignment, so no term is used after one of its cells has changed. A condition
+//! that must outlast such a change is first stored in the temporary cell `flag`.
 
 use fencepost_language::program::DataId;
 
@@ -49,7 +63,8 @@ impl Table {
         self.replicas.len() > 1
     }
 
-    /// The value of a version's cell at an index of [`Row::cells`].
+    /// The value of a version's cell at an index of [`Row::cells`]. The cells are in the order `current` (one for each replica),
+    /// `inherited`, `recent`, `issued` and `access`, so an index below the number of replicas is also the index of a replica.
     fn cell<S: Store + ?Sized>(&self, store: &S, version: Version, index: usize) -> S::Term {
         match version {
             Version::Of(row) => get(store, self.rows[row].cell(index)),
@@ -89,7 +104,7 @@ impl Table {
         }
     }
 
-    /// Whether a version is neither the current one of a replica nor descends from it.
+    /// Whether a version neither is the current version of a replica nor descends from it.
     pub(super) fn lacks<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -133,6 +148,7 @@ impl Table {
         }
     }
 
+    /// Copies one column to another column in every row. If `from` is `None`, the column `to` is cleared.
     pub(super) fn copy_column<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -186,6 +202,7 @@ impl Table {
         put_number(store, self.flag, 0);
     }
 
+    /// Clears the rows and the column of a request that is over.
     pub(super) fn end_request<S: Store + ?Sized>(&self, store: &mut S, request: &Request) {
         for row in request.answers.iter().chain([&request.row]) {
             self.clear(store, *row);
@@ -218,7 +235,8 @@ impl Table {
             .chain(&self.acknowledged)
     }
 
-    /// Whether two requests stem from one call. Otherwise only the later one has issued the other.
+    /// Whether two requests stem from one call, in which case each has the other's write as `issued`. If they stem from different
+    /// calls, only the later request can have the other's write as `issued`.
     pub(super) fn is_same_write<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -276,8 +294,8 @@ impl Table {
         get(store, request.column.and_then(|at| stored.issued[at]))
     }
 
-    /// Whether a write makes a new version although its replica already includes it. Only a duplicate that directly
-    /// follows its original does not.
+    /// Whether a write makes a new version although its replica already includes that write. The only repeated write that does not
+    /// make a new version is a duplicate that directly follows its original.
     fn is_rewritten<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -316,7 +334,7 @@ impl Table {
         put_number(store, self.flag, 0);
     }
 
-    /// Whether a write loses the version that it replaces. [`Table::flag`] is set if it is from `none`.
+    /// Whether a write loses the version that it replaces. [`Table::flag`] is set if the write is from a variable that is `none`.
     pub(super) fn is_lost<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -333,6 +351,8 @@ impl Table {
         }
     }
 
+    /// Records that a request writes a replica. It updates which rows include the replica's new current version, and then stores the
+    /// request's row as that version.
     pub(super) fn write<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -380,7 +400,7 @@ impl Table {
         }
     }
 
-    /// Turns the row of a request into that of the version which it writes.
+    /// Turns the row of a request into the row of the version that the request writes.
     fn set_ancestors<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -448,6 +468,7 @@ impl Table {
             };
             is_behind(earlier, answer).and(is_behind(answer, earlier))
         });
+        // `row.access` says whether an earlier answer has been taken, and `flag` whether each answer misses a version that the other has.
         let merge = |store: &S, old: S::Term, new: S::Term| {
             let (both, either) = (old.clone().and(new.clone()), old.or(new.clone()));
             get(store, row.access).choose(get(store, flag).choose(both, either), new)
@@ -476,7 +497,7 @@ impl Table {
         }
     }
 
-    /// Makes the newest answer the basis, if there is one.
+    /// Ends a thread's call. If the thread has taken any answer, the newest answer becomes its basis.
     pub(super) fn end_call<S: Store + ?Sized>(&self, store: &mut S, thread: &Party) {
         let newest = &self.rows[thread.newest];
         for (cell, answer) in self.rows[thread.basis].cells().zip(newest.cells()) {

@@ -1,8 +1,17 @@
-//! The slots for one protected value and its replicas.
+//! Allocates the slots that track the versions of one protected value and its replicas, for `lost-update` and `stale-read`.
+//!
+//! A *protected value* is data whose reads and writes the properties follow, and a *slot* is one number in the checker's memory.
+//! The *basis* of a thread or request is the version that it computes from, as in a read-modify-write. The *ancestors* of a version
+//! are the versions from which it was computed.
 //!
 //! A *row* describes a version of the value: the basis of a thread or request, or what a server stores. It says which
-//! of the versions that a write can still replace are among its ancestors. Those are the current version of each
-//! replica, and the writes of requests in progress, each of which has a *column*.
+//! of the versions that a write can still replace are among its ancestors. These versions are the current version of each
+//! replica, and the writes of requests in progress, each of which has a *column*. `rows.rs` updates the rows.
+//!
+//! - A *snapshot* is a copy of the value in a variable. A *blind* write is not computed from any version.
+//! - `serve` hands a value out, as a cache does to its user.
+//! - An *instant* call goes to a service without a `delay`, and is executed without messages in flight.
+//! - A *handler* is client code that runs when a notification arrives. It runs under the id of its client's first thread.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,15 +25,19 @@ use crate::property::layout::{SlotIndex, message_name, message_owner};
 use crate::property::{CheckSet, Property, Uses};
 use crate::slots::Owner;
 
-/// The values of [`Row::current`]. At 0 the version is the initial one, so the answer is whether the replica still is.
+/// A value of [`Row::current`]: the version is the replica's current version, or descends from it. The value 0 means that the row has
+/// the initial version, which includes the replica's current version only if the replica has not been written.
 pub(super) const INCLUDES: u16 = 1;
+/// A value of [`Row::current`]: the version neither is the replica's current version nor descends from it.
 pub(super) const LACKS: u16 = 2;
 
-/// The values of [`Row::access`]. At 0 the request has done neither.
+/// A value of [`Row::access`]: the request has written the value without reading it first. At 0 the request has neither read nor
+/// written it.
 pub(super) const WROTE: u16 = 1;
+/// A value of [`Row::access`]: the request has read the value, and may have written it afterwards.
 pub(super) const READ: u16 = 2;
 
-/// A missing slot is always 0.
+/// One slot of a row, or `None` if the slot is not needed. A missing slot always reads as 0.
 pub(super) type Cell = Option<SlotIndex>;
 
 /// Allocates a slot, given its name, largest value and owner.
@@ -32,12 +45,13 @@ pub type Allocate<'a> = dyn FnMut(String, u16, Owner) -> SlotIndex + 'a;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Row {
-    /// For each replica, whether this version is or descends from its current one.
+    /// For each replica, whether this version is the replica's current version or descends from it.
     pub(super) current: Vec<Cell>,
-    /// For each column, whether the thread has issued that write since its last read. For one of several replicas,
-    /// whether that write is its current version.
+    /// For each column, whether the thread has issued that write since its last read. In the row of one of several replicas, the cell
+    /// instead says whether that write is the replica's current version.
     pub(super) issued: Vec<Cell>,
-    /// For each column, whether that write is an ancestor. Only with several replicas can it be before it is applied.
+    /// For each column, whether that write is an ancestor. A write can be an ancestor before it is applied only if there are several
+    /// replicas.
     pub(super) inherited: Vec<Cell>,
     /// For each [`Reader`], whether this version was up to date before a write in its current request.
     pub(super) recent: Vec<Cell>,
@@ -76,12 +90,12 @@ pub(super) struct Request {
     pub(super) answers: Vec<RowId>,
 }
 
-/// A [continued](super::continued) write.
+/// A [continued](super::continued) write: one write from a snapshot that a thread brings to the replicas in several equal calls.
 #[derive(Clone, Debug)]
 pub(super) struct Continued {
     /// The calls that can be continued, as `Signal::Issues` numbers them.
     pub(super) numbers: BTreeSet<u16>,
-    /// The number of the thread's latest write if it is one of those, or else 0.
+    /// The number of the thread's latest write if it is among `numbers`, and otherwise 0.
     pub(super) number: Cell,
     pub(super) first: Request,
 }
@@ -109,7 +123,7 @@ pub(super) struct Table {
     pub(super) stored: Vec<RowId>,
     /// Whether each replica has been written. Not tracked if the initial version is never a basis.
     pub(super) written: Vec<Cell>,
-    /// By thread or message.
+    /// The state of each thread and message, indexed by its id.
     pub(super) parties: Vec<Party>,
     /// The thread that each party is, or that has sent it.
     pub(super) senders: Vec<ThreadId>,
@@ -166,14 +180,16 @@ struct Builder<'a, 'b> {
     table: Table,
     allocate: &'a mut Allocate<'b>,
     value: &'a str,
-    /// The client and name of each column. That of the acknowledged write has no client.
+    /// The client and the name of each column. The column of the acknowledged write has no client.
     columns: Vec<(Option<ClientId>, String)>,
 }
 
 impl Builder<'_, '_> {
-    /// `client` is `None` for what a replica stores.
+    /// Adds a row. `client` is `None` for a row that belongs to no client, such as what a replica stores. `access` says whether the
+    /// row needs the cell that records a request's read or write.
     fn row(&mut self, name: &str, owner: Owner, client: Option<ClientId>, access: bool) -> RowId {
         let (value, replicas) = (self.value, self.table.replicas.len());
+        // A replica's own row needs no cell for that replica. These rows are added in order, so `own` is the replica's index.
         let own = client.is_none().then_some(self.table.stored.len());
         let mut cell = |exists: bool, what: String, max| {
             exists.then(|| (self.allocate)(format!("{name} of {value}{what}"), max, owner))
@@ -340,6 +356,8 @@ impl Table {
 }
 
 impl Builder<'_, '_> {
+    /// Adds the columns, and then the rows of the replicas and of these clients. `acknowledges` says whether the latest acknowledged
+    /// write is tracked too.
     fn add_rows(
         &mut self,
         program: &Program,
@@ -348,6 +366,7 @@ impl Builder<'_, '_> {
         acknowledges: bool,
     ) {
         let (replicas, operations) = (self.table.replicas.clone(), self.table.operations.clone());
+        // In `calls` and `carries`, `writes` asks only for writes of the value. Otherwise reads count too.
         let calls = |thread, writes: bool| {
             program.lines_of(thread).any(|line| {
                 matches!(line, Instruction::Call(call) | Instruction::Send(call)

@@ -6,6 +6,15 @@
 //! branches, so the same code gives its footprints and its export.
 //!
 //! [`fencepost_language::analysis::decisions`] has the static rules. A model without a [`Decider`] gets no slots.
+//!
+//! - *Ghost state* is what the checker remembers about an execution, in numbered *slots* that never affect the model. A *footprint* is
+//!   the set of slots that an update reads and writes.
+//! - A thread is *under a hold* while it is in a lock's critical section. Holds can nest, so each thread counts its open holds.
+//! - An *effect* is an external action, such as a payment.
+//! - A *handler* is client code that runs when a notification arrives. It runs under the id of its client's first thread, whose slots
+//!   are moved aside, or *suspended*, in the meantime.
+//!
+//! The updates compute with `Term`s, in which 0 is false and `c.choose(a, b)` is a conditional.
 
 mod holds;
 mod reads;
@@ -86,7 +95,7 @@ impl Decisions {
         }
     }
 
-    /// Updates the slots.
+    /// Updates the slots after a signal.
     pub fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         for thread in &self.threads {
             match *signal {
@@ -192,7 +201,7 @@ impl Thread {
         self.holds.slots().chain(reads)
     }
 
-    /// Where each of [`Thread::slots`] is kept meanwhile.
+    /// Where each of [`Thread::slots`] is kept while a handler runs.
     fn suspended_slots(&self) -> impl Iterator<Item = SlotIndex> {
         let reads = self.values.iter().filter_map(|reads| reads.suspended);
         let holds = self.suspended.iter().flat_map(Holds::slots);
@@ -261,6 +270,7 @@ impl Thread {
         }
     }
 
+    /// Forgets the thread's reads unless it is under a hold, so that a new hold does not begin with the reads of an earlier hold.
     fn forget_earlier_hold<S: Store + ?Sized>(&self, store: &mut S) {
         for reads in &self.values {
             keep_if(store, reads.own.read, self.holds.has_any(store));
@@ -268,6 +278,7 @@ impl Thread {
     }
 }
 
+/// Clears a slot unless the condition holds.
 fn keep_if<S: Store + ?Sized>(store: &mut S, slot: SlotIndex, condition: S::Term) {
     store.set(slot, condition.choose(store.get(slot), Term::number(0)));
 }

@@ -1,4 +1,12 @@
 //! The latest read of one value by one thread, and its copies in the thread's requests.
+//!
+//! This is the state of the property `stale-decision`, which finds check-then-act races. A thread reads a value under the lock,
+//! another holder, called a *rival*, replaces the value, and the thread then writes or performs an external effect that *relies on*
+//! its read. A read *ends* when it stops counting, for example after the thread's own write was accepted. `rules` has the results of
+//! the static analysis that says which operations rely on the read, and which operations end it.
+//!
+//! The state is kept in numbered *slots*, and the code never branches on a slot. It computes with `Term`s, in which 0 is false,
+//! `x.is(0)` negates `x`, and `c.choose(a, b)` is a conditional.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +18,10 @@ use crate::interpreter::observation::Observation;
 use crate::property::basis::{Store, Term};
 use crate::property::layout::SlotIndex;
 
-/// The states of a read. At 0 there is no read. Of several answers to one call, the highest state counts.
+/// The state of a read whose value no rival has written since. At 0 there is no read. Of several answers to one call, the answer with
+/// the highest state counts.
 const CURRENT: u16 = 1;
+/// The state of a read whose value a rival has written since.
 pub(super) const REPLACED: u16 = 2;
 /// Only in an answer: the request has made a write that ends the read.
 pub(super) const ENDED: u16 = 3;
@@ -25,7 +35,7 @@ pub(super) struct Request {
     pub(super) answer: SlotIndex,
 }
 
-/// What a thread has, or a handler that runs in its place.
+/// The read and the current call of a thread, or of a handler that runs in the thread's place.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Runner {
     pub(super) read: SlotIndex,
@@ -55,6 +65,7 @@ pub(super) fn clear<S: Store + ?Sized>(store: &mut S, slots: impl IntoIterator<I
         .for_each(|slot| store.set(slot, Term::number(0)));
 }
 
+/// The higher of two states, computed without a branch.
 fn highest<T: Term>(one: T, other: T) -> T {
     [CURRENT, REPLACED, ENDED]
         .into_iter()
@@ -98,7 +109,7 @@ impl Reads {
         }
     }
 
-    /// `sender` gives the thread that a message comes from.
+    /// Updates the slots after an observation. `sender` gives the thread that each message comes from.
     pub(super) fn record<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -150,6 +161,7 @@ impl Reads {
         }
     }
 
+    /// Sets the state of a request's answer, unless the request has already ended the read.
     fn set_answer<S: Store + ?Sized>(&self, store: &mut S, id: ThreadId, state: u16) {
         if let Some(Request { answer, .. }) = self.request(id) {
             let has_ended = store.get(answer).is(ENDED);
@@ -224,6 +236,8 @@ impl Reads {
         }
     }
 
+    /// Ends a call. The answers that the thread has taken become its read, provided that the thread is under a hold or already has a
+    /// read.
     pub(super) fn end_call<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -233,6 +247,7 @@ impl Reads {
         let (read, mut taken) = (store.get(self.own.read), store.get(self.taken));
         let is_followed = holds.has_any(store).or(read.clone().is(0).is(0));
         let counts = is_followed.and(taken.clone().is(0).is(0));
+        // A read within such a call cannot make a replaced read current again.
         if self.rules.ignored_calls.contains(&operation) {
             taken = highest(taken, read.clone());
         }

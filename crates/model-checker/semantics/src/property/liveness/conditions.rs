@@ -1,6 +1,15 @@
 //! The liveness properties of docs/reference/properties.md as conditions on the events and facts of a cycle.
 //!
-//! Each contender counts as a client.
+//! A liveness property is violated by a cycle of states that can repeat forever. An *event* happens in a transition, and a *fact* is
+//! true in a state. A condition says what is `always` true in such a cycle, what `never` happens in it, and what happens
+//! `again_and_again`, which means at least once in the cycle.
+//!
+//! A client *acts as holder* from its `hold` to its `drop`, and *has a quorum* while enough servers have given it a lease. A *mark* is
+//! the annotation `indefinitely`, on a statement at which a holder may stay forever. The *family* of a lock is that lock and the locks
+//! that conflict with it. A *relaxed* condition is a weaker form that does not distinguish the clients.
+//!
+//! A *contender* is a thread that asks for the lock with its own `want`, which opens an *attempt*. Each contender counts as a client
+//! in the following rules, and a *party* is either of the two.
 //!
 //! - A client **gets** the lock by executing `hold` during an attempt. Restarting the timer of `hold while` with a
 //!   quorum counts too. A client without `hold` gets the lock when it has a quorum and receives a positive answer or
@@ -13,9 +22,9 @@
 //!   returning to it. A holder that keeps asking in vain for another lock is not healthy.
 //! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock permanently. Any other
 //!   client that keeps a quorum must be healthy too, or keep asking.
-//! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
-//!   It ignores the requests of a client that cannot write that data. A writer that keeps losing to one only starves.
-//!   Nobody's writes, and no holder's reads, may fail for ever for any [one value](value_groups).
+//! - `work-done` counts writes to the data that the lock guards. If the lock guards no data, all writes count.
+//!   It ignores the requests of a client that cannot write that data. A writer that keeps losing the lock to such a client
+//!   only starves. For any [one value](value_groups), neither a client's writes nor a holder's reads may fail forever.
 
 use std::collections::BTreeSet;
 
@@ -83,8 +92,11 @@ impl Any {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Condition {
     pub(super) property: CheckId,
+    /// A fact that is true in every state of the cycle.
     pub(super) always: Option<(Fact, Party, LockId)>,
+    /// Events and facts that do not occur in the cycle.
     pub(super) never: Any,
+    /// For each entry, at least one of its events or facts occurs in the cycle.
     pub(super) again_and_again: Vec<Any>,
 }
 
@@ -163,8 +175,8 @@ fn select(pairs: &[(Party, LockId)], admits: impl Fn(Party, LockId) -> bool) -> 
         .collect()
 }
 
-/// The relaxed form of a condition on unhealthy holders. If one is at a mark again and again, then its client asks again
-/// and again, or shares the lock.
+/// The relaxed form of a condition on unhealthy holders. Either no holder is ever at a mark, or a holder is at a mark again and again.
+/// If that holder is unhealthy, then its client asks again and again, or shares the lock.
 fn perhaps_unhealthy(base: &Condition, marked: &Pairs) -> [Condition; 2] {
     let clients: Pairs = marked.iter().map(|it| (it.0.client.into(), it.1)).collect();
     let suspect = events(Event::BeginsOrAsksAsHolder, &clients)
@@ -179,6 +191,7 @@ fn perhaps_unhealthy(base: &Condition, marked: &Pairs) -> [Condition; 2] {
 
 pub(super) struct Builder<'a> {
     program: &'a Program,
+    /// The parties that can ask for a lock, each with that lock.
     askers: Pairs,
     holders: Pairs,
     /// The holders that have a marked statement. No other client is ever healthy.
@@ -233,6 +246,8 @@ impl<'a> Builder<'a> {
             .filter(|_| asked.contains(Property::BeliefWithoutEnd))
         {
             let own = [(party, lock)];
+            // A hold that takes no time is not visible in any state, so it must be recognised by its event. `instant` is empty
+            // if there can be no such hold. `at.2` is the lock of a change.
             let instant = select(&own, |_, _| {
                 let work = &self.program.annotations.work;
                 let mut changes = work.changes.iter();
@@ -337,8 +352,8 @@ impl<'a> Builder<'a> {
         )
     }
 
-    /// Promises that make no quorum block a lock for ever. If all leases expire, nobody may say `want` any more: tries
-    /// that keep splitting the servers are a stuck lock, and leak nothing.
+    /// The condition that leases which do not add up to a quorum block a lock forever. If all leases expire, the condition also
+    /// requires that nobody executes `want` any more, because attempts that keep splitting the servers are a `stuck-lock` and not a leak.
     fn minority_leak(&self, lock: LockId) -> Option<Condition> {
         let known = &self.program.locks[lock];
         let &(party, _) = self
@@ -360,6 +375,7 @@ impl<'a> Builder<'a> {
         let holders = select(&self.holders, |_, held| held == lock);
         let of_values = |event: fn(DataId) -> Event| values.iter().copied().map(event);
         let idle = Condition::new(Property::WorkDone).never(any_of(of_values(Event::Wrote)));
+        // `certain` collects the calls of operations that always write before they succeed. Without a write, all such calls fail.
         let (mut fails, mut certain) = (Vec::new(), Any::default());
         for ((service, operation), failure) in writing_operations(program, values) {
             let tries = match failure {
@@ -411,7 +427,7 @@ impl<'a> Builder<'a> {
         // No client is healthy. That includes the waiter, since it never gets the lock.
         self.add_unhealthy(all, waiting.clone(), &marked)?;
 
-        // Another client may be healthy, but one that is not keeps a quorum without asking.
+        // Another client may be healthy, but an unhealthy client keeps a quorum without asking.
         for (party, held) in self.in_family(&self.grantees, lock) {
             let is_own = |it: Party, _| it.client == party.client;
             if !marked.iter().all(|it| is_own(it.0, it.1)) {
@@ -466,8 +482,10 @@ impl<'a> Builder<'a> {
         conditions
     }
 
-    /// `fair-polling` is strong fairness for the poller's success. A cycle without that success meets it in one of
-    /// two ways: the lock is never free, or the client does not poll.
+    /// The conditions under which a party keeps asking and never gets the lock, while others get it again and again.
+    ///
+    /// `fair-polling` assumes that a client which keeps polling eventually wins a lock that is free again and again (strong fairness).
+    /// A cycle without that success meets the assumption in one of two ways: the lock is never free, or the client does not poll.
     fn starvation(&self, party: Party, lock: LockId) -> Vec<Condition> {
         let own = [(party, lock)];
         let others = select(&self.in_family(&self.askers, lock), |it, _| it != party);
