@@ -1,4 +1,12 @@
 //! The requests and replies of a trace, in one form for the instant and the delayed network.
+//!
+//! A *trace* is an execution that has been replayed for a report, and a *position* is the index of one of its steps. On the *instant*
+//! network, a request is sent, executed and answered within one step. On the *delayed* network, each of these *stages* is a step of
+//! its own. A `Call` is one stage of one request to one server.
+//!
+//! The calls are reconstructed from the *observations* that the interpreter has emitted in each step (`step.seen`), and from
+//! its *signals*, which have the full arguments and results. A message in flight is identified by its *slot*, a `ThreadId` that stands
+//! for a position on a connection. The slot changes when an earlier message is removed.
 
 use std::collections::BTreeMap;
 
@@ -39,7 +47,7 @@ pub(crate) struct Call {
     pub service: ServiceId,
     pub server: ServerId,
     pub operation: u8,
-    /// Whether the request is new, rather than a later stage of a known one.
+    /// Whether this is the first stage of the request, rather than a later stage of a known request.
     pub is_new: bool,
     /// Empty unless the request is new or arrives.
     pub arguments: Vec<Value>,
@@ -60,7 +68,7 @@ impl Call {
         code.locals.iter().zip(&self.arguments)
     }
 
-    /// Whether the adversary or a partition drops the message, or a server sent it to one that is down.
+    /// Whether a fault or a partition drops the message, or a server has sent it to another server that is down.
     pub(crate) fn is_lost(&self, program: &Program, before: &Frame) -> bool {
         let (state, to) = (
             &before.node.state,
@@ -116,6 +124,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
             _ => continue,
         };
         let (mut request, mut results) = (None, Vec::new());
+        // Each signal is paired with the index of the observation that it precedes.
         for (_, signal) in signals.iter().filter(|it| it.0 == at) {
             match signal {
                 Signal::Request(service, operation, arguments) => {
@@ -142,6 +151,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
             results,
         });
     }
+    // If no observation belongs to the request that the step continues, that request is added at the front.
     if calls.iter().all(|it| it.is_new) {
         calls.splice(..0, resumed);
     }
@@ -227,7 +237,7 @@ pub(crate) fn message<'a>(
 #[derive(Clone, Debug)]
 pub(crate) struct Tracked {
     pub call: Call,
-    /// The number of the request, from 1. A duplicate has that of its original.
+    /// The number of the request, from 1. A duplicate has the number of its original.
     pub id: usize,
     pub position: usize,
     /// The position and kind of the previous stage.
@@ -239,7 +249,7 @@ pub(crate) fn tracked(trace: &Trace) -> Vec<Tracked> {
     let mut log: Vec<Tracked> = Vec::new();
     // The log entry of each request's latest stage.
     let mut latest = BTreeMap::new();
-    // That of each request's first stage.
+    // The log entry of each request's first stage.
     let mut requests = Vec::new();
     for (position, step) in trace.steps.iter().enumerate() {
         let calls = of_step(trace, position);

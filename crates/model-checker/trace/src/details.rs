@@ -1,6 +1,9 @@
 //! What a step executed, in the model's own terms: source lines, calls and changed variables.
 //!
 //! Texts from the model are escaped for terminals, but not for markup.
+//!
+//! A *trace* is an execution that has been replayed for a report, and a *position* is the index of one of its steps. A *rule* is code
+//! that a service runs by itself, and a *declared fault* is a `fault` block of the model.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -124,6 +127,9 @@ impl Trace {
         written.map(|it| *it.1)
     }
 
+    /// The one line that best represents a step. That is the header of its rule or fault, or else the first executed instruction with
+    /// the lowest rank. In order, the ranks are a client's new call, any other effect, the receipt of a reply, a test, and a wait or
+    /// label.
     pub(crate) fn main_line(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
         use Instruction::{
             Await, Branch, Call, Either, NextTick, Send, Step, Under, Wait, WaitAny, WaitUntil,
@@ -229,7 +235,7 @@ impl Trace {
         all
     }
 
-    /// Equal changes of several servers are joined: `lock[1-3].owner`.
+    /// The variables of a service that a step changes. Equal changes of several servers are joined: `lock[1-3].owner`.
     fn service_changes(&self, position: usize, service: ServiceId) -> Vec<Binding> {
         let declared = &self.program().services[service];
         let changes = changes::of_service(self, position, service).into_iter();

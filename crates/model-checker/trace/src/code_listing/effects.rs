@@ -1,4 +1,9 @@
-//! Says what one line did in one step.
+//! Says what one line of a model's code did in one step of a counterexample. The code listing of a report shows these texts, such as
+//! "refused" or "returns 2", beside the line.
+//!
+//! An `Execution` has the instructions that the step has executed, and its *journal* of the variables that it has read and written. An
+//! `Effect` is a text, with the server that the text is about, if any. The address of an instruction, such as `it.at`, is a pair of
+//! its routine (`.0`) and its index in that routine (`.1`).
 
 use fencepost_language::program::{
     Call, CodeId, DataId, DataPlace, Instruction, Pc, ServerId, ServiceId, Snapshot,
@@ -13,7 +18,7 @@ use crate::narrate::grouped;
 use crate::rule::Rule;
 use crate::{changes, phrase, time, variables};
 
-/// Equal effects on several servers are joined: "refused on servers 1, 2".
+/// The texts for one line. Equal effects on several servers are joined: "refused on servers 1, 2".
 pub(super) fn of(execution: &Execution<'_>, line: LineId) -> Vec<String> {
     let mut effects = Vec::new();
     if execution.header == Some(line) {
@@ -55,7 +60,7 @@ impl Execution<'_> {
                 };
                 Vec::from_iter((!text.is_empty()).then_some((text, it.server)))
             }
-            // After a test on the same line, the test says it.
+            // If the same line has a test, the text of that test already says "refused".
             Instruction::Refuse if !self.line_has(it, is_branch) => only("refused"),
             Instruction::Return(results) if !results.is_empty() => self.results(it.at.0),
             Instruction::Serve(Snapshot::Copy(copy)) => values(copy).collect(),
@@ -87,8 +92,9 @@ impl Execution<'_> {
         }
     }
 
-    /// The result of a test in the words of its statement. Other branches, such as those of a `retry` or of a
-    /// condition with a call, need not have the sense of their text.
+    /// The result of a test in the words of its statement: "refused" or "not refused" for a `refuse`, and "true" or "false" for an
+    /// `if`. Other branches, such as the branches of a `retry` or of a condition with a call, get no result, because the compiled
+    /// condition need not have the same sense as the source text.
     fn result(&self, it: &Executed) -> Option<&'static str> {
         let program = self.trace.program();
         let code = &program.codes[it.at.0];
@@ -107,11 +113,12 @@ impl Execution<'_> {
             .rsplit(char::is_whitespace)
             .next();
         let is_if = keyword == Some("if") && !self.line_has(it, |it| it.request().is_some());
+        // A branch continues with the next instruction if its condition is true.
         let is_true = it.next == Some((it.at.0, it.at.1 + 1));
         is_if.then_some(if is_true { "true" } else { "false" })
     }
 
-    /// Whether the line of an instruction has another one of some kind, executed or not.
+    /// Whether the source line of an instruction has any instruction that passes a test, whether or not that instruction was executed.
     fn line_has(&self, it: &Executed, is_it: impl Fn(&Instruction) -> bool) -> bool {
         let program = self.trace.program();
         let mut all = (0..).zip(&program.codes[it.at.0].lines);
@@ -161,6 +168,7 @@ impl Execution<'_> {
             request.is_some_and(|it| (it.service, it.operation) == callee) && !self.takes_answer(it)
         });
         let callers: Vec<_> = callers.collect();
+        // The requests can be attributed to their lines only if there is one run of requests for each calling instruction.
         let own = match callers.iter().position(|other| std::ptr::eq(*other, it)) {
             Some(index) if runs.len() == callers.len() => runs[index],
             _ => &requests,
@@ -198,7 +206,7 @@ impl Execution<'_> {
         previous.and_then(|it| it.lines.iter().rfind(|it| it.0 == call.0)) == Some(&call)
     }
 
-    /// The reads or writes of a protected value.
+    /// The step's writes of the stored values that `place` can name if `is_write` is true, and otherwise its reads of them.
     fn accesses(&self, place: &DataPlace, is_write: bool) -> Vec<Effect> {
         let (trace, position) = (self.trace, self.position);
         let (program, step) = (trace.program(), &trace.steps[position]);

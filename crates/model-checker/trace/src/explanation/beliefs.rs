@@ -43,6 +43,8 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         let fact = Fact::new(Rank::Cause, lost, text).of_access(true);
         return Some(fact.about(Some(Subject::Delay)));
     }
+    // `dropped` is the last step in which the party stops believing that it holds the lock, and `regained` is the first step after
+    // the loss in which it gets a quorum again.
     let believes = |at| trace.before(at).believes[usize::from(party.client)][usize::from(lock)];
     let dropped = (party.acquired?..until).rfind(|it| believes(*it) && !believes(it + 1));
     let regained = (lost..until).find(|it| trace.has_quorum(it + 1, party.client, lock));
@@ -92,8 +94,8 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
     Some(Fact::new(Rank::Reason, position, text).naming_times([position]))
 }
 
-/// The timer of the party's `hold while`, if time ends it in the first of these steps, and whether the party's thread
-/// last tests it while it holds.
+/// The name of the timer of the party's `hold while`, if the passing of time ends that timer in the first of these steps. The flag
+/// says whether the party's thread last tested the timer before it ended.
 fn ended_timer(
     context: &Context<'_>,
     party: &Party,
@@ -150,8 +152,8 @@ fn refusal(
         .then(|| Fact::new(Rank::Reason, position, text).naming_times([position]))
 }
 
-/// The party's own timer that runs when it acts as holder without the lock, or without any lease: that of its
-/// `hold while`, or else the one that runs longest.
+/// The fact that a timer of the party is still running when the party acts as holder without the lock, or without any lease. It names
+/// the timer of the party's `hold while`, or else the timer that runs longest.
 pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let client = (!context.has_storage()).then_some(party.client)?;
     let believes =
@@ -270,7 +272,7 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
     Some(Fact::new(Rank::Reason, taken.unwrap_or(lost), text).naming_times(taken))
 }
 
-/// "the notice `lost` (line 18)", which this step sends.
+/// Names a notice that this step sends, as in "the notice `lost` (line 18)".
 fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
     let line = context.last_run(
         position,
@@ -301,7 +303,7 @@ pub(super) fn has_not_asked(context: &Context<'_>, party: &Party, all: &[Party])
         .then(|| Fact::new(Rank::Cause, party.until, text))
 }
 
-/// A `hold` without a grant, the test before it, and what decided that test.
+/// The facts for a party that executes `hold` without a grant: the `hold` itself, the test before it, and what decided that test.
 pub(super) fn without_grant(context: &Context<'_>, party: &Party) -> Option<Vec<Fact>> {
     let (trace, lock, held) = (context.trace, party.lock?, party.last_hold(context)?);
     let has_quorum = |it| trace.has_quorum(it, party.client, lock);

@@ -1,4 +1,12 @@
-//! States why the events of a witness violate its property.
+//! Writes the last sentence of a counterexample's explanation, which states why its events violate the property.
+//!
+//! - The *witness* is the evidence for the violation, as the independent replay of the counterexample (the *oracle*) has found it.
+//! - A *claim* is a client's lease, grant or belief that it holds a lock, with the step in which it began. A *lease* comes from one
+//!   server, and a *grant* is a quorum of leases. A *conflict* is a new claim together with the claims that it overlaps.
+//! - An *action* is a write, a read, a call or an effect. It is `issued` in one step, and executed in the same or a later `step`.
+//! - A *rival* is a thread that competes for the lock with other threads of its client, and is therefore named itself.
+//! - In a model with a *storage*, the library supplies the clients' work, so the sentences avoid the names in that code.
+//! - A counterexample to a liveness property ends in a *loop* that repeats forever.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +19,7 @@ use super::work;
 use crate::phrase::{self, listed, plain, prefixed};
 use crate::{Step, time, variables};
 
-/// What to write if the model does not say what its author means.
+/// Hints for a violation that may come from a mistake in the model. Each hint says what the author should write instead.
 pub(super) fn notes(context: &Context<'_>, witness: &Witness) -> Vec<String> {
     match witness {
         Witness::GrantOverlap(_, it) | Witness::DoubleGrant(it) => context.shortened(it),
@@ -25,6 +33,7 @@ pub(super) fn notes(context: &Context<'_>, witness: &Witness) -> Vec<String> {
     }
 }
 
+/// The concluding sentence for a witness.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
     let program = context.program;
     match witness {
@@ -34,6 +43,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 + &context.permits(it)
         }
         Witness::DoubleGrant(it) => context.overlap(it, "grant") + &context.permits(it),
+        // The holders have different locks that exclude each other, so each holder is named with its lock.
         Witness::BeliefOverlap(it) if it.others[0].lock != it.new.lock => {
             let acts = |it: &Claim| {
                 format!(
@@ -187,7 +197,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
 }
 
 impl Context<'_> {
-    /// The client, or its thread if the violation involves another of its threads.
+    /// The name of the client that performs an action, or the name of its thread if the violation involves another thread of that client.
     fn author(&self, action: &Action) -> String {
         let own = self.trace.steps[action.issued].thread();
         let accesses = |it: &Observation| {
@@ -249,10 +259,13 @@ impl Context<'_> {
         )
     }
 
-    /// Names the renewal after which a server ended an earlier lease of a conflict before its promise.
+    /// A hint for each earlier lease of a conflict that a renewal has shortened, so that the server ended the lease before the time
+    /// that it had first promised.
     fn shortened(&self, conflict: &Conflict) -> Vec<String> {
         let (trace, program) = (self.trace, self.program);
         let of_claim = |claim: &Claim| {
+            // `ends` has the latest end that each server has promised. `shortened` has the step and the new end of the last
+            // renewal, if that renewal ends earlier.
             let (mut ends, mut shortened) = (BTreeMap::new(), None);
             for (position, step) in trace
                 .steps
@@ -436,7 +449,7 @@ impl Context<'_> {
         )
     }
 
-    /// A sentence for each grant that never ends, after a space.
+    /// A sentence for each grant that never ends. Each sentence begins with a space.
     fn keepers(&self, contention: &Contention) -> String {
         let (program, end) = (self.program, self.trace.before(self.trace.steps.len()));
         let mut text = String::new();

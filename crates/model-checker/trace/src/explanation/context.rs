@@ -1,4 +1,13 @@
-//! What all parts of an explanation look up: the slice, the calls, and the names of steps and statements.
+//! The lookups and phrases that all parts of an explanation share. An *explanation* is the paragraph that states the cause of a
+//! counterexample, and a *fact* is a candidate sentence for it.
+//!
+//! - The *trace* is the replayed counterexample, and a *position* is the index of one of its steps. An *observation* is something that
+//!   happened in a step, such as a write.
+//! - The *slice* says which steps matter for the violation. Its `length` is the number of steps up to the violation.
+//! - The *timeline* is the table of steps that the report prints above the explanation. A sentence should use only the names and times
+//!   that the reader can find there.
+//! - In a model with a *storage*, the library supplies the clients' work, and the timeline is an *outline* that omits some steps.
+//! - To *quote* a statement is to repeat its text, and to *cite* it is to give its line number.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +29,8 @@ use crate::slice::Slice;
 use crate::timeline::{View, outline_times};
 use crate::{Trace, changes, time};
 
-/// A longer statement is abbreviated if its line number leads to it.
+/// A quoted statement that is longer than this many bytes is abbreviated, provided that it is cited with a line number at which the
+/// reader can look it up.
 const MAX_QUOTE: usize = 40;
 
 pub(super) struct Context<'a> {
@@ -74,8 +84,8 @@ impl<'a> Context<'a> {
         phrase::name(self.program, client)
     }
 
-    /// A server has the name that the timeline gives it. That is "redis 2" in a partition, and otherwise "server 2" if
-    /// only one service has several.
+    /// The name of a machine. A server has the name that the timeline gives it. That is "server 2" if only one service has several
+    /// servers and the trace has no partition, and otherwise a name such as "redis 2".
     pub(super) fn machine(&self, machine: Machine) -> String {
         let program = self.program;
         let Machine::Server(service, server) = machine else {
@@ -91,7 +101,8 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// The name of a protected value, unless the timeline shows only one. Replicas count as one.
+    /// The name of a stored value, or `None` if the timeline shows no other value or the model has a storage. The replicas of a value
+    /// count as one value.
     pub(super) fn value_name(&self, data: DataId) -> Option<String> {
         let name = phrase::value(self.program, data);
         let mut seen = self.trace.steps.iter().flat_map(|step| &step.seen);
@@ -142,7 +153,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// The first step in a range that has such an observation.
+    /// The first step in a range that has an observation which satisfies `is_it`.
     pub(super) fn first_observing(
         &self,
         mut range: Range<usize>,
@@ -232,7 +243,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Who accesses a location in a step: an operation or rule for that of a service, and otherwise a thread.
+    /// Who accesses a variable in a step: an operation or a rule if the variable belongs to a service, and otherwise a thread.
     pub(super) fn accessor(&self, position: usize, location: &Location) -> String {
         if changes::is_of_service(location) {
             self.actor(position)
@@ -275,7 +286,7 @@ impl<'a> Context<'a> {
             .then_some((self.program.threads[thread].code, state.pc))
     }
 
-    /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.
+    /// Quotes a statement, as in "`wait 5s` (line 36)". The result is `None` for generated code, and if the sources are not available.
     pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
         let code = &self.program.codes[code];
         self.quote_span(code.source, code.spans.get(usize::from(pc))?)
@@ -289,7 +300,7 @@ impl<'a> Context<'a> {
         Some(words(line.text.split('#').next()?).collect())
     }
 
-    /// The last such instruction that a step runs.
+    /// The last instruction that a step runs and that satisfies `is_it`.
     pub(super) fn last_run(
         &self,
         position: usize,
@@ -314,7 +325,8 @@ impl<'a> Context<'a> {
         self.last_observing(0..end, reads)
     }
 
-    /// The read behind the copy that a step sends with a write, or else the last one before it.
+    /// The step in which the client has read the copy that it sends with a write at `position`. If there is no such copy, the result
+    /// is the client's last read before `position`.
     pub(super) fn used_read(&self, client: ClientId, position: usize) -> Option<usize> {
         let (before, lines) = (
             &self.trace.steps[..position],
@@ -329,6 +341,7 @@ impl<'a> Context<'a> {
     pub(super) fn quote_span(&self, source: u16, span: &Span) -> Option<String> {
         let line = source_line(self.view.sources, source, span).filter(|_| !span.is_empty())?;
         let text = line.text.split('#').next()?.trim();
+        // The quotation leaves out the line's comment and its label, such as `save:`.
         let labelled = text.split_once(": ").filter(|it| !it.0.contains(' '));
         let text = labelled.map_or(text, |it| it.1.trim());
         self.quoted.borrow_mut().insert(text.to_owned());

@@ -1,4 +1,11 @@
-//! The faults of a trace as facts, one for each run of like faults.
+//! Describes the faults of a counterexample, such as pauses, crashes, lost messages and wrong clocks, for its explanation.
+//!
+//! The *explanation* is the paragraph that states the cause of the counterexample, and a *fact* is a candidate sentence for it. Faults
+//! with the same description share one fact, such as "A restarts 3 times". The *rank* of a fact is its priority when there is not room
+//! for all facts, and its *subject* is the kind of fault that it is about.
+//!
+//! A *position* is the index of a step of the trace, and a *party* is a client that the violation involves. In a model with
+//! a *storage*, the library supplies the clients' work, so the sentences avoid the names in that code.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{Machine, Type};
@@ -15,7 +22,7 @@ use crate::{changes, clocks, describe_event, time};
 pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     let mut facts = lost_messages(context);
     let positions = 0..context.slice.length;
-    // The end of a lease names the fault that causes it.
+    // A fault that ends a party's lease is left out here, because the sentence about the end of that lease names it.
     let others = positions.clone().filter(|it| {
         named_by_actor(context, *it).is_none()
             || parties.iter().all(|party| party.lost != Some(*it))
@@ -74,7 +81,7 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
     }
 }
 
-/// A fault other than a loss, or a recovery, without its time.
+/// Describes a step's fault or recovery, without its time. Lost messages are described by `lost_messages` instead.
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
     let name = |machine| context.machine(machine);
@@ -83,7 +90,7 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
         _ if step.faults == 0 => None,
         Event::Pause(target) => {
             if context.has_storage() {
-                // The user has not seen the labels, which only the row has.
+                // The timeline's row, which is used below, names labels of the library's code. The user has not seen those labels.
                 return describe_event(context.trace, position)
                     .split("; ")
                     .next()
@@ -109,7 +116,7 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
     }
 }
 
-/// The step in which a fault ends; `None` if it lasts.
+/// The step in which a fault ends, or `None` if the fault is still going on at the violation.
 fn end(context: &Context<'_>, position: usize) -> Option<usize> {
     let later = position..context.slice.length;
     match context.trace.steps[position].event {
@@ -123,7 +130,7 @@ fn end(context: &Context<'_>, position: usize) -> Option<usize> {
     }
 }
 
-/// ", which leaves bar = 0".
+/// A clause with the first few variables of services that a fault changes, such as ", which leaves bar = 0".
 fn effects(context: &Context<'_>, position: usize) -> String {
     const MAX_CHANGES: usize = 2;
     // The timeline of a storage shows no variables.
@@ -156,6 +163,7 @@ fn losses<'a>(context: &'a Context<'_>) -> impl Iterator<Item = Vec<&'a Tracked>
         .map(|it| it.1)
 }
 
+/// Whether a reply is discarded because its call is already over, rather than lost in the network.
 fn is_late(context: &Context<'_>, reply: &Tracked) -> bool {
     let state = &context.trace.before(reply.position).node.state;
     state.ignores_reply(context.program, &context.trace.steps[reply.position].event)
@@ -205,7 +213,7 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
     losses(context).map(fact).collect()
 }
 
-/// The clocks that are wrong from the start.
+/// The fact that names the clocks that have an offset or a wrong rate from the start.
 fn skew(context: &Context<'_>) -> Option<Fact> {
     let (program, mut errors) = (context.program, Vec::new());
     for seen in &context.trace.steps.first()?.seen {

@@ -1,4 +1,9 @@
 //! What an execution shows about the design. A report advises a repair only for a symptom that it has seen.
+//!
+//! A *symptom* is a known design defect, recognised from a counterexample. The *witness* is the evidence for the violation, and
+//! the *facts* are the candidate sentences of its explanation. A *party* is a client that the violation involves, with the step in
+//! which it has `lost` the lock, if any. A party `is_promised` if the violation is about the leases that the servers have given it,
+//! and not about what it does. A counterexample to a liveness property ends in a *loop* that repeats forever.
 
 use fencepost_language::program::{ClientId, Instruction, LockId, Ticks};
 use fencepost_oracle::{Action, Contention, Witness};
@@ -16,7 +21,7 @@ use crate::rule::timers;
 /// A defect that has one usual repair.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symptom {
-    /// A later grant has no higher token.
+    /// The token of a later grant is not higher than the token of an earlier grant.
     UnorderedTokens,
     /// A client frees the lock before it sends its write.
     EarlyRelease,
@@ -42,7 +47,7 @@ pub enum Symptom {
     EarlyExpiry,
     /// Two clients have a quorum, and neither has lost a lease.
     DisjointQuorums,
-    /// A call frees another grant than its own.
+    /// A call releases a grant other than the caller's own.
     ForeignRelease,
     /// A holder is paused until its lease has expired, and the model has no data to fence.
     LongPause,
@@ -70,7 +75,7 @@ pub(super) fn of_deadlock(context: &Context<'_>, deadlock: &Deadlock) -> Vec<Sym
     [Symptom::Deadlock].into_iter().chain(order).collect()
 }
 
-/// `facts` are the candidates for the explanation of the witness.
+/// The symptoms that a counterexample shows. `facts` are the candidate sentences for the explanation of the witness.
 pub(super) fn of(
     context: &Context<'_>,
     witness: &Witness,
@@ -151,7 +156,7 @@ pub(super) fn of(
     symptoms
 }
 
-/// Whether time can end a grant: the trace has one with an expiry, or the service has a rule that waits for a timer.
+/// Whether time can end a grant: the trace has a grant with an expiry, or the service has a rule that waits for a timer.
 fn has_leases(context: &Context<'_>, of: LockId) -> bool {
     let program = context.program;
     let service = &program.services[program.locks[of].service];
@@ -161,6 +166,7 @@ fn has_leases(context: &Context<'_>, of: LockId) -> bool {
     ) || (service.acts.iter()).any(|rule| timers(&rule.condition).next().is_some())
 }
 
+/// Whether any fact is about this subject, such as a pause.
 fn shows(facts: &[Fact], subject: Subject) -> bool {
     facts.iter().any(|fact| fact.is_about(subject))
 }
@@ -192,7 +198,7 @@ fn starts_timer(context: &Context<'_>, client: ClientId) -> bool {
     })
 }
 
-/// Why a party of an overlap has lost its lease.
+/// The symptom that explains why a party of an overlap has lost its lease.
 fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Symptom> {
     let (lock, step) = (party.lock?, &context.trace.steps[party.lost?]);
     let service = Some(context.program.locks[lock].service);
@@ -218,6 +224,7 @@ fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Sympt
             (*by == ClearedBy::Nobody && has_restarted).then_some(Symptom::ForgottenGrant)
         }
         Some(_) => None,
+        // Nothing has ended the lease, so a new grant has overwritten it.
         None => Test::of_request(context, party.lost?)
             .is_none()
             .then_some(Symptom::ReplacedLease),
@@ -231,7 +238,7 @@ fn in_loop<'a>(context: &Context<'a>) -> impl Iterator<Item = &'a Observation> {
     repeated.iter().flat_map(|step| &step.seen)
 }
 
-/// The duration of a grant of this lock to this client, if the observation is one.
+/// The duration of the lease, if the observation grants this lock to this client. `Some(None)` is a grant that never expires.
 fn granted(seen: &Observation, of: LockId, to: ClientId) -> Option<Option<Ticks>> {
     match *seen {
         Observation::Granted {
@@ -266,6 +273,7 @@ fn lacks_expiry(context: &Context<'_>, stuck: &Contention) -> bool {
         })
 }
 
+/// Whether the loop has both a rejected write and an expiry of this lock.
 fn expires_in_loop(context: &Context<'_>, of: LockId) -> bool {
     let is_refused = |seen: &Observation| matches!(seen, Observation::WriteRefused(..));
     in_loop(context).any(is_refused)
