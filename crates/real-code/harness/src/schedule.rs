@@ -1,5 +1,10 @@
 //! A [`Schedule`] is everything that varies between two runs of `test`, such as the work and the faults. This file also has its
 //! notation, as in `short,short/A:3:pause`.
+//!
+//! That example has two workers, A and B, that both do short work under the lock, and A pauses at its third request. The *workload* is the
+//! length of each worker's work. A *round* is one acquisition, the work and the release, and a *rest* is the sleep between two rounds.
+//! The list of faults can also have changes of order, such as a *yield*, which lets the other workers go first and is not counted as
+//! a fault. A test of an application runs *copies* of that application in place of workers.
 
 use std::fmt;
 use std::str::FromStr;
@@ -25,7 +30,7 @@ const START: &str = "start-";
 impl Rest {
     /// The rests that the search tries. They fall between the usual periods of renewal, and after the end of a lease.
     const VARIED: [Rest; 6] = [Rest(1), Rest(2), Rest(4), Rest(7), Rest(11), Rest(25)];
-    /// A run goes on for at least three leases after a `drop`.
+    /// The longest rest that a schedule can name. It fits in a run, which goes on for at least three leases after a worker's `drop`.
     const LONGEST: u8 = 25;
 }
 
@@ -55,7 +60,9 @@ impl fmt::Display for Rest {
 /// When the workers take a second round, although no option asks for one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum AddedRound {
+    /// The schedule has `/twice`.
     AfterUsualRest,
+    /// The schedule ends with `/again`. The workers rest until the faults are over.
     AfterFaults,
 }
 
@@ -73,7 +80,7 @@ pub(crate) struct Schedule {
     pub(crate) added_round: Option<AddedRound>,
     /// Whether the other copies of an application start only at the first fault or yield of A.
     pub(crate) is_late: bool,
-    /// When the workers start.
+    /// When the workers start, in milliseconds after a whole second.
     pub(crate) start: Millis,
     pub(crate) rest: Option<Rest>,
     pub(crate) faults: Vec<Fault>,
@@ -148,7 +155,7 @@ impl Schedule {
         (self.has_threads && worker == 0).then_some(lease / 15)
     }
 
-    /// Whether the search adds faults to it.
+    /// Whether the schedule has the default start, rests and rounds. The search adds faults only to such a schedule.
     pub(crate) fn has_default_times(&self) -> bool {
         self.start == 0 && self.rest.is_none() && !self.adds_round()
     }
@@ -161,25 +168,26 @@ impl Schedule {
         self.added_round == Some(AddedRound::AfterFaults)
     }
 
-    /// Whether it adds that round, and has a fault for the round to follow.
+    /// Whether the schedule adds a round after its faults, and has a fault for that round to follow.
     pub(crate) fn has_round_after_fault(&self) -> bool {
         self.adds_round_after_faults() && self.fault_count() > 0
     }
 
     /// How long a worker sleeps between its rounds.
     pub(crate) fn rest_of(&self, worker: usize, lease: Millis) -> Millis {
+        // The numbers are tenths of a lease, and worker 0 is A.
         let default = Rest(match (self.adds_round_after_faults(), worker) {
-            // These outlast a fault and the lease that it leaves. A rival comes back while A holds.
+            // These rests outlast a fault and the lease that it leaves behind. A rival comes back while A holds the lock.
             (true, 0) => 40,
             (true, _) => 38,
-            // Some defects need a second round at once, and others one after the first lease.
+            // Some defects need a second round immediately, and others need it after the first lease has ended.
             (false, 0) => 0,
             (false, _) => 15,
         });
         lease * Millis::from(self.rest.unwrap_or(default).0) / 10
     }
 
-    /// The number of its faults. A change of order is none.
+    /// The number of faults in the schedule. A change of order does not count as a fault.
     pub(crate) fn fault_count(&self) -> usize {
         self.faults.iter().filter(|it| !it.kind.is_order()).count()
     }
@@ -198,7 +206,8 @@ impl Schedule {
             .map(joined)
     }
 
-    /// Orders examples: the fewest faults, the least work, faults of earlier workers, and faults of fixed length.
+    /// A key that sorts the simplest schedule first. It prefers the fewest faults, then the least work, then faults of earlier workers,
+    /// and then faults of fixed length.
     pub(crate) fn complexity(&self) -> impl Ord + Clone + use<> {
         let faults: Vec<_> = self
             .faults

@@ -6,6 +6,9 @@
 //! | `format-2` to `format-6` | 0.4.0 to 0.7.0, and 0.9.0 | The Python template; `leaks.toml` for `similar_designs.py leaks` |
 //!
 //! The application files are beside the released models, in `tests/cli/released` of the root package.
+//!
+//! There are four kinds of file. An *expectations file* lists the known findings for `--expect`, an *application file* describes an
+//! application to test, a *server file* describes a server, and `timelines.json` has schedules as its keys.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -90,6 +93,7 @@ fn expectations_of_workers_keep_their_entries() {
         ("lost-update", "delay-reply"),
         ("stuck-lock", "none"),
     ];
+    // The flag says whether the file has a list of defects, which is empty in all of these files.
     for (name, lists_defects, entries) in [
         ("expectations.toml", false, &seeded[..]),
         ("format-2/expectations.toml", false, &unfenced),
@@ -110,6 +114,7 @@ fn expectations_of_workers_keep_their_entries() {
 fn applications_and_their_expectations_keep_their_entries() {
     let query = "SELECT balance FROM accounts";
     let command = format!("psql $DATABASE_URL -Atc '{query}'");
+    // Each row has the directory, the command or query of the only check, and the index of the server that gets the query.
     for (release, run, server) in [
         ("format-6", command.as_str(), None),
         ("0.7.0", query, Some(1)),
@@ -169,6 +174,7 @@ fn server_files_keep_their_entries() {
     use SavesData::{Always, Never, OnExit};
 
     let mariadb = "SELECT of settings,SET AUTOCOMMIT,SET NAMES,mysql_native_password";
+    // The settings are the protocol, when the data is saved, the timer resolution and the shortest lease, both in milliseconds.
     for (name, settings, ignored) in [
         ("format-3/server.toml", (Opaque, Never, 100, 0), ""),
         ("format-4/server.toml", (Opaque, Never, 100, 0), ""),

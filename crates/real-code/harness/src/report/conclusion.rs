@@ -1,4 +1,9 @@
 //! The first lines of the text report of `test`: the result, and advice on what to do about it.
+//!
+//! A *finding* is a violation of a property that the search has found. Its *class* is the property, the cause and the *defects*, which
+//! are the known kinds of bug behind it. The user can allow a defect with `--accept`, or list the expected findings in a file for
+//! `--expect`. A *note* is a minor defect that never fails the test. A *fence* is a check by which the data store rejects the writes
+//! of a former holder. The *traits* are what the runs without faults have shown about the lock.
 
 use fencepost_document::collections::IntoTree;
 
@@ -68,7 +73,8 @@ impl Report {
         )
     }
 
-    /// The first line, and what differs from the expectations or how to accept a finding.
+    /// The first line, followed by the differences from the expectations, or else by advice on how to accept a finding.
+    /// `is_brief` says that the command prints a closing summary below this text.
     pub(super) fn conclusion(&self, is_brief: bool) -> String {
         let rest = match self.options.expect {
             Some(_) => self.differences(),
@@ -77,8 +83,10 @@ impl Report {
         format!("{}\n{rest}", self.first_line())
     }
 
+    /// The status with its main reason, which starts the first line.
     fn outcome(&self) -> String {
         let (rules, findings) = (self.rules(), &self.findings);
+        // These findings are possible with any lock that expires, and they fail the test unless the user gives `--accept lease`.
         let needs_acceptance = findings
             .examples
             .keys()
@@ -144,6 +152,7 @@ impl Report {
         }
     }
 
+    /// Whether some finding is tolerated only because a fence has kept the data safe.
     fn relies_on_fence(&self) -> bool {
         let mut classes = self.findings.examples.keys();
         classes.any(|class| self.rules().is_fenced_off(class))
@@ -159,7 +168,7 @@ impl Report {
         labelled("New", self.rules().new_defects()) + &labelled("Gone", self.gone_defects())
     }
 
-    /// What is new and what is gone, by property.
+    /// One line for each property with findings that were not expected, and for each property whose expected findings are gone.
     pub(super) fn differences(&self) -> String {
         let new = self.properties().filter_map(|it| {
             Some(format!(
@@ -186,6 +195,7 @@ impl Report {
         new.chain(gone).map(|it| wrapped(&it, 8)).collect()
     }
 
+    /// Says how to accept each failure that could also be an intended design.
     fn design_advice(&self) -> String {
         let failures = self
             .findings
@@ -203,6 +213,7 @@ impl Report {
         joined(sentences.into_set(), "")
     }
 
+    /// The advice for violations that any lock with an expiry allows, so that the lock library is not to blame.
     pub(super) fn lease_advice(&self) -> &'static str {
         let traits = &self.findings.traits;
         if traits.judges_data() {
@@ -216,6 +227,8 @@ impl Report {
         }
     }
 
+    /// The advice on the failures that the expiry of a lease has caused. It is empty if there are no such failures, and in a brief
+    /// report that has no other failures.
     fn advice(&self, is_brief: bool) -> String {
         let rules = self.rules();
         let mut failures = rules.examples(|it| rules.decides(it));

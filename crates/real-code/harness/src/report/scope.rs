@@ -1,4 +1,14 @@
-//! What a test has covered, and what it has not.
+//! The parts of the report of `fencepost test` that say what the search has covered and what it has not, and the warnings.
+//!
+//! The test runs either *workers*, which are small programs that use a lock library, or *copies* of a whole application.
+//!
+//! - A *schedule* describes one run. Its *workload* says how long each worker works under the lock.
+//! - A *round* is one acquisition, the work and the release. A worker prints `hold` when it believes that it has the lock, and `drop`
+//!   before it releases the lock. It *lingers* if its process stays alive after its last round.
+//! - A *yield* is not a fault. It only lets the requests of the other workers go first.
+//! - The *horizon* is the number of leases for which a run goes on after its last fault or progress.
+//! - A *part* is the share of the search that `--partition` selects.
+//! - A *server file* describes a server for which Fencepost has no built-in support.
 
 use fencepost_document::collections::IntoTree;
 
@@ -43,7 +53,7 @@ impl Report {
         text
     }
 
-    /// After a pass, a sentence on any schedules that lack the round after their fault.
+    /// After a pass, a sentence that counts the schedules in which a worker could not take another round after the fault.
     pub(super) fn missing_rounds(&self) -> String {
         let missing = &self.findings.missing_rounds;
         let has_passed = self.status_of_findings() == Status::Passed;
@@ -57,7 +67,7 @@ impl Report {
         )
     }
 
-    /// A sentence on each database whose statements could overlap in production, and did not all do so here.
+    /// A sentence on each database whose statements can overlap in production in ways that the test has not tried.
     fn atomic_statements(&self) -> String {
         let options = &self.options;
         let servers = match options.application {
@@ -70,6 +80,7 @@ impl Report {
                 None if *server != ServerKind::Postgres || options.schedule.is_some() => {
                     return None;
                 }
+                // The first server is special because it alone gets the replicas of `--replicas`, which rule out overlaps.
                 None if !options.overlaps_statements(index == 0) => {
                     " PostgreSQL ran each statement atomically.".to_owned()
                 }
@@ -141,6 +152,7 @@ impl Report {
     pub(super) fn warnings(&self) -> Vec<String> {
         let findings = &self.findings;
         let subject = self.options.application.map_or("worker", |_| "program");
+        // A schedule is planned from an earlier run. It has diverged if it did not repeat that run's steps up to its new fault.
         let diverged = findings.diverged.first().map(|first| {
             format!(
                 "Warning: {} did not repeat the steps before the fault, first {first}. The {subject} or a \
@@ -191,6 +203,7 @@ impl Report {
             FENCEPOST_LINGER_MS first" };
             format!("Warning: leaks were not tested, because {cause}.")
         });
+        // The count is one holder for each permit, and two waiters.
         let (options, needed) = (&self.options, self.options.permits() + 2);
         let lacks_worker = options.server.file().is_some()
             && options.schedule.is_none()
@@ -216,6 +229,7 @@ impl Report {
         .collect()
     }
 
+    /// Warns if the test has not applied an entry of the server file's ignored requests, because the entry matches the acquisition.
     fn ignored_acquisition_warning(&self) -> Option<String> {
         let mut names = self.options.server.file()?.ignored.names();
         names.retain(|it| !self.findings.ignored_requests.contains(it));
@@ -228,6 +242,7 @@ impl Report {
         })
     }
 
+    /// Says how many faults a schedule could have. `findings.schedules[2]` counts the schedules with two faults that have run.
     pub(super) fn fault_bound(&self) -> String {
         let (options, findings) = (&self.options, &self.findings);
         let faults = match (options.faults, findings.over_budget) {
@@ -305,6 +320,7 @@ impl Report {
         let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults()
             .filter(|it| it.applies_to_workers() && options.has_servers_for(*it))
             .partition(|it| options.tries(*it));
+        // The report names the kinds that were tried or the kinds that were not, whichever list is shorter.
         let kinds = match (options.faults, untried.len()) {
             (0, _) | (_, 0) => String::new(),
             (_, untried) if tried.len() < untried => {
@@ -314,6 +330,7 @@ impl Report {
         };
         let faults = self.fault_bound();
         let has_yields = options.yields() > 0 && options.faults > 0 && options.tries(Kind::Crash);
+        // Two waiters can race for the lock only if there are two workers more than permits.
         let takeovers = match options.permits() + 2 {
             needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
                 format!("; a second waiter in a few schedules (--workers {needed} has it in all)")

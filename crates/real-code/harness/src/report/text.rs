@@ -1,4 +1,9 @@
-//! The report for people.
+//! Renders the text report of `fencepost test`.
+//!
+//! An *example* is a violation together with the *schedule* (the work and the faults of one run) that shows it. A *defect* is a known kind
+//! of bug that explains a violation, and a failure is *unnamed* if no defect explains it. A *brief* report is printed above the command's
+//! closing summary, and `Omitted` lists what that summary says, so that the report does not repeat it. With `--schedule` there is no
+//! search, and the report shows the whole timeline of that `single_run` once.
 
 use std::collections::BTreeMap;
 
@@ -20,6 +25,7 @@ fn annotated(examples: &[&Example], omitted: &Omitted) -> String {
     let parts = timeline::annotated(examples)
         .into_iter()
         .map(|(steps, remark, _)| {
+            // A remark has the form `name: fact`. Only the name stays if the closing summary states the fact.
             let remark = match remark.split_once(": ") {
                 Some((name, fact)) if omitted.causes.contains(fact) && !fact.is_empty() => name,
                 _ => &remark,
@@ -115,7 +121,7 @@ impl Report {
         sections.join("\n")
     }
 
-    /// Only a defect that fails gets its timeline.
+    /// The section on one defect. The section has a timeline only if the defect fails the test.
     pub(super) fn defect(&self, found: &Found<'_>, omitted: &Omitted) -> String {
         let (defect, first) = (found.defect, found.shown[0]);
         let remark = match found.standing {
@@ -184,7 +190,8 @@ impl Report {
         }
     }
 
-    /// One example for each property that fails without a defect, and those of every lease only if nothing else fails.
+    /// One example for each property that fails without a known defect. Failures that any lock with an expiry allows are included
+    /// only if nothing else fails. `has_defect` says that some defect fails the test.
     pub(super) fn unnamed_failures(&self, has_defect: bool) -> Vec<&Example> {
         let mut failures = self.rules().unnamed_failures();
         if has_defect || failures.iter().any(|it| it.violation.cause != Cause::Lease) {
@@ -195,7 +202,7 @@ impl Report {
         failures
     }
 
-    /// Properties with the same schedule share a timeline.
+    /// The timelines of the unnamed failures. Properties that fail in the same schedule share a timeline.
     fn unnamed_timelines(&self, has_defect: bool, omitted: &Omitted) -> Vec<String> {
         let failures = self.unnamed_failures(has_defect);
         let runs = failures.chunk_by(|a, b| a.schedule == b.schedule);
@@ -231,7 +238,8 @@ impl Report {
         )
     }
 
-    /// The examples have one class, and the simplest is first. A message that is already `printed` is left out.
+    /// The rows on one violated property. The examples have the same property and cause, and the simplest example is first.
+    /// The message is left out if the text in `printed` already contains it.
     fn rows(&self, examples: &[&Example], printed: &str) -> String {
         let violation = &examples[0].violation;
         let remark = if self.rules().decides(&violation.class()) {
@@ -258,7 +266,9 @@ impl Report {
         first + &textwrap::indent(&line, "    ")
     }
 
+    /// The lines on the properties that were not violated and on the kinds of fault that were not tested, grouped by reason.
     pub(super) fn other_verdicts(&self) -> Vec<String> {
+        // The key is a rank, which only orders the lines, and the heading. The value has the names that follow the heading.
         let mut lines: BTreeMap<(u8, String), Vec<String>> = BTreeMap::new();
         for property in self.properties() {
             let (verdict, mut name) = (self.verdict(property), property.name().to_owned());

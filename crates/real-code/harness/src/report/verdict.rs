@@ -1,9 +1,13 @@
-//! Decides each property in two steps.
+//! Decides the result of `fencepost test` for each property, in two steps.
 //!
-//! 1. [`Report::verdict`] says what the search has shown, whatever the user expects. Without a finding, a reason for
-//!    [`Report::doubt`] makes it unknown.
-//! 2. [`Report::judge`] turns that into a status. A finding that the [rules](super::rules) do not allow fails; then doubt
-//!    makes it unknown; then an expected finding that is missing fails.
+//! 1. [`Report::verdict`] says what the search has shown, whatever the user expects. If no violation was found, but
+//!    [`Report::doubt`] has a reason why the search may have missed a violation, the verdict is unknown.
+//! 2. [`Report::judge`] turns the verdict into a status. A violation that the [rules](super::rules) do not allow fails the test.
+//!    Otherwise, a doubt makes the status unknown. Otherwise, an expected violation that was not found fails the test.
+//!
+//! A *schedule* is the work and the faults of one run, and an *example* is a violation with the schedule that shows it. A violation is
+//! *confirmed* when a second run shows it again. It is *excused* if the lease ended under a holder that could not know, so that the lock
+//! library is not to blame. The *horizon* is the time at which a run normally ends.
 
 use std::collections::BTreeSet;
 
@@ -20,6 +24,7 @@ pub(super) enum Verdict {
     Violated,
     NotFound,
     Unknown(String),
+    /// The property is not applicable to the program under test, for this reason.
     NotAsked(&'static str),
     /// The property applies to the program under test, but the schedules that ran have not decided it.
     NotJudged(String),
@@ -36,6 +41,7 @@ impl Verdict {
     }
 }
 
+/// The combinations of kinds of fault that these examples have, such as `pause` or `pause+crash`.
 pub(super) fn kinds(examples: &[&Example]) -> BTreeSet<String> {
     examples.iter().map(|it| it.schedule.kinds()).into_set()
 }
@@ -64,6 +70,7 @@ impl Report {
             return Some(format!("--kinds names {}, but {reason}", name_of(&kind)));
         }
         let unconfirmed = findings.unconfirmed.iter().find_map(|(class, schedule)| {
+            // An unconfirmed violation matters if it would fail the test, or if the property has no confirmed violation.
             let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
             let is_known = findings.examples.contains_key(class);
             (class.property == property && matters && !is_known).then_some(schedule)
@@ -78,8 +85,8 @@ impl Report {
             .or_else(|| self.undelayed_commit())
     }
 
-    /// A waiter that gives up cannot meet a holder that has outlasted its lease.
-    /// After a fault of the server, it is like a worker that crashes.
+    /// The doubt that arises if a waiter has given up, because that waiter can never meet a holder that has outlasted its lease.
+    /// A waiter that gives up after a fault of the server raises no doubt, because it is like a worker that crashes.
     fn missing_rival(&self) -> Option<String> {
         let (worker, schedule) = self.findings.gave_up.iter().find(|(_, schedule)| {
             let mut faults = schedule.faults.iter();
@@ -92,7 +99,7 @@ impl Report {
         ))
     }
 
-    /// An excuse that rests on an expiry which no probe has confirmed.
+    /// The doubt that arises if a violation is excused by the lock's expiry, although no experiment has confirmed that the lock expires.
     fn unconfirmed_lease(&self, property: Property) -> Option<String> {
         let mut examples = self.examples_of(property).into_iter();
         let excused = examples.find(|example| example.violation.cause == Cause::Lease)?;
@@ -106,7 +113,7 @@ impl Report {
         })
     }
 
-    /// A commit that has not waited, although its schedule delays it.
+    /// The doubt that arises if PostgreSQL has committed immediately, although the schedule delays that commit.
     fn undelayed_commit(&self) -> Option<String> {
         let (why, schedule) = self.findings.undelayed_commit.as_ref()?;
         let advice = match why {
@@ -123,6 +130,7 @@ impl Report {
 
     /// The number of schedules that could have shown a violation of the property.
     pub(super) fn judged_schedules(&self, property: Property) -> usize {
+        // An entry has the number of schedules that could not show a violation, and the reason.
         let unjudged = self.findings.unjudged.get(&property).map_or(0, |it| it.0);
         self.schedules() - self.findings.gave_up.len() - unjudged
     }
@@ -152,6 +160,7 @@ impl Report {
     }
 
     pub(super) fn verdict(&self, property: Property) -> Verdict {
+        // The runs that measure the lock's traits come before the first schedule. Without them, nothing is known to be inapplicable.
         let is_calibrated = self.schedules() > 0;
         match self.findings.traits.obstacle(property) {
             _ if !self.examples_of(property).is_empty() => Verdict::Violated,
@@ -182,7 +191,8 @@ impl Report {
         })
     }
 
-    /// The kinds of fault with which a property is expected to be violated, and is not. Another part of the search may find any.
+    /// The kinds of fault with which a property was expected to be violated, but was not. With `--partition` nothing counts as
+    /// missing, because another part of the search may find the violation.
     pub(super) fn missing(&self, property: Property) -> Option<String> {
         if self.options.is_part() {
             return None;

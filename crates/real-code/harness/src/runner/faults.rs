@@ -1,4 +1,9 @@
-//! The faults that are in effect, and what they hold back.
+//! Tracks the injected faults that are in effect during a run, and tells the proxy which requests and replies they hold back.
+//!
+//! A *worker* is a process under test, and the other workers are its *rivals*. A *node* is a server: node 0 is the data store, and the
+//! lock servers follow. A fault normally lasts for a fixed time, but a schedule can end it at a *trigger*, which is an action of a rival:
+//! `hold` (it believes that it has the lock), `drop` (it stops believing that), or a request. A *lag* is a fault in which a replica
+//! receives nothing until it is promoted.
 
 use super::proxy::Connection;
 use super::record::Record;
@@ -11,14 +16,14 @@ use crate::time::Millis;
 #[derive(Clone, Copy)]
 pub(crate) struct Impact {
     pub(crate) node: usize,
-    /// `None` if it is over at once.
+    /// The duration is `None` for a fault that is over immediately.
     pub(crate) duration: Option<Millis>,
-    /// Whether a partition or a reset strikes all of the worker's connections to lock servers. Otherwise a partition
-    /// strikes those to `node`, and a reset all but that of its request.
+    /// Whether a partition or a reset affects all of the worker's connections to lock servers. Otherwise a partition affects the
+    /// connections to `node`, and a reset affects all connections except the connection of the fault's request.
     pub(crate) is_total: bool,
 }
 
-/// The lock server that a fault strikes: that of its request, or else the first.
+/// The lock server that a fault affects. That is the server of its request, or the first lock server for a request to the store.
 pub(super) fn lock_node(node: usize) -> usize {
     node.max(PRIMARY)
 }
@@ -36,7 +41,8 @@ struct Active {
 }
 
 impl Active {
-    /// Ends the fault if it waits for this event. If it is `last` and could have, the record says so.
+    /// Ends the fault if it waits for this event. `last` is the schedule's last fault. If this is that fault, and the event could have
+    /// ended it, the event is recorded, so that the search can try a schedule in which the fault ends there.
     fn trigger(&mut self, trigger: Trigger, last: Option<&Fault>, record: &mut Record) {
         let fault = self.fault;
         let matters = match trigger {
@@ -54,6 +60,7 @@ impl Active {
             }
         };
         if fault.until == Some(trigger) {
+            // After a `drop` the fault lasts one more millisecond, so that it ends after the rival's release.
             self.ends = record.now + Millis::from(trigger == Trigger::Drop);
         } else if Some(&fault) == last
             && fault.until.is_none()
@@ -114,7 +121,7 @@ impl Faults {
         faults.map(|it| (it.fault.kind, it.impact.node)).collect()
     }
 
-    /// Whether so many further requests of `rival` would end a fault.
+    /// Whether `count` further requests of `rival` would end a fault.
     pub(crate) fn ends_within(&self, rival: usize, count: usize) -> bool {
         self.active.iter().any(|it| match it.fault.until {
             Some(Trigger::Request(number)) if it.fault.worker != rival => {
@@ -176,7 +183,7 @@ impl Faults {
         }
     }
 
-    /// Counts a request of `rival` for the faults of other workers. Their count so far names the `event`.
+    /// Counts a request of `rival` for each fault of another worker. `event` turns the fault's new count into a trigger.
     pub(crate) fn count_request(
         &mut self,
         event: fn(u32) -> Trigger,
@@ -206,6 +213,7 @@ impl Faults {
         self.of(worker).any(|it| it.fault.kind.is_pause())
     }
 
+    /// The servers that currently refuse new connections from this worker.
     pub(crate) fn refusing_nodes(&self, worker: usize) -> impl Iterator<Item = usize> {
         let refusals = self.of(worker).filter(|it| it.fault.kind == Kind::Refuse);
         let outages = self

@@ -1,4 +1,9 @@
 //! One connection from a worker to a server. The harness sits between the two as a proxy, and forwards nothing until the run allows it.
+//!
+//! A *worker* is a process under test, and a *node* is a server. A *codec* splits the bytes of a protocol into messages. The *pattern* of
+//! a request is its text without the values that differ between repetitions. A *hold* is a time in which a worker believes that it has
+//! the lock. A *server file* describes a server without built-in support, and can list requests to ignore, such as heartbeats. Ignored
+//! requests are still forwarded, but they are treated like the set-up of a connection, so they get no number and no fault.
 
 use std::collections::VecDeque;
 use std::net::TcpStream;
@@ -30,8 +35,10 @@ pub(crate) struct Request {
     /// number.
     pub(crate) number: Option<u32>,
     pub(crate) bytes: Vec<u8>,
+    /// The error that a fault gives this request instead of executing it.
     pub(crate) rejection: Option<Rejection>,
-    /// Whether the server file may match only its data, or only a part of its pipeline.
+    /// Whether this is a *loose match*: an entry of the server file's ignored requests matches, but perhaps only in the request's
+    /// data, or only in a part of its pipeline.
     pub(crate) is_loose_match: bool,
     messages: Vec<Message>,
 }
@@ -53,8 +60,8 @@ impl Request {
         self.messages.iter().any(|it| !it.channels.is_empty())
     }
 
-    /// The name and the pattern of each message that does more than prepare others. A client can regroup its subscriptions
-    /// and reorder its queues, so each of those counts by itself.
+    /// The name and the pattern of each message that does more than prepare other messages. A client can regroup its subscriptions
+    /// and reorder its queues, so each channel and each queue counts as an operation of its own.
     pub(crate) fn operations(&self) -> impl Iterator<Item = String> {
         let messages = self.messages.iter();
         let executed = messages.filter(|it| !it.is_setup && it.effect != Effect::Preparation);
@@ -69,9 +76,10 @@ impl Request {
         })
     }
 
-    /// Without the commands that only enclose the others, such as MULTI.
+    /// The commands or statements of the request, without the commands that only enclose the others, such as MULTI.
     pub(crate) fn accesses(&self) -> Vec<Access> {
         let has_targets = self.messages.iter().any(|it| !it.targets.is_empty());
+        // If any message names keys or tables, only the messages that name some are kept. Otherwise that condition keeps all.
         let messages = self.messages.iter().filter(|it| {
             !it.is_setup && it.effect != Effect::Preparation && has_targets != it.targets.is_empty()
         });
@@ -92,7 +100,7 @@ impl Request {
         self.messages.iter().any(|it| it.reads_data)
     }
 
-    /// The part that no token or time changes.
+    /// The names of the messages, which are the part of the request that no token or time changes.
     pub(crate) fn shape(&self) -> String {
         self.messages.iter().map(|it| it.name.as_str()).collect()
     }
@@ -126,7 +134,7 @@ impl Request {
             .unwrap_or_default()
     }
 
-    /// Every command or whole statement. One that is executed at once is not shown as prepared too.
+    /// The text of every command or whole statement. If the request executes something, its `prepare` messages are left out.
     pub(crate) fn text(&self) -> String {
         let is_executed = self.effect() != Effect::Preparation;
         let shown = self
@@ -141,7 +149,8 @@ impl Request {
     }
 }
 
-/// One digit tells success from failure. More are likely to be a time or a count, which differs in each repetition.
+/// Removes the digits from a reply that has several. A single digit distinguishes success from failure. Several digits are likely
+/// to be a time or a count, which differs in each repetition.
 fn without_counters(answer: &str) -> String {
     match answer.matches(char::is_numeric).count() {
         0 | 1 => answer.to_owned(),
@@ -152,23 +161,23 @@ fn without_counters(answer: &str) -> String {
 pub(crate) struct Connection {
     pub(crate) id: usize,
     pub(crate) worker: usize,
-    /// 0 is the data store.
+    /// The index of the server. Index 0 is the data store.
     pub(crate) node: usize,
     pub(crate) codec: Box<dyn Codec>,
     client: Peer,
-    /// Opened for the first request.
+    /// The proxy's connection to the server, which is opened for the first request.
     server: Option<Peer>,
     pub(crate) server_port: u16,
     incomplete: Vec<u8>,
     ignored: IgnoredRequests,
-    /// Whether the worker has sent nothing else so far. Only a server file sets this.
+    /// Whether the worker has sent only ignored requests so far. This is set only for a server with a server file.
     is_unused: bool,
     pub(crate) requests: VecDeque<Request>,
     pub(crate) reply: Vec<u8>,
     /// Whether the server has said nothing since the last request, as during a blocking command.
     pub(crate) is_unanswered: bool,
     pub(crate) blocking: Blocking,
-    /// Whether a fault has broken it, which the worker has yet to see.
+    /// Whether a fault has broken the connection. The worker has yet to notice that.
     pub(crate) is_broken: bool,
 }
 
@@ -251,7 +260,8 @@ impl Connection {
         }
     }
 
-    /// Queues what the server has sent since the last call, and then what the proxy adds in its name.
+    /// Queues what the server has sent since the last call, followed by the bytes that the proxy has `added` in the server's name.
+    /// Returns `None` if there is nothing, or if the bytes are only a heartbeat or a reply on a connection that is still unused.
     pub(crate) fn receive_reply(&mut self, added: &[u8]) -> Option<Reply> {
         let mut bytes = self.codec.translate(self.server.as_mut()?.receive());
         bytes.extend(added);
@@ -266,7 +276,7 @@ impl Connection {
         (!is_heartbeat).then_some(reply)
     }
 
-    /// Returns whether the connection to the server is new.
+    /// Connects to the server if necessary, and returns whether the connection is new.
     pub(crate) fn connect(&mut self, node: &Node) -> Result<bool> {
         if self.server.is_some() {
             return Ok(false);
@@ -314,7 +324,7 @@ impl Connection {
         self.server.as_mut().map_or(Ok(false), Peer::transfer)
     }
 
-    /// Breaks it, so that the worker gets nothing more from the server.
+    /// Breaks the connection, so that the worker gets nothing more from the server.
     pub(crate) fn sever(&mut self) {
         (self.server, self.is_broken) = (None, true);
     }

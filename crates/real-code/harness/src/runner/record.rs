@@ -1,4 +1,15 @@
 //! The record of everything that happened in one run of a schedule. The judge, which looks for violations, sees nothing else of the run.
+//!
+//! `fencepost test` runs either *workers*, which use a lock library, or *copies* of an application. Both are numbered from 0, and fields
+//! named `worker` are used for both. A *schedule* says which work and which faults a run has.
+//!
+//! - A *step* is one line of the timeline. An *instant* is all that happens at one value of the virtual clock.
+//! - A *node* is a server. Node 0 is the data store, and the lock servers follow.
+//! - A *hold* is a time in which a worker believes that it has the lock. The worker prints `hold` at its start and `drop` at its end.
+//! - A *grant* is a time in which the servers show that the worker owns the lock.
+//! - A *round* is one acquisition, the work and the release. A worker *lingers* if it stays alive after its last round.
+//! - A *support file* is the code from `fencepost new` that runs a worker's rounds and reports its exceptions.
+//! - The *digest* is a running hash of the run, which shows whether a later run has repeated this run up to some point.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +38,7 @@ use crate::time::Millis;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Moment {
     pub(crate) time: Millis,
-    /// The number of steps up to it.
+    /// The number of steps up to this moment. The step that has just happened therefore has the index `step - 1`.
     pub(crate) step: usize,
 }
 
@@ -66,7 +77,7 @@ pub(crate) struct FaultPoint {
 }
 
 impl FaultPoint {
-    /// Where the faults are that hold from the start of a run.
+    /// The point for faults that are in effect from the start of a run, such as a wrong clock. Its request has the number 0.
     pub(crate) fn start(worker: usize) -> FaultPoint {
         FaultPoint {
             worker,
@@ -76,7 +87,7 @@ impl FaultPoint {
         }
     }
 
-    /// Takes in the reply to its request, which may show that there is no implicit commit.
+    /// Updates the conditions from the reply to the request. The reply may show that there is no implicit commit to delay.
     pub(crate) fn learn_from(&mut self, reply: &Reply) {
         self.conditions.can_delay_commit &=
             !(reply.text.is_empty() || reply.is_in_transaction || reply.changes_nothing);
@@ -85,6 +96,7 @@ impl FaultPoint {
     /// Whether a search tries this kind of fault here.
     pub(crate) fn admits(&self, kind: Kind) -> bool {
         match self.request {
+            // Request 0 is the start of the run. A fault of a server affects all workers, so it is tried for the first worker only.
             0 => kind.is_from_start() && (self.worker == 0 || !kind.strikes_server()),
             _ => {
                 !kind.is_from_start()
@@ -103,7 +115,7 @@ pub(crate) struct Conditions {
     pub(crate) can_fail_work: bool,
     /// Whether the request may write and commit, on a server that can delay the commit.
     pub(crate) can_delay_commit: bool,
-    /// The command that its worker would obey.
+    /// The command, `cancel` or `shutdown`, that the request's worker would obey at this point.
     pub(crate) command: Option<Kind>,
     pub(crate) has_grant: bool,
 }
@@ -172,11 +184,11 @@ impl Deviation {
     }
 }
 
-/// A request of an application that is still in effect: a subscription, or one that waits for its reply.
+/// A request of an application that is still in effect: a subscription, or a request that waits for its reply.
 #[derive(Debug)]
 pub(crate) struct OpenRequest {
     pub(crate) connection: usize,
-    /// An index into the record.
+    /// An index into `Record::exchanges`.
     pub(crate) exchange: usize,
     pub(crate) is_subscription: bool,
     /// Whether no request has followed on its connection.
@@ -187,7 +199,7 @@ pub(crate) type Words = BTreeSet<String>;
 pub(crate) type LazyWords = LazyLock<Words, Box<dyn FnOnce() -> Words + Send>>;
 
 impl Exchange {
-    /// One without a connection or a reply, whose words are those of its text.
+    /// Creates an exchange without a connection or a reply, whose words are the words of `text`.
     #[cfg(test)]
     pub(crate) fn of(point: FaultPoint, pattern: &str, text: &str, is_write: bool) -> Exchange {
         let words = text.split(' ').map(String::from).collect();
@@ -339,9 +351,10 @@ impl End {
 #[derive(Clone, Debug)]
 pub(crate) struct Grant {
     pub(crate) worker: usize,
-    /// The word of its acquisition that the key stores, as a timeline shows it.
+    /// The word of the acquiring request that the key stores to identify its owner, as a timeline shows it.
     pub(crate) owner_value: Option<String>,
     pub(crate) from: Moment,
+    /// When and how the grant has ended, or `None` while it lasts.
     pub(crate) end: Option<(Moment, End)>,
 }
 
@@ -351,11 +364,12 @@ pub(crate) struct Hold {
     pub(crate) worker: usize,
     pub(crate) from: Moment,
     pub(crate) until: Option<Moment>,
+    /// Whether this is a shared (read) lock.
     pub(crate) is_shared: bool,
     /// Whether the hold belongs to the worker's second thread.
     pub(crate) is_second: bool,
     pub(crate) token: Option<u64>,
-    /// The grant that it relies on, which may have ended.
+    /// The grant that the hold relies on, as an index into `Record::grants`. That grant may have ended.
     pub(crate) grant: Option<usize>,
     /// The keys that a majority of the lock servers had at its start.
     pub(crate) keys: Vec<Vec<u8>>,
@@ -398,7 +412,7 @@ pub(crate) struct Change {
 /// What a support file says about an exception.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum ErrorKind {
-    /// Before `hold`, and it does not mean that the lock is taken.
+    /// The exception comes before `hold`, and does not mean that the lock is taken.
     Acquire,
     /// Before `hold`, in a worker that has not said which exceptions mean that.
     Undeclared,
@@ -414,7 +428,7 @@ pub(crate) struct ReportedError {
     pub(crate) at: Moment,
 }
 
-/// What else is known of a worker.
+/// What the run has shown about one worker, apart from its holds and grants.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conduct {
     /// Whether the worker has stopped asking for the lock before its last round.
@@ -426,7 +440,7 @@ pub(crate) struct Conduct {
     /// When the worker has printed `accept cancel`, as a support file does at the start of each round.
     pub(crate) announcements: Vec<Millis>,
     pub(crate) has_second_thread: bool,
-    /// How long it was told to sleep between its rounds.
+    /// How long the worker was told to sleep between its rounds.
     pub(crate) rest: Millis,
     /// Whether the worker has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,
@@ -443,13 +457,13 @@ pub(crate) struct Conduct {
     pub(crate) is_cancellable: bool,
     /// Whether the worker has sent its name to the data, even if the store refused that.
     pub(crate) has_sent_write: bool,
-    /// When a lock server executed a request of it, or sent it something.
+    /// The worker's *contacts*: the moments at which a lock server executed a request of the worker, or sent it something.
     pub(crate) contacts: Vec<Moment>,
-    /// When a lock server last executed a request of it.
+    /// When a lock server last executed a request of the worker.
     pub(crate) last_request: Millis,
     /// Whether one of its sessions owns any key.
     pub(crate) has_session_key: bool,
-    /// When a broken connection took such keys from it.
+    /// When a broken connection made the worker lose the keys of its sessions.
     pub(crate) disconnections: Vec<Moment>,
     /// When a copy of an application has last started.
     pub(crate) started: Millis,
@@ -458,9 +472,10 @@ pub(crate) struct Conduct {
 
 #[derive(Debug, Default)]
 pub(crate) struct Record {
-    /// Since the start of the run.
+    /// The virtual time since the start of the run.
     pub(crate) now: Millis,
     pub(crate) steps: Vec<Step>,
+    /// The history for the checker of `audit`. `event_moments` has the moment of each event, at the same index.
     pub(crate) events: Vec<Event<'static>>,
     pub(crate) event_moments: Vec<Moment>,
     pub(crate) workers: [Conduct; MOST_WORKERS],
@@ -501,7 +516,8 @@ pub(crate) struct Record {
     pub(crate) has_lost_unlogged_state: bool,
     /// The last request to a lock server before the first `hold`.
     pub(crate) acquisition: Vec<u8>,
-    /// The loose matches before that `hold`, if they have numbers.
+    /// The number and the bytes of each loose match before the first `hold`, if the request has a number. A *loose match* is a
+    /// request that an ignored pattern of the server file matches, but perhaps only in its data.
     pub(crate) loose_acquisitions: Vec<(u32, Vec<u8>)>,
     /// The texts of the ignored requests that were [loose matches](super::proxy::Request::is_loose_match), by pattern.
     pub(crate) loose_matches: BTreeMap<String, String>,
@@ -518,9 +534,9 @@ pub(crate) struct Record {
     /// The error of a worker that has ended a run with an added round, such as a flood of output.
     pub(crate) breach: Option<String>,
     pub(crate) exchanges: Vec<Exchange>,
-    /// Only of an application's commands.
+    /// The raw requests and replies, which are recorded only for an application's set-up command and checks.
     pub(crate) calls: Vec<Call>,
-    /// As of the end of the last instant.
+    /// The requests that were still in effect at the end of the last instant.
     pub(crate) open_requests: Vec<OpenRequest>,
     pub(crate) exits: Vec<Exit>,
     pub(crate) errors: Vec<SeenError>,
@@ -532,7 +548,7 @@ pub(crate) struct Record {
     pub(crate) comparisons: BTreeMap<Class, Comparison>,
     /// The last lines that each copy of an application has printed.
     pub(crate) outputs: [Vec<String>; MOST_WORKERS],
-    /// The digests of the states in which an application had no process.
+    /// The digest of each state in which an application had no process, with the position of that state in this record.
     pub(crate) states: Vec<(u64, Mark)>,
     /// Whether the run has a [segment](super::segment) of another run, in place of steps of its own.
     pub(crate) is_shortened: bool,
@@ -609,7 +625,7 @@ impl Record {
         });
     }
 
-    /// Takes in a message that answers no request of its own step.
+    /// Records a reply that arrives in a later step than its request, for the latest exchange of that connection.
     pub(super) fn add_late_reply(&mut self, reply: &Reply, connection: usize) {
         let mut exchanges = self.exchanges.iter_mut();
         if let Some(last) = exchanges.rfind(|exchange| exchange.connection == connection) {
@@ -634,7 +650,7 @@ impl Record {
         }
     }
 
-    /// What has been applied, without the changes of order.
+    /// The faults that have happened, without the entries that only change the order of requests.
     pub(crate) fn faults(&self) -> impl DoubleEndedIterator<Item = &Applied> {
         self.applied.iter().filter(|it| !it.fault.kind.is_order())
     }
@@ -704,13 +720,14 @@ impl Record {
             .position(|it| (it.worker, it.is_second, it.until) == (worker, is_second, None))
     }
 
-    /// How many holds a worker lacks, if each of its threads has so many rounds.
+    /// How many more times a worker must hold the lock, if each of its threads takes this number of `rounds`.
     pub(crate) fn holds_left(&self, worker: usize, rounds: usize) -> usize {
         let threads = 1 + usize::from(self.workers[worker].has_second_thread);
         (threads * rounds).saturating_sub(self.holds_of(worker).count())
     }
 
-    /// Whether a worker's next request belongs to a release: it is the first after `drop`, or the grant is still there.
+    /// Whether a worker's next request belongs to a release. The worker must have printed `drop` in this instant, and either the
+    /// request is its first since then, or its grant has not ended yet.
     pub(crate) fn is_releasing(&self, worker: usize) -> bool {
         self.holds_of(worker).next_back().is_some_and(|hold| {
             hold.until.is_some_and(|it| it.time == self.now)

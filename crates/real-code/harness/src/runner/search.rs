@@ -1,7 +1,12 @@
-//! Enumerates schedules breadth first, and keeps the shortest confirmed example of each finding.
+//! The search of `fencepost test`. It enumerates schedules breadth first, and keeps the shortest confirmed example of each finding.
 //!
-//! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
-//! length also shows the events that could end that fault early; the schedules for other events would be the same run.
+//! A *schedule* is the work and the faults of one run. A *trial* is a schedule that is planned to run, and its *outcome* is what the run
+//! has shown. The *subject* is the kind of program under test, which plans the trials and judges the runs. A violation is *confirmed*
+//! when a second run shows it again. Violations with the same property, cause and defects are one *class*, and count as one finding.
+//!
+//! The search starts with *roots*, which have no faults. A run shows its requests, which are the places for an *extension*: one more
+//! fault or change of order. A run with a fault of fixed length also shows the events that could end that fault early. The schedules
+//! for other events would be the same run.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,7 +30,7 @@ use crate::names::worker_name;
 use crate::partition::Partition;
 use crate::schedule::Schedule;
 
-/// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
+/// The number of trials in a batch. Findings are confirmed after each batch, so a search that is stopped has few unconfirmed findings.
 const BATCH: usize = 16;
 
 pub(crate) fn search(
@@ -53,6 +58,7 @@ pub(crate) fn search(
         }
         result?;
         if subject.failures(&findings).is_empty() && !findings.must_start_again() {
+            // Before the test passes, the subject checks that the pass means something.
             subject.guard_pass(pool, &mut findings)
         } else {
             Ok(())
@@ -76,7 +82,7 @@ fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
     (schedule.complexity(), steps)
 }
 
-/// What would fail the test if this were its only finding.
+/// The name and the schedule of each failure that the test would have if this example were its only finding.
 fn failures_of(
     subject: &impl Subject,
     traits: &Traits,
@@ -99,7 +105,8 @@ pub(crate) struct Search<'a, 'b, S> {
 }
 
 impl<S: Subject> Search<'_, '_, S> {
-    /// Runs these trials. If the search may end at a new violation, those after it are left out, whichever have started.
+    /// Runs these trials in parallel. If the search may end at a new violation, the trials after that violation are left out, even if
+    /// they have already started. Returns the outcomes, and the error or the stop that has ended the batch, if any.
     fn run_batch(&mut self, trials: &[Trial]) -> (Vec<Outcome>, Result<()>) {
         let (subject, can_end) = (self.subject.clone(), self.ends_at_failure);
         let known = self
@@ -108,6 +115,7 @@ impl<S: Subject> Search<'_, '_, S> {
             .iter()
             .map(|(class, it)| (class.clone(), it.keys().cloned().into_set()));
         let (known, traits) = (known.into_map(), self.findings.traits.clone());
+        // The number of trials that count. A thread lowers it when it finds a violation at which the search may end.
         let count = Arc::new(AtomicUsize::new(trials.len()));
         let shared_count = Arc::clone(&count);
         let job = move |lane: &mut Lane, (index, trial): &(usize, Trial)| {
@@ -137,6 +145,7 @@ impl<S: Subject> Search<'_, '_, S> {
             Ok(Some(outcome))
         };
         let (done, items) = (self.pool.progress.done, trials.iter().cloned().enumerate());
+        // Each trial adds 1 to the progress that the user sees.
         let (results, end) = self.pool.map_until_stopped(items.collect(), 1, job);
         let outcomes = results.into_iter().take(count.load(Ordering::Relaxed));
         let outcomes = Vec::from_iter(outcomes.flatten());
@@ -144,7 +153,7 @@ impl<S: Subject> Search<'_, '_, S> {
         (outcomes, end)
     }
 
-    /// Returns the outcomes of the first trials, or of all.
+    /// Runs a batch and confirms its new violations. Returns the outcomes of all trials, or of the first trials if the batch ends early.
     fn try_all(&mut self, trials: &[Trial]) -> Result<Vec<Outcome>> {
         let (outcomes, end) = self.run_batch(trials);
         outcomes.iter().for_each(|outcome| self.count(outcome));
@@ -160,7 +169,7 @@ impl<S: Subject> Search<'_, '_, S> {
         Ok(outcomes)
     }
 
-    /// After a stop, a failure that was not confirmed decides nothing.
+    /// Moves the unconfirmed failures from the examples to `undecided`. After a stop, such a failure must not fail the test.
     fn set_aside_unconfirmed(&mut self) {
         let Findings {
             examples,
@@ -183,7 +192,7 @@ impl<S: Subject> Search<'_, '_, S> {
         examples.retain(|_, it| !it.is_empty());
     }
 
-    /// Tells what has become of the failures so far. Returns those that count.
+    /// Tells the user which of the failures so far are confirmed and which are dismissed. Returns the failures that count.
     fn show_failures(&mut self) -> Vec<(String, Schedule)> {
         let (failures, reason) = match self.findings.longer_recovery {
             Some(_) => (
@@ -218,6 +227,7 @@ impl<S: Subject> Search<'_, '_, S> {
         is_over
     }
 
+    /// Adds the statistics and the observations of one run to the findings.
     fn count(&mut self, outcome: &Outcome) {
         self.subject.guard_run(outcome, self.findings);
         let findings = &mut *self.findings;
@@ -254,6 +264,7 @@ impl<S: Subject> Search<'_, '_, S> {
         }
     }
 
+    /// Runs only the schedule of `--schedule`, and keeps its whole timeline.
     fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
         self.pool.progress.planned = 1;
         let (outcomes, end) = self.run_batch(&[Trial::of(schedule.clone())]);
@@ -290,15 +301,18 @@ impl<S: Subject> Search<'_, '_, S> {
         Ok(())
     }
 
+    /// Runs all schedules with at most one fault, and then as many schedules with two faults (*pairs*) as the budget allows.
     pub(crate) fn explore(&mut self) -> Result<()> {
         let roots = self.subject.plan_roots(self.pool, self.findings)?;
         let mut pairs = self.try_with_variations(roots, usize::MAX)?;
+        // The order of a hash is the same in every test, and does not depend on the order in which the pairs were planned.
         pairs.order_by(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.pool.settings.budget)
             .map(drop)
     }
 
-    /// Runs up to `budget` of these trials and of those that they lead to. Returns those that add a second fault.
+    /// Runs these trials and the trials that they lead to, up to `budget` in all. The trials that add a second fault are not run, but
+    /// returned.
     fn try_with_variations(&mut self, trials: Vec<Trial>, mut budget: usize) -> Result<Vec<Trial>> {
         let (mut queue, mut pairs) = (Queue::default(), Vec::new());
         queue.extend(trials);
@@ -350,6 +364,7 @@ impl<S: Subject> Search<'_, '_, S> {
         let Some(known) = self.findings.examples.get(&violation.class()) else {
             return true;
         };
+        // A schedule with several faults shows nothing new if one of its kinds of fault causes the same class of violation alone.
         let is_explained = |example: &Example| match example.schedule.faults[..] {
             [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
             _ => false,
@@ -362,6 +377,7 @@ impl<S: Subject> Search<'_, '_, S> {
     }
 
     fn confirm_new_violations(&mut self, outcomes: &[Outcome]) -> Result<()> {
+        // For each class and combination of kinds of fault, only the shortest new schedule runs a second time.
         let mut shortest = BTreeMap::new();
         for outcome in outcomes {
             let trial = &outcome.trial;
@@ -385,6 +401,7 @@ impl<S: Subject> Search<'_, '_, S> {
             Ok((item.0.clone(), confirm(&subject, lane, item)?))
         };
         let items = Vec::from_iter(wanted.clone());
+        // The weight 0 keeps these second runs out of the progress that the user sees.
         let (confirmed, end) = self.pool.map_until_stopped(items, 0, job);
         self.pool.check_stop()?;
         let mut confirmed = confirmed.into_map();

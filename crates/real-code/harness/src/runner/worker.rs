@@ -1,6 +1,9 @@
-//! A worker's process: starts it on the virtual clock, waits for it, reads its output, and kills it.
+//! Manages the process of a *worker*, which is a program under test: starts it on the virtual clock, waits for it, reads its output,
+//! and kills it. A copy of an application runs as a worker too, and so do its set-up command and its checks.
 //!
-//! A copy of an application runs as a worker too, and so do its set-up command and its checks.
+//! The virtual clock reaches the process through a preloaded library or through a tracer, which is its *mechanism*. Time stands still
+//! while the process runs. To *settle* is to wait until the process is *at rest* (quiescent), which means that it can do nothing more
+//! without input or time. With `--fork`, a *fork server* imports a Python program once and then forks a new process for each run.
 
 pub(crate) mod program;
 #[cfg(test)]
@@ -35,6 +38,7 @@ use crate::server::ending;
 pub(crate) const FORK_SERVER: &str = "fork_server.py";
 const LIBRARY: &str = "clock.so";
 
+/// The most bytes that a worker may print in one run.
 const OUTPUT_LIMIT: usize = 4 << 20;
 /// A write to a pipe blocks only if the pipe holds at least this much.
 const PIPE_PAGE: usize = 4096;
@@ -59,19 +63,19 @@ struct Running {
     child: Process,
     stdout: PipeReader,
     stderr: PipeReader,
-    /// The connection to the fork server, if this is one.
+    /// The connection to the process, if it is a fork server. A newline starts a run, and the server replies with the run's exit status.
     control: Option<UnixStream>,
 }
 
 pub(crate) struct Worker {
     program: Program,
     stop: Arc<AtomicBool>,
-    /// How often it has started before in this run.
+    /// How often the worker has started before in this run.
     pub(crate) restarts: u32,
     directory: PathBuf,
     pub(crate) clock: Clock,
     pub(crate) commands: Commands,
-    /// Whether its next start reads the same nanoseconds as that of other workers.
+    /// Whether the worker's clock will equal the clocks of the other workers after its next start. They usually differ by nanoseconds.
     pub(crate) has_common_clock: bool,
     /// The number of the simulated container for its next start.
     pub(crate) container: Option<NonZeroU8>,
@@ -80,6 +84,7 @@ pub(crate) struct Worker {
     variables: Vec<(&'static str, String)>,
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
+    /// The standard output that `take_lines` has not returned yet.
     unread: Vec<u8>,
     /// How much of the output has been searched for errors.
     searched: usize,
@@ -90,9 +95,9 @@ pub(crate) struct Worker {
     pub(crate) last_timer: Option<Timer>,
     /// Whether each step checks that the worker has loaded the preloaded library.
     pub(super) is_examined: bool,
-    /// Whether it has kept running when it should have come to rest.
+    /// Whether the worker has kept running when it should have come to rest.
     pub(crate) is_busy: bool,
-    /// The first line of its own error, if that has ended the run.
+    /// The first line of the error that has ended the run, if that error is the worker's own and not a server's.
     pub(crate) breach: Option<String>,
 }
 
@@ -229,6 +234,7 @@ impl Worker {
         })
     }
 
+    /// Waits until the worker is at rest, and reads its timers. Returns the name of a call in which it waits in real time, if any.
     fn settle_or_find_real_wait(&mut self) -> Result<Option<&'static str>> {
         let Some(tree) = self.wait()? else {
             return Ok(None);
@@ -301,11 +307,12 @@ culprit.unwrap_or_default()
             let advice = self.program.mechanism.advice();
             return refuse(&format!("it did not load the preloaded library. {advice}"));
         }
+        // Each item is a process id and the name of the call in which that process waits.
         let mut waits = self.clock.real_waits(tree, timers);
         Ok(waits.find(|it| !is_launcher(it.0)).map(|it| it.1))
     }
 
-    /// Returns whether a pipe may have been full.
+    /// Reads what the worker has printed. Returns whether a pipe may have been full, in which case the worker may have been blocked.
     fn read_output(&mut self) -> Result<bool> {
         let Some(process) = &mut self.process else {
             return Ok(false);
@@ -407,7 +414,7 @@ culprit.unwrap_or_default()
         String::from_utf8_lossy(&self.unread)
     }
 
-    /// Keeps only the end of its output, so that a long run stays within the limit.
+    /// Keeps only the end of the worker's output, so that a long run stays within `OUTPUT_LIMIT`.
     pub(crate) fn forget_old_output(&mut self) {
         for output in [&mut self.output, &mut self.unread] {
             output.drain(..output.len().saturating_sub(OUTPUT_LIMIT / 4));
@@ -420,7 +427,8 @@ culprit.unwrap_or_default()
         last_error(&self.output())
     }
 
-    /// The last line since the previous call that names an error, or else has the log level of one.
+    /// The last line since the previous call that names an error, or else the last line with the log level of an error.
+    /// The pairs of words are tried in their order, and the first pair that matches any line decides.
     pub(crate) fn take_error(&mut self) -> Option<String> {
         let start = std::mem::replace(&mut self.searched, self.output.len());
         let output = String::from_utf8_lossy(&self.output[start..]);
@@ -437,7 +445,7 @@ culprit.unwrap_or_default()
         .find_map(with)
     }
 
-    /// If it has printed on standard error, the line that most likely says why.
+    /// If the worker has printed on standard error, the line that most likely says why.
     pub(crate) fn logged_error(&self) -> Option<String> {
         let last = self.last_logged.clone()?;
         Some(self.last_error().unwrap_or(last))
@@ -484,7 +492,7 @@ culprit.unwrap_or_default()
     }
 }
 
-/// A line of an error message.
+/// The line of an error message that says which process is in a busy wait, and which calls it repeats.
 fn describe(wait: &BusyWait) -> String {
     let words = wait.command.iter().map(|it| match it.rsplit_once('/') {
         Some((_, name)) if it.starts_with('/') => name,
@@ -504,7 +512,7 @@ fn last_error(output: &str) -> Option<String> {
     // Rust prints the message below the place of a panic.
     let lines = output.lines().flat_map(|line| {
         let is_continued = line.contains(RUST_PANIC) && line.ends_with(':');
-        // The path of a crate's source would leave no room for it.
+        // The place is left out, because the path of a crate's source would leave no room for the message.
         if is_continued {
             ["panic: ", ""]
         } else {
@@ -525,7 +533,8 @@ fn last_error(output: &str) -> Option<String> {
     })
 }
 
-/// Stack frames and the lines of the worker contract do not count.
+/// The last wanted line of the output. Stack frames do not count, and neither do the `fencepost` lines by which a worker reports to
+/// the test.
 fn last_line_with(output: &str, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
     let mut lines = output
         .lines()

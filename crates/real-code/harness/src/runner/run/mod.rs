@@ -1,7 +1,13 @@
 //! Runs one schedule: one execution of the programs under test, with the faults that the schedule names.
 //!
-//! Apart from its faults, every run follows one policy: replies first, then closed connections, then the oldest
-//! request, then a timer that is due, then the requests of workers that have yielded, then a commit that has waited. Only when nothing is left does the
+//! The programs (*workers*) and the servers (*nodes*) are real processes on a virtual clock, and all their traffic passes through a proxy.
+//! An *instant* is all that happens at one value of that clock. A process is *at rest* when it can do nothing more without input or time.
+//! A worker *yields* if the schedule lets the other workers go first. The *horizon* is the time at which the run ends unless more happens.
+//! A *lane* is the set of servers and workers that one thread of the test uses, and a *subject* is the kind of program under test: the
+//! workers of a lock library, or an application.
+//!
+//! Apart from its faults, every run follows one order: replies first, then closed connections, then the oldest request, then a timer
+//! that is due, then the requests of workers that have yielded, then a commit that has waited. Only when nothing is left does the
 //! clock jump to the next deadline.
 
 mod deliver;
@@ -27,18 +33,21 @@ use crate::server::service::Commits;
 use crate::server_file::ServerFile;
 use crate::time::Millis;
 
+/// A run that takes more steps is cut short, which makes the result of the test unknown.
 const MOST_STEPS: usize = 100_000;
 
 /// The requests of one worker.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Traffic {
     requests: u32,
-    /// How many it has sent since the clock last moved.
+    /// How many requests the worker has sent since the clock last moved.
     burst: usize,
+    /// Whether the worker reached its limit of requests in the previous instant. It then gets only one request in this instant.
     has_spun: bool,
 }
 
 impl Traffic {
+    /// Whether the worker's next request is held back until the clock has moved.
     fn must_wait(self, longest_burst: usize) -> bool {
         self.burst >= if self.has_spun { 1 } else { longest_burst }
     }
@@ -62,7 +71,7 @@ pub(crate) trait Driver: Sized {
         None
     }
 
-    /// The requests to the server of a file that get neither a number nor a fault.
+    /// The requests that get neither a number nor a fault, for a server that is described by a server file.
     fn ignored(&self, file: &ServerFile) -> IgnoredRequests;
 
     /// Whether a request of a connection may belong to the work that the lock guards.
@@ -77,7 +86,7 @@ pub(crate) trait Driver: Sized {
     /// The impact of a fault of this `kind` at a request to `node`.
     fn impact(&self, kind: Kind, node: usize, lease: Millis) -> Impact;
 
-    /// Does its own part of a fault that takes effect.
+    /// Does the driver's own part of a fault that takes effect.
     fn inject(run: &mut Run<'_, Self>, fault: Fault) -> Result<()>;
 
     /// Takes in the output and the exit of a worker that is at rest.
@@ -105,7 +114,7 @@ pub(crate) struct Run<'a, D> {
     pub(crate) workers: Vec<usize>,
     pub(crate) horizon: Millis,
     pub(crate) connections: Vec<Connection>,
-    /// Numbers connections and requests.
+    /// The counter from which connections and requests get their ids.
     counter: usize,
     pub(crate) traffic: [Traffic; MOST_WORKERS],
     /// The workers that let others go first in this instant. The last one goes last.
@@ -119,7 +128,7 @@ pub(crate) struct Run<'a, D> {
 /// A run whose processes live on until they are killed, but get no message and no time.
 pub(crate) struct Frozen {
     pub(crate) record: Record,
-    /// Closing them would wake the processes.
+    /// The connections stay open, because closing them would wake the processes.
     _connections: Vec<Connection>,
 }
 
@@ -171,12 +180,13 @@ impl<'a, D: Driver> Run<'a, D> {
             .workers
             .iter()
             .find_map(|worker| worker.breach.clone());
+        // A breach is an error that is the worker's own, such as a flood of output, and not an error of a server.
         let breach = breach.filter(|_| matches!(result, Err(Error::Failed(_))));
         // One fault must not keep a search from trying the others.
         if is_busy && !self.record.applied.is_empty() && self.lane.settings.schedule.is_none() {
             self.record.early_end = Some(EarlyEnd::BusyWait);
         } else if let Some(breach) = breach.filter(|_| self.schedule.adds_round()) {
-            // Nor must a round that the worker may not be written for.
+            // A round that the test has added must not end the search either, because the worker may be written for one round.
             (self.record.early_end, self.record.breach) = (Some(EarlyEnd::BusyWait), Some(breach));
         } else {
             result?;
@@ -202,7 +212,7 @@ impl<'a, D: Driver> Run<'a, D> {
         })
     }
 
-    /// Returns when the run `is_over`, or at its end. It can go on if the driver then puts that off.
+    /// Takes steps until `is_over` returns true or the run ends. The caller can continue the run if the driver postpones its end.
     pub(crate) fn take_steps(&mut self, is_over: &mut dyn FnMut(&Record) -> bool) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
@@ -218,6 +228,7 @@ impl<'a, D: Driver> Run<'a, D> {
                 || is_over(&self.record)
                 || !(self.deliver()?
                     || self.expire_timer()?
+                    // `true` selects the requests of the workers that have yielded.
                     || self.deliver_request(true)?
                     || self.complete_commits()?
                     || self.advance()?)
