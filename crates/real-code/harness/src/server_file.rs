@@ -1,4 +1,5 @@
-//! A server file: the commands and properties of a lock server for which the harness has no code.
+//! Reads a *server file*: a TOML file with the shell commands and the properties of a lock server for which `fencepost test` has no
+//! built-in support. `servers/template.toml` describes every key.
 
 use std::path::{Path, PathBuf};
 
@@ -17,6 +18,7 @@ use crate::time::Millis;
 /// The commented server file that `fencepost new --server` writes.
 pub const SERVER_TEMPLATE: &str = include_str!("../servers/template.toml");
 
+/// The name and the text of each server file that is built into Fencepost.
 pub(crate) const SHIPPED: [(&str, &str); 4] = [
     ("consul", include_str!("../servers/consul.toml")),
     ("dynamodb", include_str!("../servers/dynamodb.toml")),
@@ -25,7 +27,7 @@ pub(crate) const SHIPPED: [(&str, &str); 4] = [
 ];
 
 const WHAT: &str = "the server file";
-/// Only a required key needs an example.
+/// The allowed keys, each with the example that is shown if it is missing. Only a required key needs an example.
 const KEYS: &[Key] = &[
     key("start", r#""my-server --bind 127.0.0.1 --port $PORT""#),
     key("ready", ""),
@@ -49,12 +51,13 @@ const KEYS: &[Key] = &[
     key("install", ""),
     key("format", ""),
 ];
-/// The keys that a file of 0.5.0 may have as the names of variables.
+/// The keys that are also allowed as names inside a table such as `worker-env`, because a file of release 0.5.0 may use them there.
 const VARIABLE_NAMES: [&str; 4] = ["url", "error-reply", "ignored-patterns", "shared-port"];
 const DEFAULT_RESOLUTION: Millis = 10;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Protocol {
+    /// The protocol is unknown, so the test forwards its bytes without decoding them.
     #[default]
     Opaque,
     Http,
@@ -95,7 +98,7 @@ pub(crate) struct ServerFile {
     pub(crate) path: String,
     pub(crate) name: String,
     pub(crate) version_after: Option<String>,
-    /// What the variable of an application gets, with `$PORT` in it.
+    /// The value of the environment variable by which an application finds this server. It contains `$PORT`.
     pub(crate) url: Option<String>,
     pub(crate) install: Option<String>,
     pub(crate) prepare: Option<String>,
@@ -107,7 +110,7 @@ pub(crate) struct ServerFile {
     pub(crate) ignored: IgnoredRequests,
     /// The status line and the headers of an HTTP response, an empty line, and its body.
     pub(crate) error_reply: Option<String>,
-    /// `None` leaves it to the calibration.
+    /// Whether a lock ends when its holder's connection closes. With `None`, the test finds that out by an experiment.
     pub(crate) ends_with_connection: Option<bool>,
     pub(crate) saves_data: SavesData,
     pub(crate) timer_resolution: Millis,
@@ -115,7 +118,7 @@ pub(crate) struct ServerFile {
     pub(crate) trace: bool,
     /// Whether all clients use one port of the proxy, which the server can advertise.
     pub(crate) has_shared_port: bool,
-    /// Without a value, the variable is removed.
+    /// The environment variables for the programs under test. A variable without a value is removed.
     pub(crate) worker_env: Vec<(String, Option<String>)>,
 }
 

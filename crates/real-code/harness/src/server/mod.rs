@@ -1,6 +1,7 @@
-//! Private servers on loopback ports, for `fencepost test` and `fencepost-replay`.
+//! Starts private servers on loopback ports, for `fencepost test` and `fencepost-replay`.
 //!
-//! A `node` is a [`Server`] on the virtual clock. Each kind of server is a `service`, and a `codec` reads its protocol.
+//! A [`Server`] is a process with its own temporary directory and log. A `node` is such a server on the test's virtual clock. Each kind of
+//! server, such as Redis, has a `service` that controls it, and a `codec` that decodes its protocol.
 
 #[cfg(virtual_time)]
 pub(crate) mod codec;
@@ -114,7 +115,7 @@ impl Server {
         self.start_with(command, ready, |_| Ok(()))
     }
 
-    /// As [`Server::start`], and calls `on_delay` for each second that the server takes.
+    /// Works like [`Server::start`], and calls `on_delay` after each second in which the server has not become ready.
     pub(crate) fn start_with(
         &mut self,
         command: Command,
@@ -268,6 +269,7 @@ pub(crate) fn connect(port: u16) -> Result<TcpStream> {
 /// Distinct loopback ports that are free now.
 pub fn free_ports<const N: usize>() -> Result<[u16; N]> {
     let (mut ports, mut listeners) = ([0; N], Vec::new());
+    // All listeners stay open until the end, so that no port is chosen twice.
     for port in &mut ports {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         *port = listener.local_addr()?.port();
@@ -276,7 +278,7 @@ pub fn free_ports<const N: usize>() -> Result<[u16; N]> {
     Ok(ports)
 }
 
-/// How a process ended, as a predicate in the past tense.
+/// Says how a process ended, in words that can follow its name, such as "exited with code 1".
 pub(crate) fn ending(status: ExitStatus) -> String {
     match (status.code(), status.signal().map(Signal::try_from)) {
         (Some(code), _) => format!("exited with code {code}"),

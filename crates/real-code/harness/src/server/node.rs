@@ -1,4 +1,9 @@
-//! A server on the virtual clock: the data store, or one node of the lock service.
+//! A *node* is a real server process on the test's virtual clock: the data store, or one server of the lock service.
+//!
+//! Virtual time stands still until the test moves it, so a timer of the server fires only when the test ends that wait. To *settle* is
+//! to wait until the server is *at rest* (quiescent), which means that it can do nothing more without input or time. The clock reaches the
+//! server through a preloaded library, or through a tracer if the server is written in Go. The node's `service` has the code that is
+//! specific to a kind of server. A server without such code is described by a *server file*, whose shell commands start and reset it.
 
 mod commands;
 mod replication;
@@ -35,7 +40,7 @@ use crate::time::Millis;
 pub(crate) const STORE: usize = 0;
 /// The first lock server, which alone can have replicas.
 pub(crate) const PRIMARY: usize = STORE + 1;
-/// Another process can take a free port before the server does.
+/// A start is tried several times, because another process can take a free port before the server does.
 const START_ATTEMPTS: usize = 3;
 const PORT_IN_USE: &str = "already in use";
 /// While a server starts, its timers end at multiples of this.
@@ -52,7 +57,7 @@ pub(crate) struct Node {
     thread_files: ThreadFiles,
     clock: Clock,
     stop: Arc<AtomicBool>,
-    /// The time of its clock at the start of the run. All other times here count from then.
+    /// The time of the server's clock at the start of the run. All other times here count from then.
     start: Millis,
     now: Millis,
     lease: Millis,
@@ -63,11 +68,11 @@ pub(crate) struct Node {
     file_state: FileState,
     replicas: Vec<Replica>,
     pub(crate) port: u16,
-    /// As of the last [`Node::settle`].
+    /// The server's keys at the last [`Node::settle`].
     pub(crate) keys: Keys,
     /// The sessions with a request that it has not answered, oldest connection first.
     pub(crate) waiting: Vec<Session>,
-    /// Whether it has let them go on in that order, in this run.
+    /// Whether the test has made waiting sessions continue in that order, in this run.
     pub(crate) has_ordered_waiters: bool,
     commits: Commits,
     next_timer: Option<Timer>,
@@ -165,8 +170,8 @@ impl Node {
         self.settle()
     }
 
-    /// Sends the harness's own requests. A server that sleeps before it answers, as PostgreSQL does on a contended spinlock
-    /// or a full queue, would wait for ever, because the clock stands still.
+    /// Sends the harness's own requests. A server that sleeps before it responds, as PostgreSQL does on a contended spinlock or a full
+    /// queue, would wait forever, because the clock stands still. A second thread therefore ends its sleeps after each `STALL`.
     fn ask<T>(
         &mut self,
         requests: impl FnOnce(&mut dyn Service, &Server) -> Result<T>,
@@ -212,7 +217,7 @@ impl Node {
         })
     }
 
-    /// Starts the server that much in the past, so that it is ready now.
+    /// Starts the server `duration` in the past and then advances its clock, so that it is ready at the current time.
     fn launch_traced(&mut self, mut command: Command, duration: Millis) -> Result<()> {
         let name = self.profile.name;
         let mechanism = Mechanism::tracer(&format!("{name} is written in Go and must be traced"))?;
@@ -319,6 +324,7 @@ impl Node {
         self.expire_due_timers()?;
         self.ask(|service, _| service.reset())?;
         if self.service.is_spoiled() {
+            // The reset has left something behind, so the server restarts without its data.
             self.restart(false)?;
         }
         self.settle()
@@ -353,8 +359,8 @@ impl Node {
         self.wait().map(|()| state)
     }
 
-    /// Opens the proxy's connection for a client of this user. Any user of the machine can reach the proxy, and a superuser of PostgreSQL
-    /// can run programs. So only the user of the test, and that of the server, get to its private socket.
+    /// Opens the proxy's connection for a client, whose user id `user` returns. Any user of the machine can reach the proxy, and a
+    /// superuser of PostgreSQL can run programs. So only the test's user and the server's user get to the server's private socket.
     pub(crate) fn connect_as(&self, user: impl FnOnce() -> Option<u32>) -> Result<Peer> {
         let directory = self.server.directory();
         if let Some(name) = self.service.private_socket(self.port)
@@ -366,7 +372,7 @@ impl Node {
         Peer::new(TcpStream::connect((Ipv4Addr::LOCALHOST, self.port))?)
     }
 
-    /// Makes this time of the run its start.
+    /// Makes `time` the new start of the run, from which all other times count.
     pub(crate) fn move_start(&mut self, time: Millis) -> Result<()> {
         self.replicas().try_for_each(|it| it.move_start(time))?;
         self.start += time;
@@ -402,6 +408,7 @@ impl Node {
             .min()
     }
 
+    /// When the server's next timer is due, counted from the start of the run and rounded up to the server's resolution.
     pub(crate) fn next_timer(&self) -> Option<Millis> {
         // A server that waits until the time is later than its deadline would spin at the deadline itself.
         let (delay, resolution) = match self.file() {
@@ -416,7 +423,7 @@ impl Node {
         )
     }
 
-    /// Returns whether a timer was due.
+    /// Fires all timers that are due, and returns whether there were any.
     pub(crate) fn expire_due_timers(&mut self) -> Result<bool> {
         let mut has_expired = false;
         while self.next_timer().is_some_and(|it| it <= self.now)
@@ -474,7 +481,8 @@ impl Node {
         Ok(status)
     }
 
-    /// Returns how the server has ended, and the name of a call in which the server of a file waits in real time.
+    /// Waits until the server is at rest. Returns its exit status if it has ended. For a server with a server file, it also returns the
+    /// name of any call in which the server waits in real time.
     fn come_to_rest(&mut self) -> Result<(Option<ExitStatus>, Option<&'static str>)> {
         let (root, process) = (self.process_id()?, self.process.as_ref());
         let tree = wait_for(root, process, &mut self.thread_files, &self.stop)?;

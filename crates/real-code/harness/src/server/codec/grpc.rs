@@ -1,4 +1,8 @@
-//! gRPC on HTTP/2 without TLS: follows one direction of a connection, and makes the harness's own calls.
+//! A minimal implementation of gRPC on HTTP/2 without TLS, which etcd uses. `Reader` decodes one direction of a connection that passes
+//! through the test's proxy, `reject` makes calls fail, and `Client` makes the harness's own calls.
+//!
+//! Each call has its own HTTP/2 *stream*. A frame starts with nine bytes: three for the length of its payload, one for its type, one for
+//! its flags and four for its stream. Headers are compressed with HPACK, whose table both ends of a connection must keep in step.
 
 use std::collections::{HashMap, HashSet};
 use std::io::{self, Read, Write};
@@ -25,11 +29,14 @@ const END_HEADERS: u8 = 4;
 const PADDED: u8 = 8;
 const PRIORITY: u8 = 32;
 
+/// The error code of HTTP/2 with which a `RST_STREAM` frame cancels a call.
 const CANCEL: [u8; 4] = [0, 0, 0, 8];
+// Status codes of gRPC.
 pub(super) const UNAVAILABLE: &str = "14";
 pub(super) const PERMISSION_DENIED: &str = "7";
+/// The id of the HTTP/2 setting for the flow-control window of each stream.
 const INITIAL_WINDOW_SIZE: [u8; 2] = [0, 4];
-/// More than the harness ever reads, so it need not renew its windows.
+/// The size of the flow-control windows. It is more than the harness ever reads, so the harness need not renew its windows.
 const WINDOW: [u8; 4] = [0x7f, 0, 0, 0];
 
 pub(super) type Stream = i32;
@@ -70,7 +77,7 @@ impl Reader {
     fn messages(&mut self, stream: Stream, data: &[u8]) -> Vec<Event> {
         let (bytes, mut events) = (self.incomplete.entry(stream).or_default(), Vec::new());
         bytes.extend(data);
-        // Each follows a flag for compression, and its length.
+        // Each message has a prefix of five bytes: a flag for compression, and four bytes for its length.
         while let Some(message) = bytes
             .get(1..)
             .and_then(|it| Fields(it).sized())
@@ -114,7 +121,8 @@ fn take_frame<'a>(rest: &mut &'a [u8]) -> Option<(u8, u8, Stream, &'a [u8])> {
     Some((kind, flags, Stream::from_be_bytes(*stream), payload))
 }
 
-/// Ends the chosen calls with an error. The server gets their headers, which its decoder needs, and then a reset.
+/// Ends the chosen calls with an error. The server gets their headers, which its HPACK decoder needs, and then a reset.
+/// `replies` has read the server's side of the connection, and shows whether a response has already begun on a stream.
 pub(super) fn reject(
     request: &[u8],
     (status, message): (&str, &str),
@@ -147,7 +155,7 @@ pub(super) fn reject(
     delivery
 }
 
-/// A header that leaves the table of the client's decoder as the server knows it.
+/// Encodes a header without adding it to the client's HPACK table, so that the table stays as the server knows it.
 fn unindexed_header((name, value): (&str, &str)) -> Vec<u8> {
     let literal = |text: &str| [encode_integer(text.len(), 7), text.into()].concat();
     [vec![0], literal(name), literal(value)].concat()
@@ -160,6 +168,7 @@ fn content(mut payload: &[u8], flags: u8) -> Option<&[u8]> {
     } else {
         *payload.split_off_first()?
     };
+    // The priority takes five bytes.
     let start = if flags & PRIORITY == 0 { 0 } else { 5 };
     payload.get(start..payload.len().checked_sub(padding.into())?)
 }
@@ -184,6 +193,7 @@ pub(super) fn call_frames(stream: Stream, path: &str, message: &[u8]) -> Vec<u8>
         ("content-type", "application/grpc"),
     ];
     let block = Encoder::new().encode(headers.map(|it| (it.0.as_bytes(), it.1.as_bytes())));
+    // The last five bytes of the 64-bit length are a zero, which means no compression, and the 32-bit length.
     let data = [&message.len().to_be_bytes()[3..], message].concat();
     [
         frame(HEADERS, END_HEADERS, stream, &block),
@@ -220,12 +230,13 @@ impl Client {
         })
     }
 
-    /// Waits for the first answer.
+    /// Makes a call, and waits for its first response.
     pub(crate) fn call<T: prost::Message + Default>(
         &mut self,
         path: &str,
         request: &impl prost::Message,
     ) -> io::Result<T> {
+        // The streams of a client have odd numbers: 1, 3, 5 and so on.
         self.stream += 2;
         self.socket
             .write_all(&call_frames(self.stream, path, &request.encode_to_vec()))?;
@@ -236,7 +247,7 @@ impl Client {
         }
     }
 
-    /// The further answers that have arrived. No call can follow.
+    /// The further responses that have arrived. This makes the socket non-blocking, so `call` cannot be used afterwards.
     pub(crate) fn poll<T: prost::Message + Default>(&mut self) -> io::Result<Vec<T>> {
         self.socket.set_nonblocking(true)?;
         let mut answers = Vec::new();

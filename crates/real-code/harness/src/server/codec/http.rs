@@ -1,4 +1,7 @@
 //! The codec for HTTP/1.1. `httparse` reads the heads and chunks, and an [`Api`] describes the bodies for timelines.
+//!
+//! A *codec* lets the test's proxy split the bytes of a connection into requests, describe them, and make them fail. The *head* of a
+//! message is its first line and its headers. A *pattern* is a description without the values that differ between repetitions.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -69,6 +72,7 @@ fn complete<T, E>(result: Result<Status<T>, E>) -> Option<T> {
     }
 }
 
+/// The content of the next chunk, and the bytes after it. `None` if the chunk is incomplete or malformed.
 fn chunk(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (start, length) = complete(httparse::parse_chunk_size(bytes))?;
     let (chunk, rest) = bytes[start..].split_at_checked(length.try_into().ok()?)?;
@@ -97,7 +101,7 @@ pub(crate) struct Request<'a> {
     minor_version: Option<u8>,
     pub(crate) headers: Vec<Header<'a>>,
     pub(crate) body: Vec<u8>,
-    /// What follows it, once it is complete.
+    /// The bytes after the request, or `None` while its body is incomplete.
     pub(crate) rest: Option<&'a [u8]>,
 }
 
@@ -182,7 +186,7 @@ pub(crate) struct Response {
 #[derive(Default)]
 pub(crate) struct Responses {
     pub(crate) unread: Vec<u8>,
-    /// Whether each unanswered request is a HEAD.
+    /// Whether each unanswered request is a HEAD, whose response has no body whatever its headers say.
     heads: VecDeque<bool>,
     /// The status, entity tag and framing of the response whose body is arriving.
     current: Option<(u16, Vec<u8>, Framing)>,
@@ -198,6 +202,7 @@ impl Iterator for Responses {
             let mut headers = [EMPTY_HEADER; MOST_HEADERS];
             let mut head = httparse::Response::new(&mut headers);
             let length = complete(head.parse(&self.unread))?;
+            // An interim response, such as `100 Continue`, is skipped.
             if let Some(status @ 200..) = head.code {
                 let is_empty = self.heads.pop_front() == Some(true) || [204, 304].contains(&status);
                 let framing = if is_empty {
@@ -319,7 +324,8 @@ impl Codec for Http {
         Delivery::of_reply(reply.into())
     }
 
-    /// The server gets only whole requests, so that a fault cannot stop it in the middle of one.
+    /// The proxy itself answers `Expect: 100-continue`. The server gets only whole requests, so that a fault cannot stop it in the
+    /// middle of a request.
     fn interim_reply(&mut self) -> &'static [u8] {
         if self.expects && !std::mem::replace(&mut self.has_continued, true) {
             b"HTTP/1.1 100 Continue\r\n\r\n"
@@ -339,10 +345,11 @@ impl Codec for Http {
             };
             texts.push(format!("{status} {content}").trim_end().to_owned());
             pattern += &format!("{status} {}", without_identifiers(&content));
-            // To learn that there is no data yet is to read it.
+            // A 404 is not an error here, because learning that there is no data yet is a successful read.
             is_error |= status >= 400 && status != 404;
         }
         Reply {
+            // A single response with a 4xx status shows that the request has not written anything.
             changes_nothing: matches!(&texts[..], [only] if only.starts_with('4')),
             text: list(texts.into_iter(), "; "),
             pattern: Some(pattern),

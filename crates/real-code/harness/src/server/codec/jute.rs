@@ -1,4 +1,8 @@
-//! ZooKeeper's protocol. The client crates keep their codecs private, and keep a session alive in real time.
+//! Decodes ZooKeeper's protocol, whose encoding is called Jute, so that the test's proxy can split requests and describe them.
+//! The client crates cannot do this, because they keep their codecs private and keep a session alive in real time.
+//!
+//! Each message follows its length in four bytes. The first request and the first reply of a connection open the session. Every later
+//! request starts with an id and the code of an operation, and its reply repeats that id. The numbers in this file are ZooKeeper's codes.
 
 use std::collections::HashMap;
 
@@ -11,6 +15,7 @@ pub(crate) const DELETE: i32 = 2;
 pub(crate) const GET_DATA: i32 = 4;
 pub(crate) const GET_CHILDREN: i32 = 8;
 pub(crate) const PING: i32 = 11;
+/// The id of a message by which the server reports the event of a watch.
 const NOTIFICATION_ID: i32 = -1;
 const LONGEST_PATH: usize = 100;
 
@@ -139,6 +144,7 @@ fn path(bytes: &[u8]) -> String {
         .chunk_by(|a, b| is_random(a) == is_random(b));
     let shown: String = runs
         .map(|run| {
+            // A UUID has 32 hexadecimal digits.
             if is_random(&run[0]) && run.len() >= 32 {
                 "…".into()
             } else {
@@ -146,7 +152,7 @@ fn path(bytes: &[u8]) -> String {
             }
         })
         .collect();
-    // The ellipsis must not hide what tells the nodes of a queue apart.
+    // The ellipsis must not hide the part that distinguishes the nodes of a queue.
     match sequence_number(bytes) {
         _ if !shown.ends_with('…') => shown,
         Some(number) => shown + &String::from_utf8_lossy(number),
@@ -160,7 +166,7 @@ pub(crate) fn sequence_number(name: &[u8]) -> Option<&[u8; 10]> {
         .filter(|it| it.iter().all(u8::is_ascii_digit))
 }
 
-/// The names in a reply to `getChildren`, sequential ones in their order.
+/// The names in a reply to `getChildren`. Sequential nodes are sorted by their numbers.
 pub(crate) fn children(mut fields: Fields<'_>) -> Option<Vec<&[u8]>> {
     let mut names = (0..fields.i32()?)
         .map(|_| fields.sized())
@@ -185,6 +191,7 @@ fn arguments(operation: &str, mut fields: Fields<'_>) -> Option<String> {
                 _ => "",
             }
         }
+        // The only byte after the path is the flag that sets a watch.
         "exists" | "getData" | "getChildren" if fields.0 == [1] => " (watch)",
         _ => "",
     };
@@ -232,7 +239,7 @@ impl Codec for Jute {
     }
 }
 
-/// Bytes after their length.
+/// Prefixes the bytes with their length.
 pub(crate) fn sized(bytes: &[u8]) -> Vec<u8> {
     let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
     [&length.to_be_bytes(), bytes].concat()

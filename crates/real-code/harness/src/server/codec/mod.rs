@@ -1,4 +1,8 @@
 //! The protocols of the servers, as far as the proxy needs them: to split requests, and to describe them and their replies.
+//!
+//! `fencepost test` puts a proxy between the programs under test and their servers, and each connection has a `Codec` for its protocol.
+//! Requests get numbers, by which a schedule says where a fault happens. The descriptions appear in *timelines*, which list the steps of
+//! a run. A *pattern* is a description without the values that differ between repetitions, such as tokens and times.
 
 pub(crate) mod etcd;
 pub(crate) mod generic;
@@ -54,7 +58,7 @@ pub(crate) enum Timeout {
 /// One command, statement or operation.
 #[derive(Debug, Default)]
 pub(crate) struct Message {
-    /// The part that no token or time changes.
+    /// The part of the message that no token or time changes, such as the name of a command.
     pub(crate) name: String,
     /// The text that the message shares with its repetitions, such as further polls.
     pub(crate) pattern: String,
@@ -64,7 +68,7 @@ pub(crate) struct Message {
     pub(crate) effect: Effect,
     /// The keys or tables that the message names, as far as they are known. No verdict depends on them.
     pub(crate) targets: Vec<String>,
-    /// The keys that it polls, if it can poll several.
+    /// The keys that the message polls, if it can poll several.
     pub(crate) queues: Vec<String>,
     /// The timeout, if the message is a blocking command of Redis.
     pub(crate) timeout: Option<Timeout>,
@@ -76,7 +80,7 @@ pub(crate) struct Message {
     pub(crate) reads_data: bool,
     /// Whether a real server may answer it with the error that [`Codec::reject`] gives.
     pub(crate) can_be_rejected: bool,
-    /// Whether that error is the timeout of a statement that cannot conflict with another.
+    /// Whether the only error for this message is a statement timeout, because the statement cannot conflict with another statement.
     pub(crate) can_only_time_out: bool,
     /// The channels whose notifications it asks for, for as long as its connection lasts.
     pub(crate) channels: Vec<String>,
@@ -149,6 +153,7 @@ impl Reply {
         let whole = self.is_error.then_some(&self.text);
         let text = self.first_error.as_ref().or(whole)?;
         Some(
+            // The descriptions of several replies are joined with `; `, and the description of an error starts with `error `.
             text.split_once("error ")
                 .filter(|it| it.0.is_empty() || it.0.ends_with("; "))
                 .map_or(text, |it| it.1),
@@ -159,9 +164,9 @@ impl Reply {
 /// What the proxy sends for a request. Either part may be empty.
 #[derive(Debug, Default)]
 pub(crate) struct Delivery {
-    /// To the server.
+    /// The bytes for the server.
     pub(crate) request: Vec<u8>,
-    /// To the client, after the server's own reply.
+    /// The bytes for the client, which follow the server's own reply.
     pub(crate) reply: Vec<u8>,
 }
 
@@ -181,7 +186,8 @@ impl Delivery {
     }
 }
 
-/// A name that no server knows. A request with it fails on the server, which aborts a transaction as any error does.
+/// A name that no server knows. To inject an error, a codec puts this name in a request, and later replaces the server's complaint
+/// with a realistic error. The request really fails on the server, which aborts a transaction as any error does.
 const UNKNOWN_NAME: &str = "fencepost_rejected";
 
 /// The name that replaces `UNKNOWN_NAME` for a [permanent](Rejection::Permanent) error.
@@ -200,7 +206,7 @@ pub(crate) trait Codec {
 
     fn replies(&mut self, bytes: &[u8]) -> Reply;
 
-    /// Makes a request that it has decoded fail.
+    /// Returns what the proxy must send so that a decoded request fails. By default, the request is forwarded unchanged.
     fn reject(&self, request: &[u8], _: Rejection) -> Delivery {
         Delivery::of_request(request.into())
     }
@@ -257,13 +263,13 @@ impl<'a> Fields<'a> {
         self.take(8)?.try_into().ok().map(i64::from_be_bytes)
     }
 
-    /// Bytes after their length. A negative length stands for null, which is read as empty.
+    /// Reads a 32-bit length and then that many bytes. A negative length stands for null, which is read as empty.
     pub(crate) fn sized(&mut self) -> Option<&'a [u8]> {
         let length = usize::try_from(self.i32()?).unwrap_or(0);
         self.take(length)
     }
 
-    /// Bytes before a zero.
+    /// Reads a string that ends with a zero byte, and returns it without that byte.
     pub(crate) fn terminated(&mut self) -> Option<&'a [u8]> {
         let length = self.0.iter().position(|it| *it == 0)?;
         self.take(length + 1).map(|it| &it[..length])

@@ -1,4 +1,14 @@
-//! PostgreSQL's protocol. `postgres-protocol` parses what the server sends; it has no parser for the other direction.
+//! Decodes PostgreSQL's protocol for the test's proxy: splits requests, describes them and their replies, and makes statements fail.
+//! `postgres-protocol` parses what the server sends, but it has no parser for the other direction.
+//!
+//! After the start-up message, each message has a one-letter *tag*, a length and a body. These tags occur here:
+//!
+//! - From the client: `Q` simple query, `P` parse, `B` bind, `E` execute, `C` close, `S` sync, and `X` terminate.
+//! - From the server: `Z` ready for a query, `K` the backend's key, `T` the description of rows, `E` error, `N` notice, and `v` the offer
+//!   of an older protocol version.
+//!
+//! To inject an error, `reject` replaces a statement with the execution of a name that does not exist, so that the server really aborts
+//! the transaction. `translate` then replaces the server's complaint with a realistic error.
 
 use std::collections::HashMap;
 use std::io;
@@ -16,10 +26,13 @@ use super::{
 use crate::fault_kind::Rejection;
 
 const LONGEST_STATEMENT: usize = 120;
+/// The code that a request to cancel a query has in place of the protocol version.
 const CANCEL_REQUEST: i32 = 80_877_102;
+/// The codes of the requests for TLS and for GSSAPI encryption.
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
 /// Follows [`UNKNOWN_NAME`] if the error is to be a serialization failure.
 const CONFLICT: &str = "_conflict";
+// The bodies of error messages. Each field starts with a letter: `S` and `V` for the severity, `C` the SQLSTATE, and `M` the text.
 const SERIALIZATION_FAILURE: &str =
     "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
 const NO_PRIVILEGE: &str = "SERROR\0VERROR\0C42501\0Mpermission denied\0\0";
@@ -43,12 +56,13 @@ pub(crate) struct Postgres {
     has_skipped: bool,
 }
 
+/// Builds a message. Its 32-bit length includes the four bytes of the length itself.
 fn encode(tag: u8, body: &(impl AsRef<[u8]> + ?Sized)) -> Vec<u8> {
     let body = body.as_ref();
     [&[tag], &(body.len() + 4).to_be_bytes()[4..], body].concat()
 }
 
-/// No text starts with a zero byte, but a small integer in the binary format does.
+/// Describes a parameter. No text starts with a zero byte, but a small integer in the binary format does.
 fn value(bytes: &[u8]) -> String {
     match bytes {
         [0, _] | [0, _, _, _] | [0, 0, 0, _, _, _, _, _] => bytes
@@ -59,6 +73,7 @@ fn value(bytes: &[u8]) -> String {
     }
 }
 
+/// Describes a statement. `verb` is empty if the statement is executed, and `prepare` with a space if it is only prepared.
 fn statement(verb: &str, sql: &Sql<'_>, parameters: &[&[u8]]) -> Message {
     let pattern = format!("{verb}{}", without_identifiers(&sql.code()));
     // On one line, a comment would swallow the statement.
@@ -97,7 +112,7 @@ fn statement(verb: &str, sql: &Sql<'_>, parameters: &[&[u8]]) -> Message {
 }
 
 impl Postgres {
-    /// The next complete message, with its type. Those before the start of the session have none.
+    /// The next complete message, with its tag. The messages before the start of the session have no tag.
     fn frame<'a>(&self, rest: &mut Fields<'a>) -> Option<(Option<u8>, Fields<'a>)> {
         let tag = rest.take(self.has_started.into())?.first().copied();
         let length = usize::try_from(rest.i32()?).ok()?.checked_sub(4)?;
@@ -128,7 +143,7 @@ impl Postgres {
         statement("", &sql, parameters)
     }
 
-    /// `None` for the messages that only accompany a statement.
+    /// Describes a message of the client. Returns `None` for the messages that only accompany a statement.
     fn request(&mut self, tag: Option<u8>, mut fields: Fields<'_>) -> Option<Message> {
         let named = |name, effect| Message {
             effect,
@@ -186,7 +201,7 @@ impl Postgres {
                 b'2' | b'G' | b'H' | b'W' => self.is_executing = true,
                 _ => {}
             }
-            // The parser knows only protocol 3.0, so neither the longer key of 3.2 nor the offer of an older version.
+            // The parser knows only protocol 3.0, so it can read neither the longer key of 3.2 nor the offer of an older version.
             match &frame[..] {
                 [b'K', _, _, _, _, body @ ..] => {
                     self.session = Fields(body).i32().map(Session::from);
@@ -271,6 +286,7 @@ impl Codec for Postgres {
     fn replies(&mut self, bytes: &[u8]) -> Reply {
         let mut reply = Reply::default();
         if !self.has_started {
+            // Before the session starts, the server only declines requests for encryption.
             reply.text = "no".to_owned();
             return reply;
         }
@@ -316,6 +332,7 @@ impl Codec for Postgres {
         let (mut decoder, mut is_rejected) = (decoder(), false);
         Delivery::of_request(self.replace(request, |tag, mut fields| {
             if let Some(message) = decoder.request(tag, fields) {
+                // If any statement can conflict, only such statements fail. Otherwise the statements that can time out fail.
                 is_rejected = message.can_be_rejected && message.can_only_time_out != can_conflict;
             }
             match tag.filter(|_| is_rejected)? {
@@ -349,7 +366,8 @@ impl Codec for Postgres {
         })
     }
 
-    /// A simple query would drop the client's unnamed statement. During an execution, Sync would commit it.
+    /// This uses a named statement, because a simple query would drop the client's unnamed statement. Nothing is sent during an
+    /// execution, because the final Sync message would commit that execution.
     fn allow_commit_delay(&self) -> Option<Vec<u8>> {
         let messages = [
             (b'P', "fencepost_set\0SET synchronous_commit = on\0\0\0"),

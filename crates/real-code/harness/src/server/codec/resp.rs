@@ -1,5 +1,8 @@
 //! The codec for Redis's protocol, RESP 2 and 3. It splits requests, describes them and their replies, and sends the harness's own
 //! requests.
+//!
+//! To inject an error, the test's proxy replaces a command with a name that Redis does not know (`reject`), and then replaces the server's
+//! complaint with a realistic error (`translate`). A transient error becomes `LOADING`, and a permanent error becomes `NOPERM`.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -18,7 +21,7 @@ use super::{
 use crate::error::{Error, Result};
 use crate::fault_kind::Rejection;
 
-/// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
+/// Commands that only prepare a connection. They get no faults, since a fault there is much like a fault at the next request.
 pub(in crate::server) const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
@@ -26,7 +29,8 @@ pub(in crate::server) const SETUP: [&str; 9] = [
 /// The subcommands of the `SETUP` commands that concern other clients.
 const ABOUT_OTHERS: [&str; 6] = ["FLUSH", "KILL", "LIST", "PAUSE", "UNBLOCK", "UNPAUSE"];
 
-/// Other commands that get no `LOADING`, besides subscriptions. Except for PING, Redis executes them while it loads.
+/// The commands that never get an injected error, in addition to `SETUP` and subscriptions. Except for PING, a real Redis executes
+/// them even while it loads its data.
 pub(in crate::server) const NEVER_REJECTED: [&str; 23] = [
     "ACL",
     "CONFIG",
@@ -52,6 +56,7 @@ pub(in crate::server) const NEVER_REJECTED: [&str; 23] = [
     "UNWATCH",
     "WATCH",
 ];
+/// The commands whose reply the server chooses at random.
 const RANDOM: [&str; 5] = [
     "HRANDFIELD",
     "RANDOMKEY",
@@ -140,7 +145,7 @@ fn message(words: &[Vec<u8>]) -> Message {
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
         whole_text: None,
         timeout: timeout(&name, rest),
-        // The server's count of changes tells reads from writes.
+        // Every command counts as a possible write here. The server's count of changes later distinguishes reads from writes.
         effect: if name.ends_with("PUBLISH") {
             Effect::UncountedWrite
         } else {
@@ -228,7 +233,7 @@ fn strings(frame: Frame) -> Vec<Vec<u8>> {
     }
 }
 
-/// The replies in `bytes`, for a timeline, and how many of them are no pushed messages.
+/// The text of the replies in `bytes`, for a timeline, and the number of replies that are not pushed messages (which start with `>`).
 fn replies_text(mut bytes: &[u8]) -> (String, usize) {
     let (mut replies, mut answers) = (Vec::new(), 0);
     while let Some(first) = bytes.first() {
@@ -252,6 +257,7 @@ fn first_error(mut bytes: &[u8]) -> Option<String> {
         let end = bytes.iter().position(|it| *it == b'\r')?;
         let (kind, line) = bytes[..end].split_first()?;
         let line = String::from_utf8_lossy(line);
+        // The body of a string with a length is skipped, with its line break, so that a value is never mistaken for an error.
         let body = match kind {
             b'-' => return Some(error_text(&line)),
             b'$' | b'=' | b'!' => line.parse().map_or(0, |it: usize| it.saturating_add(2)),

@@ -1,6 +1,9 @@
 //! Works out from the tokens of an SQL text what the text can do. A name, a literal or a comment is never mistaken for a keyword.
 //!
 //! A printed token can differ from its source, so every text here is cut from the program's own bytes.
+//!
+//! The test's proxy needs two facts about a statement: its *effect* (whether it may write), and its *risk* (which transient error a real
+//! server could give it, and the test may therefore inject). A statement that is not recognised counts as a write that can time out.
 
 use std::ops::Range;
 
@@ -81,7 +84,7 @@ pub(crate) struct Sql<'a> {
 
 /// `None` if the text cannot be read. A client may use another encoding than UTF-8.
 fn tokens(source: &[u8]) -> Option<Vec<Located>> {
-    // With a letter for each byte outside ASCII, a column counts bytes. PostgreSQL takes them for letters too.
+    // Each byte outside ASCII becomes a letter, so that a column counts bytes. PostgreSQL treats such bytes as letters too.
     let letter = |byte: &u8| {
         if byte.is_ascii() {
             char::from(*byte)
@@ -109,7 +112,7 @@ fn tokens(source: &[u8]) -> Option<Vec<Located>> {
     located.collect()
 }
 
-/// A semicolon in parentheses, or in the body of `BEGIN ATOMIC`, ends no statement.
+/// Splits the tokens into statements. A semicolon in parentheses, or in the body of `BEGIN ATOMIC`, does not end a statement.
 fn statements(source: &[u8], tokens: &[Located]) -> Vec<Statement> {
     let (mut all, mut current, mut depth) = (Vec::new(), Statement::default(), 0_usize);
     for (token, range) in tokens {
@@ -119,6 +122,7 @@ fn statements(source: &[u8], tokens: &[Located]) -> Vec<Statement> {
         } else if !matches!(token, Token::Whitespace(_)) {
             let word = String::from_utf8_lossy(&source[range.clone()]).to_lowercase();
             match (current.words.last().map(String::as_str), word.as_str()) {
+                // After a dot or `AS`, these words are names. Elsewhere `CASE` counts as an opening, because it has its own `END`.
                 (Some("." | "as"), "case" | "end") => {}
                 (_, "(" | "case") | (Some("begin"), "atomic") => depth += 1,
                 (_, ")" | "end") => depth = depth.saturating_sub(1),
@@ -213,6 +217,7 @@ impl<'a> Sql<'a> {
                 .map(String::as_str),
         );
         let table = |index: usize| match &words[index..] {
+            // No table follows `FOR UPDATE`, `DO UPDATE` or `FOR NO KEY UPDATE`.
             ["for" | "do" | "key", "update", ..] => None,
             [_, "from" | "join" | "into" | "update", _, ".", name, ..]
             | [_, "from" | "join" | "into" | "update", name, ..] => Some(*name),

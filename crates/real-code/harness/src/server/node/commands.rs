@@ -1,6 +1,10 @@
-//! Runs the commands of a server file, on the virtual clock and under the connection guard.
+//! Runs the shell commands of a *server file*, which describes a server that has no built-in support. The commands run on the virtual
+//! clock, and under the guard that limits their connections.
 //!
-//! A command can need time while the run's clock stands still. The node's own clock then moves ahead alone.
+//! `prepare` creates the data directory, of which a clean copy is kept in `prepared`. `start` runs the server. `reset` and `setup` run as
+//! its clients, to remove the data of the last run and to create what the next run needs. A parameter named `key` is one of these names.
+//!
+//! A command can need time while the run's clock stands still. The server's own clock then moves ahead alone, by a change of `start`.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -31,6 +35,7 @@ const CANNOT_RUN: [Option<i32>; 2] = [Some(126), Some(127)];
 pub(super) struct FileState {
     /// The proxy's port for all clients, if the file asks for one.
     shared_listener: Option<TcpListener>,
+    /// The ports that the commands get as `PORT2` to `PORT4`.
     spare_ports: [u16; 3],
     /// How long the last start took.
     start_duration: Millis,
@@ -53,13 +58,14 @@ pub(super) fn failure(file: &ServerFile, key: &str, status: ExitStatus) -> Strin
     text
 }
 
-/// `PATH` for commands that run in another directory. Debian puts servers in `/usr/sbin`, which most users' `PATH` lacks.
+/// `PATH` for commands that run in another directory. Debian puts servers in `/usr/sbin`, which is not on most users' `PATH`.
 fn server_path() -> OsString {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let directories = std::env::split_paths(&path).filter_map(|it| std::path::absolute(it).ok());
     std::env::join_paths(directories.chain(["/usr/sbin".into()])).unwrap_or(path)
 }
 
+/// Chooses how the virtual clock reaches a script's programs: through the preloaded library, or through the tracer.
 fn mechanism(file: &ServerFile, script: &str) -> Result<Mechanism> {
     let directory = file.directory()?.display().to_string();
     let expand = |word: &str| word.replace("$FILE_DIR", &directory);
@@ -96,7 +102,7 @@ impl Node {
         if !std::mem::replace(&mut self.file_state.is_used, true) {
             return Ok(());
         }
-        // Periodic timers get the same phase in each run.
+        // Each run starts at a whole second, so that periodic timers have the same phase in each run.
         self.set_time(self.time().next_multiple_of(1000) - self.start)?;
         if file.reset.is_none() {
             self.lead = 0;
@@ -109,6 +115,7 @@ impl Node {
 
     /// Starts the server in a copy of the prepared directory.
     pub(super) fn start_empty(&mut self, file: &ServerFile) -> Result<()> {
+        // The port is 0 until `prepare` has run for the first time.
         let mut is_prepared = self.port != 0;
         with_free_ports(|| {
             self.process = None;
@@ -126,13 +133,13 @@ impl Node {
     /// Starts the server again, so far in the past that it is ready about now. Its wall clock is then corrected.
     pub(super) fn restart_from_file(&mut self, file: &ServerFile, keeps_data: bool) -> Result<()> {
         let start = self.start;
-        // Requests take no time, so it may not yet have done what it put off with a timeout of zero.
+        // Requests take no virtual time, so the server may not yet have done work that it postponed with a timeout of zero.
         let next_instant = self.time() + 1;
         while keeps_data && self.end_next_wait(next_instant)? {
             self.wait()?;
         }
         if keeps_data && file.saves_data == SavesData::OnExit {
-            // The end of the shell would kill the server.
+            // The first process is the shell, whose end would kill the server. It gets the signal only if it is the only process.
             let processes = Tree::of(self.process_id()?).processes;
             for process in &processes[usize::from(processes.len() > 1)..] {
                 let _ = kill(*process, Signal::SIGTERM); // It may have ended.
@@ -241,7 +248,7 @@ impl Node {
         }
     }
 
-    /// Moves the clock to the server's next timer, and ends that. Returns false if there is none until `limit`.
+    /// Moves the clock to the server's next timer, and fires that timer. Returns false if no timer is due by `limit`.
     fn end_next_wait(&mut self, limit: Millis) -> Result<bool> {
         let Some(timer) = self.next_timer.filter(|it| it.deadline <= limit) else {
             return Ok(false);

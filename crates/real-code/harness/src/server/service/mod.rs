@@ -1,4 +1,9 @@
 //! What the harness needs from each kind of server: to start it, to reset it, and to see who has a lock.
+//!
+//! `Service` is the interface to one running server, and `Profile` has the fixed facts about its kind. The *harness* is the code of
+//! `fencepost test`. It tests either *workers*, which use a lock library, or an application, whose *checks* are queries or commands that
+//! examine the data after a run. The *store* is the server with the data that the lock protects. A server is *at rest* when it can do
+//! nothing more without input or virtual time.
 
 mod etcd;
 pub(super) mod etcd_mirror;
@@ -105,7 +110,7 @@ pub(crate) trait Service {
     /// Deletes all data, and what clients have left.
     fn reset(&mut self) -> Result<()>;
 
-    /// Whether the last [`Service::reset`] has left something. Its next start then has new data.
+    /// Whether the last [`Service::reset`] has left something behind. The server then gets a new data directory at its next start.
     fn is_spoiled(&self) -> bool {
         false
     }
@@ -120,6 +125,7 @@ pub(crate) trait Service {
         Ok(false)
     }
 
+    /// Runs the query of an application's check.
     fn answer(&mut self, _query: &str) -> Result<Answer> {
         Err(Error::new("this server takes no query"))
     }
@@ -137,12 +143,12 @@ pub(crate) trait Service {
         false
     }
 
-    /// This and the next four are for a server that [can delay commits](Service::can_delay_commits).
+    /// This method and the next four are for a server that [can delay commits](Service::can_delay_commits).
     fn commit_position(&mut self) -> Result<CommitPosition> {
         Ok(CommitPosition::default())
     }
 
-    /// Why a commit since then has not waited, if one has changed data that other sessions see.
+    /// Why a commit since this position has not waited, if such a commit has changed data that other sessions can see.
     fn undelayed_commit(&mut self, _: &CommitPosition) -> Result<Option<UndelayedCommit>> {
         Ok(None)
     }
@@ -183,7 +189,7 @@ pub(crate) trait Service {
         Ok(Vec::new())
     }
 
-    /// Called once, if no judge needs its keys. It may then report none.
+    /// Called once if the test does not need the server's keys. The server may then report no keys.
     fn ignore_keys(&mut self) {}
 
     /// A number that changes with each write, if the server has one.
@@ -214,7 +220,7 @@ pub(crate) trait Service {
         None
     }
 
-    /// Called once, if it has the data.
+    /// Called once if this server is the store.
     fn become_store(&mut self) -> Result<()> {
         Ok(())
     }
@@ -229,12 +235,13 @@ pub(crate) trait Service {
         )])
     }
 
-    /// What points the usual clients at a worker's port, and away from the user's own accounts.
+    /// The environment variables that point the usual clients at a worker's port, and away from the user's own accounts.
     fn client_settings(&self, _port: u16, _directory: &Path) -> Result<Environment> {
         Ok(Environment::new())
     }
 
-    /// The answer to a request that the server would get wrong, and so must not see. An error if the answer is unknown.
+    /// The correct response to a request that the server would handle wrongly, and so must not see. The result is `None` for any other
+    /// request, and an error if the correct response is unknown.
     fn correction(&self, _request: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(None)
     }
@@ -327,7 +334,7 @@ pub(crate) fn tick(lease: Millis) -> Millis {
     lease / 10
 }
 
-/// What a server has logged between these two.
+/// The text of the server's log between `before` and `after`, which is where it prints its version.
 fn logged(server: &Server, before: &str, after: char) -> String {
     let log = server.log();
     let text = log
@@ -338,6 +345,7 @@ fn logged(server: &Server, before: &str, after: char) -> String {
 
 /// Replaces all of the user's variables that start with `prefix`, and keeps loopback from going through an HTTP proxy.
 pub(crate) fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
+    // Each pair is the name of a variable and its value.
     let old =
         std::env::vars_os().filter(|it| it.0.as_encoded_bytes().starts_with(prefix.as_bytes()));
     let new = new

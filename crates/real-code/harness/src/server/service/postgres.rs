@@ -1,5 +1,9 @@
 //! Starts and observes PostgreSQL. `pg_locks` shows which session has an advisory lock or a table lock. A lease in a row is not
 //! observed.
+//!
+//! `fencepost test` runs either *workers*, which use a lock library, or an application with its own `setup` and checks. For workers, the
+//! server lists its locks as *keys*, and can also be the *store*, whose table `data` the lock protects. One cluster serves many runs, so
+//! `reset` drops what a run has created. If that leaves something behind, the cluster is *spoiled*, and the next start creates it anew.
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
@@ -32,7 +36,7 @@ pub(super) const PROFILE: Profile = Profile {
     ready: "ready to accept",
     stop_signal: postgres::STOP,
     has_timers: true,
-    // After a crash, until its checkpointer has started.
+    // After a crash, the server sleeps until its checkpointer has started.
     start: Start::Sleeping,
     create: |server, _| {
         let cluster = Cluster::with_superuser(server, SUPERUSER)?;
@@ -82,7 +86,7 @@ const STATE: &str = "
     UNION ALL SELECT datname::text FROM pg_stat_database it WHERE datname = 'template1' AND to_jsonb(it)->>'sessions' <> '0'
     ORDER BY 1";
 
-/// The name and session of each lock. Those that are shared or have no name, such as row locks, get that of their session.
+/// Lists the name and the session of each lock. Locks that are shared or have no name, such as row locks, are named after their session.
 const LOCKS: &str = "
     PREPARE locks AS SELECT CASE
         WHEN locktype = 'advisory' AND mode = 'ExclusiveLock' THEN 'advisory:' || CASE objsubid
@@ -92,13 +96,14 @@ const LOCKS: &str = "
         ELSE 'session:' || pid END, pid
     FROM pg_locks WHERE granted AND locktype <> 'virtualxid' AND pid <> pg_backend_pid()";
 
-/// Unlike `pg_relation_size`, this waits for no lock that a worker has.
+/// Lists the unlogged tables and sequences that are not empty. Unlike `pg_relation_size`, this never waits for a worker's lock.
 const UNLOGGED: &str = "
     SELECT CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, relname FROM pg_class
     WHERE relpersistence = 'u' AND relkind IN ('r', 'S') AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0
     ORDER BY relname";
 
-/// A trigger logs each write. One commit can unblock another in the same step, and a worker may lock the table itself.
+/// Creates the table `data`, with a trigger that logs each write. Reading the table would not be enough, because one commit can unblock
+/// another in the same step, and a worker may lock the table itself.
 const LOG: &str = "
     CREATE SCHEMA fencepost;
     CREATE TABLE fencepost.writes (id bigserial, value text, pid int DEFAULT pg_backend_pid());
@@ -127,8 +132,9 @@ struct Postgres {
     cluster: Cluster,
     stream: Option<TcpStream>,
     is_store: bool,
+    /// Whether the cluster already has the role under which programs log in.
     has_role: bool,
-    /// False for an application.
+    /// Whether `keys` lists the locks. This is false exactly when an application is tested.
     lists_locks: bool,
     /// The [`STATE`] of a new cluster.
     clean_state: Rows,
@@ -183,7 +189,7 @@ impl Postgres {
         self.try_send(request)?.map_err(no_answer)
     }
 
-    /// The inner error is the server's.
+    /// Sends a request. The inner error is the server's error message, and the outer error is a failure of the connection.
     fn try_send(&mut self, request: &[u8]) -> Result<Result<Rows, String>> {
         exchange(connected(&mut self.stream)?, request).map_err(no_answer)
     }
@@ -322,11 +328,11 @@ impl Service for Postgres {
         if self.lists_locks {
             self.drop_objects()?;
         } else {
-            // It fails if other roles' objects depend on them.
+            // Dropping the objects fails if the objects of other roles depend on them.
             self.is_spoiled = self.clean_up() != Ok(true);
         }
         if self.is_store {
-            // Not TRIGGER, by which a worker could make the superuser run its code.
+            // The role does not get the TRIGGER privilege, by which a worker could make the superuser run its code.
             self.query(&format!(
                 "DELETE FROM data; INSERT INTO data VALUES (''); DELETE FROM fencepost.writes; \
                  GRANT SELECT, INSERT, UPDATE, DELETE ON data TO {ROLE}"
@@ -368,9 +374,10 @@ impl Service for Postgres {
         Ok(CommitPosition { snapshot, log })
     }
 
-    /// A commit without a logged change never waits. That of `NOTIFY`, or of a temporary table, hides no race.
+    /// A commit without a logged change never waits. For the commit of `NOTIFY` or of a temporary table, that does not hide any race.
     fn undelayed_commit(&mut self, since: &CommitPosition) -> Result<Option<UndelayedCommit>> {
         let (CommitPosition { snapshot, log }, end) = (since, self.commit_position()?.log);
+        // There is one row for each transaction that has committed since then. It says whether the log has grown by a real change.
         let commits = self.query(&format!(
             "SELECT pg_wal_lsn_diff('{end}', '{log}') > {BARE_COMMIT_BYTES} \
              FROM generate_series(txid_snapshot_xmin('{snapshot}'), txid_snapshot_xmax(txid_current_snapshot()) - 1) id \
@@ -468,6 +475,7 @@ impl Service for Postgres {
     }
 
     fn data(&mut self, _: &Keys) -> Result<Vec<(Vec<u8>, Option<Session>)>> {
+        // The columns are the value and the process id of the writer's session.
         let write = |row: Vec<Vec<u8>>| {
             (
                 row[0].clone(),
@@ -489,6 +497,7 @@ impl Service for Postgres {
         if !self.lists_locks {
             return Ok(Keys::new());
         }
+        // The columns are the name of the lock and the process id of its session.
         let key = |row: Vec<Vec<u8>>| {
             let session = String::from_utf8_lossy(&row[1]).parse().ok();
             (

@@ -1,4 +1,8 @@
-//! Redis. A key belongs to the worker that wrote it.
+//! Starts, resets and observes a Redis or Valkey server for `fencepost test`. A key belongs to the worker whose request wrote it.
+//!
+//! The harness reads the keys with a Lua script, the *snapshot*. A key outside database 0 is named with a prefix, as in `db3:job`.
+//! An *entry* is the value of a string or one item of a collection, and the snapshot gives its SHA-1 hash. For an application, as opposed
+//! to the workers of a lock library, only the expiry of keys matters, so the snapshot leaves out the values.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -34,8 +38,8 @@ pub(super) const PROFILE: Profile = Profile {
 /// Lists the name, type, value, entries and time to live of each key, and the shortest time to live of its fields.
 /// SCAN, unlike KEYS, deletes the keys that have expired, and HRANDFIELD does so for fields. HPTTL needs Redis 7.4.
 ///
-/// With the argument `times`, it lists only the keys that expire, and no values. The further arguments name those that
-/// did so last time. If they are still all that the server counts, no other key is read.
+/// With the argument `times`, the script lists only the keys that have an expiry, and no values. The further arguments name the keys
+/// that had an expiry last time. If the server counts no other such keys, no other key is read.
 const SNAPSHOT: &str = "
     local function times_to_live(key, kind, items)
         local whole, fields = redis.call('PTTL', key), {}
@@ -100,7 +104,7 @@ const SNAPSHOT: &str = "
 const SHA1_DIGITS: usize = 40;
 const DATABASES: u8 = 16;
 
-/// What `WAIT` makes a primary send.
+/// The request for an acknowledgement that `WAIT` makes a primary send to its replicas.
 const GET_ACK: &[u8] = b"*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 /// Without heartbeats and timeouts, a link does not depend on the time between runs.
 const REPLICATION: [[&str; 2]; 3] = [
@@ -115,7 +119,7 @@ struct Redis {
     /// The port of its primary, if it is a replica.
     primary: Option<u16>,
     ignores_values: bool,
-    /// If it ignores values, the keys of the last snapshot.
+    /// The keys of the last snapshot, if values are ignored.
     expiring: BTreeSet<String>,
     /// The scripts that clients have loaded since the last start or reset. No command lists them.
     scripts: BTreeSet<Vec<u8>>,
@@ -176,6 +180,7 @@ impl Replication for Redis {
     fn streaming_replicas(&mut self) -> Result<usize> {
         let info = self.call(&["INFO", "replication"])?.concat();
         let info = String::from_utf8_lossy(&info);
+        // This message is replicated, so it gives the replicas an offset above zero to acknowledge.
         if info.contains("master_repl_offset:0") {
             self.call(&["PUBLISH", "fencepost", ""])?;
         }
@@ -185,7 +190,8 @@ impl Replication for Redis {
             .count())
     }
 
-    /// The first PING can be answered before other input of the same turn, and the second before its effects are sent.
+    /// Sends three PINGs. Redis can answer the first before it handles other input of the same turn of its event loop, and the second
+    /// before it has sent the effects of that input.
     fn handle_input(&mut self) -> Result<()> {
         (0..3).try_for_each(|_| self.call(&["PING"]).map(drop))
     }
@@ -225,7 +231,7 @@ impl Service for Redis {
         Ok(self)
     }
 
-    /// In a script, no command can block or subscribe.
+    /// The query runs in a script, where no command can block or subscribe.
     fn answer(&mut self, query: &str) -> Result<Answer> {
         let words = shlex::split(query).unwrap_or_default();
         let script = ["EVAL", "return redis.pcall(unpack(ARGV))", "0"];
@@ -294,6 +300,7 @@ impl Service for Redis {
         let rows = self.call(&Vec::from_iter(
             script.chain(known.iter().map(String::as_str)),
         ))?;
+        // The reply is a flat list, with the six values of the snapshot for each key.
         let rows = rows.as_chunks::<6>().0;
         if self.ignores_values {
             self.expiring
@@ -303,6 +310,7 @@ impl Service for Redis {
         self.call(&["PING"])?;
         let expiry = |time_to_live: &[u8]| {
             let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>();
+            // A negative number means no expiry, and does not parse. The key is first gone one millisecond after its time to live.
             time_to_live.ok().map(|it| now + it + 1)
         };
         let key = |[name, kind, value, entries, key_time, field_time]: &[Vec<u8>; 6]| {
@@ -327,6 +335,7 @@ impl Service for Redis {
         self.call_on("WATCH", key)
     }
 
+    /// The transaction is aborted, and so does not return PONG, exactly if the watched key was written.
     fn unwatch(&mut self) -> Result<bool> {
         self.call(&["MULTI"])?;
         self.call(&["PING"])?;

@@ -1,4 +1,8 @@
-//! S3, as MinIO serves it. An object belongs to the worker that wrote it.
+//! Starts, resets and observes MinIO, which stands in for S3 in `fencepost test`. An object belongs to the worker that wrote it.
+//!
+//! MinIO keeps a file named `xl.meta` for each object, which this file calls the object's *record*. The harness reads the records to see
+//! which objects have changed, and asks the server only for those objects. A *tag* is an ETag. Where MinIO would answer a request
+//! differently from S3, `correction` gives the response that the test's proxy sends instead.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -24,6 +28,7 @@ pub(super) const PROFILE: Profile = Profile {
     ready: "API: http",
     stop_signal: Signal::SIGKILL,
     has_timers: true,
+    // MinIO gets this many milliseconds of virtual time to start.
     start: Start::Traced(3000),
     create: |server, lease| {
         Ok(Box::new(S3 {
@@ -43,6 +48,7 @@ pub(super) const PROFILE: Profile = Profile {
 
 const SLOW_DOWN: &str = "503 Slow Down\nContent-Type: application/xml\n\n\
     <Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>";
+/// The HTTP status and the error code of S3.
 const PRECONDITION_FAILED: (&str, &str) = ("412 Precondition Failed", "PreconditionFailed");
 
 fn object_name(request: &Request<'_>) -> Option<Vec<u8>> {
@@ -63,7 +69,7 @@ fn describe(request: &Request<'_>) -> Message {
 }
 
 struct Object {
-    /// MinIO's file about it, which each write changes.
+    /// The content of MinIO's metadata file for the object, which each write changes.
     record: Vec<u8>,
     tag: Vec<u8>,
     /// `None` for the marker of a deletion.
@@ -76,6 +82,7 @@ struct S3 {
     bucket: PathBuf,
     port: u16,
     objects: BTreeMap<Vec<u8>, Object>,
+    /// Whether the last call of `keys` has sent a request to the server.
     has_asked: bool,
 }
 
@@ -108,9 +115,11 @@ impl S3 {
         }
     }
 
-    /// MinIO ignores `If-Match` in a DELETE and for a missing object, and `If-None-Match` in a copy.
+    /// The HTTP status and the error code with which the proxy must reject a conditional request, if any. MinIO itself ignores
+    /// `If-Match` in a DELETE and for a missing object, and `If-None-Match` in a copy.
     fn refusal(&self, request: &Request<'_>) -> Option<(&'static str, &'static str)> {
         let unquoted = |tag: &[u8]| String::from_utf8_lossy(tag).replace('"', "");
+        // A conditional delete of several objects is not supported.
         if request.method == "POST"
             && request.query.starts_with("delete")
             && request.body.windows(6).any(|it| it == b"<ETag>")
@@ -179,6 +188,7 @@ impl Service for S3 {
     }
 
     fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
+        // The port is 0 before the first start.
         if std::mem::replace(&mut self.port, port) == 0 {
             create_bucket(port)?;
             self.check_release()?;
