@@ -1,7 +1,11 @@
-//! Compares a failing run with runs that pass. Nothing here decides a verdict.
+//! Explains a failing run of an application by comparing it with runs that pass. Nothing here decides a verdict.
 //!
-//! Most writes differ between two runs in their tokens and times, so only the writes that the failing check can see are compared. A
-//! *lone run* is a run in which one copy of the application works alone.
+//! A *copy* is one instance of the application, and a *lone run* is a run in which one copy works alone. A *check* is the user's query or
+//! command that examines the data after a run. Most writes differ between two runs in their tokens and times, so only the writes that the
+//! failing check can see are compared.
+//!
+//! The result is built from *facts*, each of which is a sentence for the report and a remark at a *position* (a step) of the timeline.
+//! A *premise* is a recognised kind of failure for which the report knows a fix. *Targets* are keys or tables.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +24,7 @@ use crate::time::Millis;
 
 /// What has gone wrong in a run.
 pub(super) struct Harm<'a> {
-    /// What the report says about it.
+    /// What the report says about the failure.
     pub(super) message: &'a str,
     /// What the failing check has read.
     pub(super) seen: &'a Targets,
@@ -28,11 +32,11 @@ pub(super) struct Harm<'a> {
     pub(super) is_untouched: bool,
     /// The timeline matters up to this step.
     pub(super) end: usize,
-    /// The step that shows the harm.
+    /// The step that shows the failure, if the failure is the exit of a copy.
     pub(super) result: Option<usize>,
 }
 
-/// What one passing run has.
+/// The writes and the kinds of error of one passing run.
 #[derive(Debug, Default)]
 struct PassingRun {
     writes: Vec<Write>,
@@ -67,7 +71,8 @@ pub(super) struct PassingRuns {
 }
 
 impl PassingRuns {
-    /// The checks have passed after the last of the `lone` runs, and after the run of all copies `together`.
+    /// Collects what passing runs do. The checks have passed after the last of the `lone` runs, and after the run of all copies
+    /// `together`. `work` is the time by which a lone copy has done its work.
     pub(super) fn of(lone: &[Record], together: Option<&Record>, work: Millis) -> PassingRuns {
         let mut runs = Vec::from_iter(lone.iter().map(writes));
         let kinds_from = |time: Millis| {
@@ -105,7 +110,8 @@ impl PassingRuns {
         self.patterns.contains(&exchange.pattern)
     }
 
-    /// A check may read a view or a pattern of keys. Then all work on its servers counts.
+    /// Keeps, in each run, only the writes that the check can see. A check may read a view or a pattern of keys, so that no write names
+    /// its targets. In that case all writes to the check's servers count, except for the routine writes.
     fn as_seen<'a>(
         &'a self,
         failing: &'a [Write],
@@ -144,17 +150,18 @@ impl PassingRuns {
             writes(record),
             new_errors(record, &self.lone.errors, &together.errors),
         );
+        // Whether a server keeps rejecting a request for the data that the check reads.
         let is_refused = errors
             .iter()
             .any(|it| it.request().is_some_and(|it| harm.seen.has_any_of(it)) && it.lasts());
         let runs = self.as_seen(&all, &together.writes, harm.seen);
-        // In both cases work has not been done, and nothing shows that a write has done harm.
+        // In both cases some work has not been done, and nothing shows that a write has damaged the data.
         let finding = if is_refused || harm.is_untouched {
             runs.missing()
         } else {
             runs.first_difference(record)
         };
-        // A write after an exit has not led to it.
+        // A write that comes after the failing exit cannot have caused that exit.
         let finding = finding.filter(|it| {
             matches!(it.difference, Difference::Missing)
                 || harm.result.is_none_or(|exit| it.write.position() <= exit)
@@ -164,6 +171,7 @@ impl PassingRuns {
             .as_ref()
             .filter(|it| !matches!(it.difference, Difference::Missing));
         let position = harmful.map_or(harm.end, |it| it.write.position());
+        // `expiry` is the fact that a key has expired before that position, and `is_lease` says whether that key was a lease.
         let (expiry, is_lease) = leases::expired(record, &all, &self.expiring, position).unzip();
         if let Some(finding) = harmful {
             end = match finding.difference {
@@ -218,7 +226,7 @@ impl PassingRuns {
         }
     }
 
-    /// Where the harm of a write began.
+    /// The earlier step that has led to a damaging write, if there is such a step.
     fn origin(
         &self,
         record: &Record,

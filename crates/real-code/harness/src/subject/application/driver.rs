@@ -3,6 +3,10 @@
 //! A *copy* is one process of the application, which the runner calls a worker. A *job* exits after its work, and a *daemon*
 //! keeps running. A set-up command or a check runs as a single copy, once. The runner calls [`Driver`] for each request that
 //! its proxy intercepts, with the `index` of the connection, and the results go into the run's [`Record`].
+//!
+//! The *time to recover* is how long the copies run after the last fault has ended. An *extension* lets a run go on after that, to see
+//! whether the copies recover later. An *instant* is all that happens at one value of the virtual clock, and a *node* is a server.
+//! An *exchange* is a request with its reply. A *late* copy starts only at the first fault or change of order.
 
 mod repetitions;
 
@@ -49,7 +53,7 @@ pub(super) struct Timing {
     pub(super) recovery: Millis,
     /// How long a job may take.
     pub(super) work: Millis,
-    /// Ends the run then, whatever the copies are doing.
+    /// A fixed time at which the run ends, whatever the copies are doing.
     pub(super) end: Option<Millis>,
 }
 
@@ -62,7 +66,7 @@ struct Extension {
     start: Millis,
     end: Millis,
     instants: usize,
-    /// Starts are slow, so a copy that exits waits four times as long each time. This is how many periods are next.
+    /// How many periods (`Timing::every`) each copy waits after its next exit. Starts are slow, so the wait grows fourfold each time.
     periods: [Millis; MOST_WORKERS],
 }
 
@@ -71,6 +75,7 @@ pub(super) struct Copies {
     timing: Timing,
     extension: Option<Extension>,
     lease: Millis,
+    /// Whether faults are also tried at the requests that an ignored pattern of the server file may match only in their data.
     faults_loose_matches: bool,
     /// When each copy starts next.
     due: [Option<Millis>; MOST_WORKERS],
@@ -101,7 +106,7 @@ impl Copies {
         Copies { observer, ..self }
     }
 
-    /// Whether a request may have changed data. The end of a transaction has, if its connection has written.
+    /// Whether a request may have changed data. The end of a transaction counts as a change if its connection has written.
     fn track_write(&mut self, connection: usize, request: &Request, reply: &Reply) -> bool {
         match request.effect() {
             Effect::Preparation | Effect::Read => false,
@@ -160,12 +165,13 @@ impl Driver for Copies {
         ignored
     }
 
-    /// Only the plan knows what the checks read.
+    /// Every request qualifies here. The planning of faults narrows that down, because only it knows what the checks read.
     fn may_be_work(_: &Run<'_, Self>, _: usize, _: &Request) -> bool {
         true
     }
 
-    /// An application prints no `hold`. It acts on a lock that the replica lacks when it writes to another server.
+    /// An application does not print `hold` when it has the lock. A write to another server shows that it acts on a lock which the
+    /// replica has not received.
     fn ends_lag(node: usize, request: &Request) -> bool {
         node != PRIMARY && request.effect() >= Effect::Write
     }
@@ -207,7 +213,7 @@ impl Driver for Copies {
         }
     }
 
-    /// Starts the late copies, and lets them overtake one that may just have lost its lock.
+    /// Starts the late copies. If the fault may have freed the lock, the other copies may overtake the copy that had the fault.
     fn inject(run: &mut Run<'_, Self>, fault: Fault) -> Result<()> {
         for &copy in run.workers.iter().filter(|it| run.driver.starts[**it] == 0) {
             run.driver.due[copy] = Some(run.record.now);
@@ -326,7 +332,8 @@ impl Driver for Copies {
     }
 }
 
-/// A clock stays wrong, which can put the work off by as much.
+/// The time at which the last fault ends. A wrong clock stays wrong, and can postpone the work by the size of its error, so that
+/// error is added.
 pub(super) fn end_of_faults(record: &Record, lease: Millis) -> Millis {
     let ends = record.applied.iter().map(|it| {
         let shift = it.fault.kind.clock_shift(lease);
@@ -352,6 +359,7 @@ impl Run<'_, Copies> {
                 || self.driver.extension.is_some() && Copies::next_start(self).is_none();
             return if is_over { self.record.now } else { end };
         }
+        // The run ends `quiet_time` after the last write, but at most `longest_overrun` after the time to recover.
         let (quiet_time, longest_overrun) = match timing.every {
             None => return end,
             Some(_) if self.is_job() => (timing.work, timing.work),
@@ -360,6 +368,7 @@ impl Run<'_, Copies> {
         (self.driver.last_write + quiet_time).clamp(end, end + longest_overrun)
     }
 
+    /// Whether the program is a job and not a daemon, which shows in a successful exit.
     fn is_job(&self) -> bool {
         self.record.exits.iter().any(|it| it.status.success())
     }
@@ -375,7 +384,7 @@ impl Run<'_, Copies> {
         });
     }
 
-    /// Kills all other copies for good.
+    /// Kills all other copies, and does not start them again.
     pub(super) fn leave_alone(&mut self, copy: usize) -> Result<()> {
         let mut rivals = std::mem::replace(&mut self.workers, vec![copy]);
         rivals.retain(|it| *it != copy);

@@ -6,6 +6,11 @@
 //! [`leases`] that set it apart from passing runs, and [`premise`] decides whether a repair follows.
 //!
 //! A run that reaches the [`state`] of one of the [`earlier_runs`] can take a [`shortcut`].
+//!
+//! A *copy* is one instance of the application, and a *lone* copy runs without rivals. A *check* is the user's query or command that
+//! examines the data after a run. A *schedule* is the faults of one run, and an *extension* adds one fault or change of order to a
+//! schedule. An *example* is a violation with the schedule that shows it. With `--fork`, a *fork server* imports a Python program once for
+//! all runs. *Late imports* are packages that the program would import only later, and that the fork server imports in advance.
 
 mod calibration;
 mod checks;
@@ -80,14 +85,15 @@ pub(super) struct ApplicationTest {
     checked: Targets,
     /// The modules that a fork server imports beforehand, once they are known.
     late_imports: Option<String>,
-    /// Whether a failure has recurred without them.
+    /// Whether a failure has recurred without those late imports.
     has_confirmed_failure: bool,
-    /// How the copies that wait for their turn differ from a lone one, in the run without faults.
+    /// How the copies that wait for their turn differ from a lone copy, in the run without faults.
     standbys: Vec<Deviation>,
     /// The defects that have been found, each with its kinds of fault.
     found: BTreeSet<(Defect, String)>,
+    /// Whether the search may start again with more time for the copies to recover, if a failed check passes later.
     can_lengthen_recovery: bool,
-    /// Only in the search of [`loose_matches`].
+    /// Whether faults are also tried at ignored requests that may be ordinary data. This is true only in the search of [`loose_matches`].
     faults_loose_matches: bool,
     /// The instants that were tried in other orders: the kinds of fault before each, and the patterns of its requests.
     reordered: HashSet<(String, Vec<String>)>,
@@ -95,7 +101,7 @@ pub(super) struct ApplicationTest {
     planned: HashSet<(Kind, String, bool)>,
     /// The examples whose runs were extended and whose timelines were shortened.
     reviewed: BTreeSet<(Property, Schedule)>,
-    /// What the checks have seen in them.
+    /// The values that the checks have seen in those examples.
     reviewed_values: BTreeSet<(Property, String)>,
 }
 
@@ -138,6 +144,7 @@ impl ApplicationTest {
     fn examples_to_review(&mut self, findings: &Findings) -> Vec<Example> {
         let rules = Rules::new(&self.options, findings);
         let checks = self.application.checks.iter().map(Property::Check);
+        // The flag beside each example says whether the report shows that example.
         let best = checks.filter_map(|it| Some((rules.best_example(it)?, true)));
         let all = findings.examples.values().flat_map(BTreeMap::values);
         let new = best
@@ -177,7 +184,8 @@ impl Subject for ApplicationTest {
         let files = servers.filter_map(|it| it.kind.file());
         let ignored = files.flat_map(|it| it.ignored.names()).into_set();
         findings.ignored_requests = Vec::from_iter(ignored);
-        // A second copy that cannot even start would spoil the search. The other requests can wait for a pass.
+        // A second copy that cannot even start would spoil the search, so that is tested now, at the first write. The other requests
+        // are tested only before a pass.
         let requests = &mut self.baseline.lone_requests;
         let first_write = requests.iter().position(|it| it.is_write);
         let first_write = first_write.map(|it| requests.remove(it));
@@ -234,7 +242,8 @@ impl Subject for ApplicationTest {
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        // A schedule without a prefix starts the search, confirms a failure, or comes from `--schedule`.
+        // A trial has a prefix if it was planned from an earlier run, and only such a run may be shortened. A schedule without a
+        // prefix starts the search, confirms a failure, or comes from `--schedule`.
         let (mut record, mut violations) = self
             .run_trial(lane, &trial, trial.prefix.is_some())
             .map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
@@ -261,7 +270,7 @@ impl Subject for ApplicationTest {
                     .extend(examples.keys().map(|it| (*defect, it.clone())));
             }
         }
-        // A longer run then only adds to the explanation.
+        // If the time to recover is fixed, a longer run only adds to the explanation, so the failures can be shown now.
         if !self.can_lengthen_recovery {
             self.confirm_failure_without_late_imports(pool, findings)?;
             if findings.must_start_again() {

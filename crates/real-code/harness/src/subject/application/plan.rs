@@ -1,4 +1,9 @@
-//! Chooses the faults and orders that follow from a run of an application.
+//! Chooses the next schedules to try for an application: which faults and changes of order to add to a run, and at which requests.
+//!
+//! A *copy* is one instance of the application, and the other copies are its *rivals*. In a *late* schedule, the rivals start only at the
+//! first fault or yield. An *exchange* is a request with its reply, and its *pattern* is its text without the values that vary. A *yield*
+//! is not a fault, but lets the rivals go first. An *instant* is all that happens at one value of the virtual clock. An *extension* is a
+//! request, the kind of fault to add there, and a priority, which only decides how early the search tries the new schedule.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -37,8 +42,8 @@ fn after_faults(record: &Record) -> Vec<&Exchange> {
     record.exchanges.iter().filter(is_after).collect()
 }
 
-/// The positions of the exchanges that do not just repeat an earlier one after the same predecessor. Until `work_end`, a
-/// few writes with new values count too.
+/// The positions of the exchanges that do not just repeat an earlier exchange after the same predecessor. Until `work_end`, a
+/// few writes with new values count too. A `work_end` of 0 turns that exception off.
 fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
     let (mut latest, mut texts) = (HashMap::new(), HashMap::<_, HashSet<_>>::new());
     let is_distinct = |index: &usize| {
@@ -57,7 +62,7 @@ fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
     (0..exchanges.len()).filter(is_distinct).collect()
 }
 
-/// The exchanges at those positions.
+/// The exchanges at the positions that `distinct` returns.
 pub(super) fn distinct_exchanges<'a>(
     exchanges: &[&'a Exchange],
     work_end: Millis,
@@ -66,7 +71,7 @@ pub(super) fn distinct_exchanges<'a>(
     positions.map(|it| exchanges[it]).collect()
 }
 
-/// The requests of rivals after which the last fault, if it is a whole pause, could have ended.
+/// If the last fault is a pause of full length, the requests of rivals after which that pause could have ended instead.
 pub(super) fn early_ends(record: &Record) -> BTreeSet<Trigger> {
     let last = record.applied.last();
     let Some(pause) = last.filter(|it| it.fault.kind == Kind::Pause && it.fault.until.is_none())
@@ -85,6 +90,7 @@ pub(super) fn early_ends(record: &Record) -> BTreeSet<Trigger> {
 }
 
 impl ApplicationTest {
+    /// The exchanges at which a further fault is tried.
     fn points<'r>(&self, record: &'r Record) -> Vec<&'r Exchange> {
         distinct_exchanges(&after_faults(record), self.baseline.work)
     }
@@ -101,7 +107,7 @@ impl ApplicationTest {
             }
     }
 
-    /// The writes that a check sees, or else all.
+    /// The writes that a check can see. If there are no such writes, this returns all writes.
     fn likely_writes<'r>(&self, points: &[&'r Exchange]) -> Vec<&'r Exchange> {
         let mut writes = Vec::from_iter(points.iter().copied().filter(|it| it.is_write));
         if writes.iter().any(|it| self.checked.has_any_of(it)) {
@@ -110,7 +116,8 @@ impl ApplicationTest {
         writes
     }
 
-    /// Where a kind of fault is tried early: at the first `likely` write if possible. A crash does more harm just after it.
+    /// The request at which a kind of fault is tried early, which is the first `likely` write if possible. A crash does more damage
+    /// just after that write.
     fn first_place(
         &self,
         kind: Kind,
@@ -133,7 +140,8 @@ impl ApplicationTest {
 
     pub(super) fn faults(&self, schedule: &Schedule, record: &Record) -> Vec<Extension> {
         let is_first = schedule.faults.is_empty();
-        // A late rival matters if the lock is free at once, or if one that starts in step could finish A's work for it.
+        // A late rival matters if the fault frees the lock immediately. It also matters if a rival that starts together with the first
+        // copy could finish that copy's interrupted work for it.
         let suits_late = |it: &Kind| {
             it.can_free_lock() || self.baseline.has_several_writers && INTERRUPTIONS.contains(it)
         };
@@ -179,8 +187,9 @@ impl ApplicationTest {
 
     /// The writes that a rival can overtake, in the instants that no earlier run had after the same kinds of fault.
     pub(super) fn yields(&mut self, schedule: &Schedule, record: &Record) -> Vec<Extension> {
+        // The number of changes of order that the schedule already has.
         let count = schedule.faults.len() - schedule.fault_count();
-        // The early ends of a pause are its other orders.
+        // A pause that ends early gets no yields, because the different early ends already give the different orders.
         if count >= self.options.yields().into()
             || schedule.faults.iter().any(|it| it.until.is_some())
         {
@@ -216,8 +225,8 @@ impl ApplicationTest {
         all.filter(|(point, kind, _)| point.admits(*kind)).collect()
     }
 
-    /// A kind of fault is most likely to show something new at the first request with each pattern. Among the extensions
-    /// without a higher priority, the others therefore wait until all of those have run.
+    /// A kind of fault is most likely to show something new at the first request with each pattern. Among the extensions with the
+    /// ordinary priority, the extensions at later requests with the same pattern therefore run last.
     pub(super) fn put_off_repetitions(
         &mut self,
         schedule: &Schedule,

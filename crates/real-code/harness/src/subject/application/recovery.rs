@@ -1,7 +1,9 @@
-//! Finds the copies that do not recover from a fault, or that die without one, although the checks hold.
+//! Finds the copies of an application that do not recover from a fault, or that die without a fault, although the user's checks pass.
 //!
-//! A copy that deviates from a lone one may only be waiting for its turn, or backing off. An experiment decides: the schedule
-//! runs again, the rivals are stopped at its end, and the copy gets a long time to take up its usual conduct.
+//! A *copy* is one instance of the application, and a *lone* copy runs without rivals and shows what is *usual*. A copy *deviates* if it
+//! has stopped sending its usual requests, or has lately exited with an unusual error. Such a copy may only be backing off, or be a
+//! *standby* that waits for its turn. An experiment decides: the schedule (the faults of the run) runs again, the rivals are stopped at
+//! its end, and the copy gets a long time to return to its usual behaviour.
 
 use super::ApplicationTest;
 use super::comparison::Harm;
@@ -40,6 +42,7 @@ fn violation(defect: Defect, copy: usize, record: &Record, message: String) -> V
     }
 }
 
+/// Whether a fault of the schedule affects this copy, directly or through a server.
 fn is_struck(schedule: &Schedule, copy: usize) -> bool {
     let mut faults = schedule.faults.iter().filter(|it| !it.kind.is_order());
     faults.any(|it| it.worker == copy || it.kind == Kind::Outage || it.kind.strikes_server())
@@ -57,6 +60,7 @@ fn started_copies(schedule: &Schedule) -> usize {
 /// Why a schedule cannot show a violation of this property.
 fn obstacle(property: Property, schedule: &Schedule) -> Option<&'static str> {
     match property {
+        // A kind of fault has a clock shift if it makes a clock wrong. The length of the lease, here 0, does not matter for that.
         Property::CopyRecovery if schedule.has(|it| it.clock_shift(0).is_some()) => {
             Some("a wrong clock is a fault that never ends")
         }
@@ -70,7 +74,8 @@ fn obstacle(property: Property, schedule: &Schedule) -> Option<&'static str> {
 }
 
 impl ApplicationTest {
-    /// A daemon that has been restarted, and has run for as long as a pause, has not failed lately.
+    /// Whether a copy has lately exited with an unusual error. That no longer counts for a daemon that has been restarted and has then
+    /// run for as long as a pause.
     fn has_failed(&self, record: &Record, copy: usize) -> bool {
         let after = end_of_faults(record, self.application.lease);
         let conduct = &record.workers[copy];
@@ -78,6 +83,7 @@ impl ApplicationTest {
             && (conduct.exit.is_some() || record.now - conduct.started < self.baseline.pause)
     }
 
+    /// The index and the deviation of each copy that deviates at the end of the run.
     fn deviations(&self, schedule: &Schedule, record: &Record) -> Vec<(usize, Deviation)> {
         let deviation = |copy| Deviation {
             missing: self.usual.overdue(record, copy),
@@ -109,6 +115,7 @@ impl ApplicationTest {
             return Vec::new();
         }
         let mut deviations = self.deviations(schedule, record);
+        // If some copy works as usual, a copy without a fault may be a standby. The workload has one entry for each copy.
         if deviations.len() < schedule.workload.0.len() {
             deviations
                 .retain(|(copy, it)| is_struck(schedule, *copy) || !self.standbys.contains(it));
@@ -165,7 +172,7 @@ impl ApplicationTest {
         }
     }
 
-    /// At most one for each defect.
+    /// The violations of the copies that do not recover or that exit unexpectedly, with at most one violation for each defect.
     pub(super) fn failures_to_recover(
         &self,
         lane: &mut Lane,
@@ -204,7 +211,8 @@ impl ApplicationTest {
         Ok(violations)
     }
 
-    /// A copy that keeps failing is like a check of the data that its last process has read.
+    /// Explains each violation by a comparison with passing runs. A copy that keeps failing is treated like a failed check of the data
+    /// that its last process has read.
     pub(super) fn compare_failed_copy(&self, record: &mut Record, violations: &[Violation]) {
         for violation in violations {
             let copy = violation.evidence[0].worker;
@@ -215,6 +223,7 @@ impl ApplicationTest {
                 .iter()
                 .filter(|it| it.copy == copy && it.at.step <= violation.steps && !is_stalled)
                 .map(|it| it.at);
+            // The last process ran between the last two exits.
             let (end, start) = (exits.next_back(), exits.next_back().unwrap_or_default());
             let requests = record.exchanges.iter().filter(|it| {
                 is_loop
@@ -292,7 +301,8 @@ impl ApplicationTest {
             return Ok((!has_recovered).then_some((Defect::CrashLoop, message)));
         }
         if !missing.is_empty() {
-            // The copies may have finished a backlog together. A lone one then does so in this longer run.
+            // The requests may be missing because the copies have finished a backlog together. A lone copy then finishes it too in this
+            // longer run, and the requests that it stops sending do not count.
             let mut timing = self.longest_timing(None);
             timing.recovery *= schedule.workload.0.len() as Millis + 1;
             let healthy =

@@ -1,7 +1,11 @@
-//! The round that follows a fault, which is judged as a run without faults.
+//! Checks that a lock library still works after a fault has ended, by judging the workers' next round as a run without faults.
 //!
-//! It has schedules of its own, so that the others still suit a worker that is written for one
-//! round. A defect that only that round shows violates `use-after-fault`.
+//! A *worker* is a process that uses the library, and a *round* is one acquisition, the work and the release. A worker prints `drop`
+//! before the release, and then *rests* until its next round. A worker is *struck* if a fault affects it. A *control* is a further run to
+//! compare with, such as the same run without the faults.
+//!
+//! The round after a fault has its own schedules, which end with `/again`, so that the other schedules still suit a worker that is written
+//! for one round. A defect that shows only in that round violates `use-after-fault`.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +24,7 @@ use crate::runner::trial::{Outcome, Trial};
 use crate::schedule::Schedule;
 use crate::time::Millis;
 
-/// `None` if there is no fault, or the run does not get over one.
+/// The time at which the last fault ends. `None` if there is no fault, if a fault has permanent effects, or if the run was cut short.
 pub(super) fn end_of_faults(record: &Record) -> Option<Millis> {
     let lasts = record.has_lost_unlogged_state
         || record.early_end.is_some()
@@ -46,6 +50,7 @@ pub(super) fn start_of_round(
         .filter(|applied| (applied.fault.worker, applied.fault.kind) == (worker, Kind::Cancel));
     let drops = record.holds_of(worker).filter_map(|hold| hold.until);
     let ends = BTreeSet::from_iter(drops.chain(cancels.map(|applied| applied.from)));
+    // Rounds count from 1, so the end of the previous round has the index `round - 2`.
     let end = ends.into_iter().nth(round.checked_sub(2)?)?;
     let time = end.time + rest;
     let step = record.steps.partition_point(|step| step.time < time);
@@ -63,7 +68,8 @@ pub(super) fn struck_workers(schedule: &Schedule) -> Vec<usize> {
 }
 
 impl Workers {
-    /// When each worker begins its last round, if the faults and the leases of their time are over.
+    /// When each worker begins its last round. A worker gets `None` unless that round begins a whole lease after the faults have ended,
+    /// when any lease from their time has expired.
     pub(super) fn last_rounds(
         &self,
         schedule: &Schedule,
@@ -114,7 +120,8 @@ impl Workers {
         Ok(found)
     }
 
-    /// The failures of the last round in a run to compare with, and in those in which a rival waits for each `struck` worker.
+    /// The failures of the last round in a control run. If nothing in that run shows whether a `struck` worker's release works, this
+    /// adds the failures of a further run in which a rival waits for that worker.
     fn failures_of_control(
         &self,
         lane: &mut Lane,
@@ -140,7 +147,7 @@ impl Workers {
         Ok(found)
     }
 
-    /// The failures of the last round that are not `known`, and that it lacks without the faults.
+    /// The failures of the last round that are not already `known`, and that do not also occur without the faults.
     pub(super) fn failures_after_fault(
         &self,
         lane: &mut Lane,
@@ -172,7 +179,8 @@ impl Workers {
                         && usual.iter().all(|old| old.property != violation.property)
             });
         }
-        // A client learns of a broken idle connection when it next uses it, so that must recur.
+        // A client learns that an idle connection is broken only when it next uses the connection. A failure that one such error would
+        // explain therefore counts only if a run with one more round fails too.
         let starts = self.last_rounds(schedule, record, setup.rounds);
         let has_error = record.workers.iter().zip(starts).any(|(conduct, start)| {
             let mut errors = conduct.errors.iter();
@@ -254,7 +262,7 @@ impl Workers {
     }
 }
 
-/// Attributes a violation to the round after a fault. One that fits no defect keeps its property.
+/// Attributes a violation to the round after a fault. A violation that fits no known defect keeps its property.
 fn after_fault(mut violation: Violation) -> Violation {
     if !violation.defects().is_empty() {
         violation.property = Property::UseAfterFault;
@@ -269,7 +277,7 @@ fn after_fault(mut violation: Violation) -> Violation {
     }
 }
 
-/// Whether one failed request would explain it.
+/// Whether a single failed request would explain the violation.
 fn can_follow_from_error(violation: &Violation) -> bool {
     matches!(
         violation.property,

@@ -1,4 +1,12 @@
-//! Runs the workers without faults, to check that they keep their contract and to learn how their lock looks.
+//! Runs the workers without faults before the search, to check that they follow the test's rules and to learn how their lock behaves.
+//!
+//! A *worker* is a process that uses the lock library. Its *contract* requires it to print `hold` when it believes that it has the lock,
+//! and `drop` before it releases the lock. The time between the two lines is a *hold*. A *grant* is a time in which the servers show that
+//! the worker owns the lock's key. A worker *lingers* if it stays alive after its last round.
+//!
+//! Each worker first runs alone, once with short work and once with endless work. Those runs give the *candidates*: the keys that could
+//! be the lock. The candidate that best fits the holds becomes the lock's key. If no key fits, experiments (*probes*) show how the lock
+//! ends. The results are the *traits*, on which the judging of all later runs depends.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,9 +32,11 @@ use crate::server_kind::ServerKind;
 use crate::time::Millis;
 use crate::workload::Work;
 
+/// What one worker's runs alone have shown. Most fields are combined into the field of `Traits` that has the same name.
 struct SoloRun {
     hold: Hold,
-    /// The keys at `hold` that had a session or a term, were gone at the end, or are the only one and have versions.
+    /// The keys at `hold` that could be the lock. Such a key is gone at the end of the run, or has a session or a fixed lease term, or
+    /// is the only key on a server with conditional writes.
     candidates: Vec<Vec<u8>>,
     key_creations: BTreeMap<Vec<u8>, Moment>,
     writes: bool,
@@ -34,7 +44,7 @@ struct SoloRun {
     lingers: bool,
     consents: BTreeSet<Kind>,
     has_fixed_lease: bool,
-    /// How long after `hold` it first sends a request to a lock server.
+    /// How long after `hold` the worker first sends a request to a lock server.
     first_renewal: Option<Millis>,
     releases: bool,
     stops_alone: bool,
@@ -48,15 +58,16 @@ struct SoloRun {
     server: String,
 }
 
-/// How well a key explains the holds of runs without faults. The least is the best.
+/// How well a key explains the holds of runs without faults. Fits are compared field by field, and the smallest fit is the best.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Fit {
-    /// The holds and takeovers that do not agree with it, under contention.
+    /// The number of holds and takeovers that do not agree with the key, when the workers compete.
     contradictions: usize,
-    /// Whether the key ends under a lone holder. A lock that renews has one key that does not.
+    /// Whether the key ends while a lone worker holds the lock. A lock that is renewed has a key that does not end.
     lapses: bool,
-    /// A lock is taken before the keys that it protects. All keys are compared in one run, since runs may differ.
+    /// When the key was created. A lock is taken before the keys that it protects. All times come from one run, since runs may differ.
     created: Option<Moment>,
+    /// Whether two workers held the lock at the same time.
     has_overlap: bool,
     drops_late: bool,
     compares_owner: bool,
@@ -71,7 +82,8 @@ pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(T
     let candidates = candidates(options, &solos)?;
     let with_creation = |key: &Vec<u8>| (key.clone(), solos[0].key_creations.get(key).copied());
     let fits = pool.map(workers, candidates.iter().map(with_creation).collect(), fit)?;
-    // If the workers exclude each other and a key says otherwise, it is something else, such as a queue or a counter.
+    // `best` is a pair of a fit and its key.
+    // If the workers exclude each other and a key contradicts that, the key is something else, such as a queue or a counter.
     let best = (fits.iter().zip(&candidates))
         .filter(|(it, _)| it.contradictions == 0 || it.has_overlap || options.lock_key.is_some())
         .min_by_key(|it| it.0);
@@ -82,6 +94,7 @@ pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(T
         ));
     }
     let lingers = solos.iter().all(|solo| solo.lingers);
+    // The longest time that a worker needs to get a free lock.
     let free_wait = solos
         .iter()
         .map(|solo| solo.hold.from.time)
@@ -226,6 +239,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
     check_reset(workers, lane, &short)?;
     let hold = short.holds[0].clone();
     let remaining = lane.nodes.majority_keys();
+    // Node 1 is the first lock server.
     let shows_owner = |key: &[u8]| {
         lane.nodes[1].keys.get(key).is_some_and(|it| {
             it.session.is_some() || it.term.is_some() || it.is_versioned && hold.keys.len() == 1
@@ -306,8 +320,9 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
     })
 }
 
-/// The steps of a lone holder up to the end of its first lease. Later, a lock that does not renew properly gets refusals,
-/// so a step counts only with the answer of the last renewal before. Its request may differ, as `EVALSHA` does from `EVAL`.
+/// The steps that count as usual for a lone holder: all steps up to the end of its first lease, and some later steps. After the first
+/// lease, the server rejects the requests of a lock that does not renew properly. A later step therefore counts only if it has the same
+/// response as the last renewal within that lease. Its request may differ, as `EVALSHA` does from `EVAL`.
 fn usual_steps(record: &Record, held: Millis, lease: Millis) -> impl Iterator<Item = &Step> {
     fn answer(step: &Step) -> Option<&str> {
         let pattern = step.pattern.as_ref().filter(|_| is_lock_request(step))?;
@@ -334,7 +349,7 @@ fn setup_requests(record: &Record, hold: &Hold) -> usize {
     requests.count().saturating_sub(1)
 }
 
-/// A worker that does exactly the same with several rounds as with one does not know of them.
+/// Checks that a worker takes all rounds of `--rounds`. If it does exactly the same with several rounds as with one, it ignores them.
 fn check_rounds(
     workers: &Workers,
     lane: &mut Lane,
@@ -359,6 +374,7 @@ fn check_rounds(
     Err(lane.workers[worker].error(&contract::alone("did not start another round", advice)))
 }
 
+/// Measures how well a candidate fits, by treating it as the lock's key in a lone run and in a run in which the workers compete.
 fn fit(
     workers: &Workers,
     lane: &mut Lane,
@@ -371,7 +387,8 @@ fn fit(
     let alone = Some(0);
     let endless = workers.run_without_faults(lane, Work::Endless, Setup { alone, ..setup })?;
     let record = workers.run_without_faults(lane, Work::Short, setup)?;
-    // A rival that reads its own name in a Lease sends nothing else first, so only a run of its own shows whose name that is.
+    // A Kubernetes Lease names its holder. A rival that finds its own name there sends nothing else first, so only a run of the rival
+    // alone shows which name it uses.
     let has_holder_field = workers.options.server == ServerKind::Kubernetes;
     let owner_value = |record: &Record| record.grants.first()?.owner_value.clone();
     let mut constant_owner = None;
@@ -387,6 +404,7 @@ fn fit(
         constant_owner =
             owner_value(&rival).filter(|value| owner_value(&endless).as_ref() == Some(value));
     }
+    // How the grant has ended, if it ended while the worker still held the lock. An end is a pair of a moment and a reason.
     let end_under = |record: &Record, hold: &Hold| {
         let end = record
             .end_of_grant(hold)

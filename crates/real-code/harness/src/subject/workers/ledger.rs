@@ -1,7 +1,15 @@
-//! Derives grants and writes from the keys of the servers, so that no script has to be understood.
+//! The *ledger* works out who owns the lock and who writes the data, by watching the servers' keys after each step of a run. The test
+//! therefore does not need to understand the scripts or statements of a lock library.
 //!
-//! The lock's key belongs to the worker of its session. Without a session, it belongs to the worker whose request created
-//! it, or replaced an entry that its owner wrote. A worker has a grant while it owns the key on a majority of the servers.
+//! The lock's key belongs to the worker of its session. Without a session, the key belongs to the worker whose request created it, or
+//! replaced an entry that its owner wrote. An *entry* is the key's value, or one item if the key is a collection.
+//!
+//! - A *claim* is the ownership of the key on one server. A worker has a *grant* while it has claims on a majority of the servers.
+//! - A *hold* is a time in which a worker believes that it has the lock.
+//! - A key's *life* is its time to live when it was set. Its *term* is the length of its lease on a server that does not show the expiry.
+//! - The *history* is the list of events, such as acquisitions and writes, that the checker of `fencepost audit` later reads.
+//!
+//! In this file, `node` counts only the lock servers, from 0.
 
 use std::collections::HashMap;
 
@@ -18,7 +26,7 @@ use crate::time::Millis;
 
 const NEVER: Millis = Millis::MAX;
 
-/// A library may ask for a little less than it was told to, to allow for drift.
+/// The shortest lease that the test accepts. A library may ask for a little less than the configured lease, to allow for clock drift.
 pub(super) fn shortest_lease(lease: Millis) -> Millis {
     lease * 9 / 10
 }
@@ -29,14 +37,15 @@ struct Claim {
     key: Key,
     /// The entries that the owner wrote. Waiters may keep others in the same key.
     written: Entries,
-    /// When the request was sent by which the owner last changed the key, or anyone its expiry.
+    /// The time of the owner's last change of the key, or of anyone's last change of its expiry. A lease may count from this time.
     since: Millis,
-    /// The time from the request that set its expiry until then.
+    /// The time from the request that set the key's expiry until that expiry.
     life: Millis,
 }
 
 impl Claim {
-    /// What a key stands for after a step. `session_owner` is the worker of its session.
+    /// The claim that a key represents after a step, or `None` if its owner is unknown. `session_owner` is the worker of the key's
+    /// session.
     fn after(
         old: Option<&Claim>,
         key: &Key,
@@ -47,6 +56,8 @@ impl Claim {
         let (requester, sent) = origin.request().unzip();
         let added = old.map_or_else(|| key.entries.clone(), |it| &key.entries - &it.key.entries);
         let same_expiry = old.filter(|it| it.key.expires == key.expires || sent.is_none());
+        // There are four cases, in this order: the key has a session, the owner has sent the request, something else has happened
+        // that does not replace the owner's entries, or the requester has created or taken over the key.
         let (owner, written, is_unchanged) = match old {
             // Any request of a session is a sign of life.
             _ if key.session.is_some() => {
@@ -115,12 +126,13 @@ impl Ledger {
         }
     }
 
-    /// What distinguishes one stage of a run from another.
+    /// What distinguishes one stage of a run from another: which workers have a grant, and how many values the data has had.
     pub(super) fn stage(&self) -> ([bool; MOST_WORKERS], usize) {
         (self.grants.map(|it| it.is_some()), self.versions.len())
     }
 
-    /// Begins a hold now, under the worker's last grant. One that has ended counts unless it was released or used.
+    /// Begins a hold now, under the worker's last grant. A grant that has already ended still counts, unless it was released or an earlier
+    /// hold has used it.
     pub(super) fn observe_hold(&self, hold: Hold, record: &mut Record) {
         let worker = hold.worker;
         record.event(Op::Hold, worker).token = hold.token;
@@ -143,7 +155,7 @@ impl Ledger {
         self.check_life(worker, record);
     }
 
-    /// Ends a thread's hold, if it has one. A lease that the servers have lost counts until then.
+    /// Ends a thread's hold, if it has a hold. In the history, a lease that the servers have lost lasts until this moment.
     pub(super) fn observe_drop(&self, worker: usize, is_second: bool, record: &mut Record) {
         if let Some(hold) = record.open_hold(worker, is_second) {
             record.holds[hold].until = Some(record.moment());
@@ -195,7 +207,7 @@ impl Ledger {
         self.sessions.get(&key.session?).copied()
     }
 
-    /// Records what holds for any key, since that of the lock may be unknown.
+    /// Records the changes of all keys, because the lock's key may be unknown.
     fn observe_any_keys(&mut self, node: usize, keys: &Keys, origin: Origin, record: &mut Record) {
         let now = record.moment();
         let mut old = std::mem::replace(&mut self.last_keys[node], keys.clone());
@@ -245,6 +257,7 @@ impl Ledger {
         }
     }
 
+    /// Updates the claim on one lock server from its current keys, and then begins, renews or ends the grants that depend on that claim.
     pub(super) fn observe_lock(
         &mut self,
         node: usize,
@@ -252,7 +265,7 @@ impl Ledger {
         origin: Origin,
         record: &mut Record,
     ) {
-        // A session with a term is tied to no connection. It is that of the worker whose request first shows it.
+        // A session with a term is not tied to a connection. It belongs to the worker whose request first shows it.
         if let Some((worker, _)) = origin.request() {
             for session in keys.values().filter_map(|it| it.term.and(it.session)) {
                 self.sessions.entry(session).or_insert(worker);
@@ -317,6 +330,7 @@ impl Ledger {
             .filter(move |it| it.owner == worker)
     }
 
+    /// Records a violation of `short-lease` if a holder's key lasts for less than the configured lease on all of its servers.
     fn check_life(&self, worker: usize, record: &mut Record) {
         if let Some(life) = self.claims_of(worker).map(|it| it.life).max()
             && life < shortest_lease(self.lease)
@@ -346,8 +360,8 @@ impl Ledger {
         self.lock_key.as_deref().filter(|_| is_watched)
     }
 
-    /// Such a worker has written the key. A renewal in the instant of the owner's leaves even the expiry as it was, and
-    /// so does a release with a minimum holding time of one lease.
+    /// Records that a worker has written the key from `key_to_watch`, which a comparison of the keys may not show. A renewal in the same
+    /// instant as the owner's renewal leaves even the expiry unchanged, and so does a release with a minimum holding time of one lease.
     pub(super) fn observe_late_write(
         &self,
         node: usize,
@@ -393,6 +407,7 @@ impl Ledger {
             .map(|it| it.key.expires.unwrap_or(NEVER))
             .collect();
         ends.sort_by(|a, b| b.cmp(a));
+        // The latest end is first, so the claim at this index is the last that a majority needs.
         ends.get(self.claims.len() / 2).copied()
     }
 
@@ -422,7 +437,7 @@ impl Ledger {
                 });
             }
             Some(old) if new > old => record.event(Op::Renew, worker).ttl = ttl,
-            // An expiry that is set after the key, or a release that has reached only some servers.
+            // The grant gets shorter if the expiry is set after the key was created, or if a release has reached only some servers.
             Some(old) if new < old => {
                 let own = record.events.iter_mut().filter(|it| it.client == name);
                 for event in own.filter(|it| it.ttl.is_some()) {
@@ -459,6 +474,8 @@ impl Ledger {
         // A worker that waits for a replica's confirmation does not rely on its grant yet.
         let has_left = has_left
             || end == End::Lost && !record.failovers.is_empty() && !record.is_holding(worker);
+        // Replacing a key without an expiry is not early on a server without conditional writes, where a rival may overwrite the key
+        // before it learns that it has lost.
         let is_taken_early =
             end.is_early() && (end != End::Replaced || expiry != NEVER || claim.key.is_versioned);
         if end == End::Released {

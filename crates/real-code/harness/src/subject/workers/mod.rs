@@ -1,7 +1,12 @@
-//! Tests a lock library through workers, which print `hold` and `drop`.
+//! Tests a lock library through *workers*: small programs that print `hold` when they have the lock, and `drop` before they release it.
 //!
-//! [`calibration`] learns what the workers do alone, and [`plan`] chooses the schedules. During a run, the [`driver`] lets
-//! the [`ledger`] turn what changed into a history, which the [`judge`] audits.
+//! [`calibration`] learns what the workers do alone (their *traits*), and [`plan`] chooses the *schedules*, which are the work and the
+//! faults of each run. During a run, the [`driver`] lets the [`ledger`] turn the changes on the servers into a history, which the
+//! [`judge`] checks.
+//!
+//! A *trial* is a planned schedule, and an *extension* adds one fault or change of order to a schedule. A *round* is one acquisition, the
+//! work and the release. A *control* is a further run to compare with. A *fence* is a check by which the data store rejects the writes of
+//! a former holder. A property is *unjudged* in a schedule that could not have shown its violation.
 
 mod added_round;
 mod added_worker;
@@ -49,7 +54,7 @@ use crate::server::nodes::{Layout, Store};
 pub(super) struct Workers {
     options: Options,
     traits: Traits,
-    /// The entries of the lock server's file that do not match the acquisition.
+    /// The requests that the lock server's file says to ignore, without the entries that match the acquisition.
     ignored: IgnoredRequests,
     after_fault: after_fault_plan::Plan,
     /// Whether the workers get the lock's port for the data too. See [`data_port`].
@@ -123,7 +128,8 @@ impl Workers {
             observations.without_rival.insert(Property::UseAfterFault);
         }
         violations.retain(|violation| trial.is_new(violation));
-        // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
+        // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right. A kind of fault has
+        // a clock shift if it makes a clock wrong, whatever the lease, which is 0 here.
         let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
         if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
             && violations.iter().any(|it| it.cause != Cause::Lease)
@@ -205,7 +211,7 @@ impl Subject for Workers {
         for property in Property::all() {
             if property == Property::UseAfterFault {
                 if outcome.observations.without_rival.contains(&property) {
-                    // This reason replaces the other, which a round after a fault makes untrue.
+                    // This reason replaces "no round has followed a fault", which this schedule has made untrue.
                     let reason =
                         "no key shows a release, and no rival has waited for one after a fault";
                     let (count, first_reason) = findings.unjudged.entry(property).or_default();
@@ -221,7 +227,8 @@ impl Subject for Workers {
         }
     }
 
-    /// A search with faults at these requests would prove nothing, because the judge would take heartbeats for renewals.
+    /// Only warns about ignored requests that may have been matched by their data. A search with faults at those requests would prove
+    /// nothing, because the judge would mistake heartbeats for renewals.
     fn guard_pass(&self, _: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
         findings
             .warn_of_loose_matches("They got no faults, so a broken lock can pass if it uses them");

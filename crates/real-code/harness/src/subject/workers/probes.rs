@@ -1,4 +1,9 @@
 //! Experiments that show how a lock ends, by measuring when a rival worker gets it. They do not need to know the lock's key.
+//!
+//! A *worker* is a process that uses the lock library, and its *hold* is the time in which it believes that it has the lock. Each
+//! experiment (*probe*) lets the first workers take all permits, of which an exclusive lock has one. It then crashes those holders, or
+//! cuts them off from the servers, and starts the other workers as *rivals*. The difficulty is that a rival can also stop waiting and go
+//! on without the lock, which looks like an expiry.
 
 use super::Workers;
 use super::judge::is_lock_request;
@@ -31,7 +36,7 @@ enum Takeover {
     NotObserved,
 }
 
-/// Strikes the first holders, each at the first request of its hold.
+/// An experiment that gives each of the first holders a fault at the first request of its hold.
 struct Probe<'a> {
     workers: &'a Workers,
     lingers: bool,
@@ -73,7 +78,7 @@ impl Probe<'_> {
         self.workers.run(lane, &schedule, setup)
     }
 
-    /// Without a fault, the holders work on.
+    /// Measures when a rival that starts at `start` gets the lock. Without a fault, the holders work endlessly.
     fn takeover(&self, lane: &mut Lane, fault: Option<Kind>, start: Millis) -> Result<Takeover> {
         let work = fault.map_or(Work::Endless, |_| Work::Short);
         let record = self.run(lane, work, fault, start)?;
@@ -94,8 +99,8 @@ impl Probe<'_> {
         })
     }
 
-    /// Whether a rival's `wait` after a fault is seen to measure the lock, and no time limit of the
-    /// rival itself, after which it goes on without the lock.
+    /// Whether a rival's `wait` after a fault is shown to measure the lock's timeout. The wait could instead be the rival's own time
+    /// limit, after which it goes on without the lock.
     fn is_timeout(
         &self,
         lane: &mut Lane,
@@ -103,21 +108,22 @@ impl Probe<'_> {
         start: Millis,
         wait: Millis,
     ) -> Result<bool> {
+        // If the lock has timed out, a rival that starts after the wait gets it immediately. A twentieth of a lease is the tolerance.
         let at_once = self.free_wait + self.workers.options.lease.div_ceil(20);
         let after_timeout = self.takeover(lane, Some(fault), start + wait)?;
         if matches!(after_timeout, Takeover::After(later) if later <= at_once) {
             return Ok(true);
         }
-        // A rival may count the timeout itself, if it spares a holder that answers.
+        // A rival may also count the timeout itself. That is valid if it waits clearly longer for a healthy holder.
         let margin = wait.saturating_sub(self.free_wait) / 2;
         let healthy = self.takeover(lane, None, start)?;
         Ok(!matches!(healthy, Takeover::After(other) if other <= wait + margin))
     }
 
-    /// The lifetime of a lock whose rival holds a `wait` after the crash of its holder.
+    /// The lifetime of a lock that a rival gets at the time `wait` after the crash of its holder.
     ///
-    /// A rival that counts a fixed lease itself waits just like one that gives up. But with one
-    /// rival more than there are permits, only those that give up all hold together.
+    /// A rival that counts a fixed lease itself waits just like a rival that gives up. But if there is one rival more than there are
+    /// permits, all rivals hold the lock together only if they give up.
     fn lease(&self, lane: &mut Lane, start: Millis, wait: Millis) -> Result<Lifetime> {
         if self.is_timeout(lane, Kind::Crash, start, wait)? {
             return Ok(Lifetime::Lease);
@@ -194,6 +200,7 @@ pub(super) fn ending(
         start = start.max(struck.map_or(hold.from.time, |step| step.time) + 1);
     }
 
+    // The server file can state whether the lock ends with its connection, which overrides the measurement.
     let stated = options
         .server
         .file()

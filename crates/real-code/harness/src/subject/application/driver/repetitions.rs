@@ -1,7 +1,13 @@
-//! Leaves out the parts of a run that would only repeat an earlier run. Both rules apply just before a copy starts.
+//! Saves time in the test of an application, by leaving out the parts of a run that would only repeat an earlier run.
 //!
-//! - The run ends if no process lives, and a passing run has had the same state.
-//! - The copy does not start if an earlier run has shown that this process would change nothing.
+//! A *copy* is one instance of the application, which starts again after each exit. The *state* is the data on the servers and in the
+//! test's files, and a *digest* is a hash by which states are compared. A *segment* is a part of an earlier run's record, which is copied
+//! into this run's record in place of the steps that are left out. A *mark* is a position in a record.
+//!
+//! There are two rules, and both apply just before a copy starts:
+//!
+//! - The run ends if no process is alive, and a passing run has had the same state.
+//! - The copy does not start if an earlier run has shown that this process would change nothing. Such a process is *idle*.
 //!
 //! Both rules compare the time and the seeds of the processes too, so they hold for a program that uses the date or random values.
 
@@ -26,8 +32,9 @@ struct Candidate {
     start: u64,
     state: State,
     mark: Mark,
-    /// The numbers of the faults that had begun, and of those that were in effect.
+    /// How many faults had begun when the process started, and how many were in effect.
     fault_counts: (usize, usize),
+    /// The servers that have received a request since the process started.
     nodes: BTreeSet<usize>,
 }
 
@@ -128,7 +135,8 @@ impl Run<'_, Copies> {
         result
     }
 
-    /// The data of a server is not its whole state while a client waits for it, or watches it.
+    /// Reads the current state. A server's data counts as unknown while the server delays commits, or while a client waits for it or
+    /// watches it, because the data is then not the server's whole state.
     fn observe_state(&mut self, observer: &Observer) -> Result<Option<State>> {
         let mut state = State::observe(self.lane, &observer.schemas, &observer.earlier.inputs)?;
         for (node, data) in state.iter_mut().flat_map(|it| &mut it.servers) {
@@ -142,7 +150,7 @@ impl Run<'_, Copies> {
         Ok(state.filter(|_| Segment::can_describe(&self.record)))
     }
 
-    /// What all clocks show.
+    /// A value that determines what all clocks show: the starting date, the time, and each clock's error with its server or copy.
     fn clocks(&self) -> impl Hash {
         let shifts = self.record.applied.iter().filter_map(|it| {
             let (shift, is_server) = (
@@ -170,7 +178,7 @@ impl Run<'_, Copies> {
             return None;
         }
         let (driver, end) = (&self.driver, self.recovery_end());
-        // An earlier write cannot put off the natural end.
+        // A write before this limit cannot postpone the end of the run, so all such times count as equal.
         let longest_quiet_time = driver.timing.work.max(driver.timing.every?);
         let last_write = driver
             .last_write
@@ -183,6 +191,7 @@ impl Run<'_, Copies> {
         )))
     }
 
+    /// Applies the first rule, and returns whether the run ends here.
     fn end_at_known_state(&mut self, observer: &mut Observer, state: &State) -> bool {
         let Some(digest) = self.run_digest(state) else {
             return false;
@@ -211,6 +220,7 @@ impl Run<'_, Copies> {
         (self.record.applied.len(), self.faults.active_count())
     }
 
+    /// Applies the second rule, and returns whether the start is skipped. A process that is not known to be idle becomes the candidate.
     fn skip_idle_process(&mut self, observer: &mut Observer, state: State, copy: usize) -> bool {
         // A connection of the copy's last process can still have a delayed request.
         if self.connections.iter().any(|it| it.worker == copy) {

@@ -1,4 +1,10 @@
-//! Runs workers through their rounds, and keeps the ledger of their grants and writes.
+//! Drives one run of the *workers*, which are the processes that use the lock library under test. It starts them, passes their requests to
+//! the servers, and decides when the run ends.
+//!
+//! A *round* is one acquisition, the work and the release. A *hold* is a time in which a worker believes that it has the lock, and a
+//! *grant* is a time in which the servers show that it owns the lock. The *ledger* derives the grants and the writes from the servers'
+//! keys. A *node* is a server: `STORE` has the data that the lock protects, and the lock servers start at `PRIMARY`. A worker *lingers* if
+//! it stays alive after its last round. The *horizon* is the time at which the run ends unless more happens.
 
 mod lines;
 mod observe;
@@ -50,7 +56,7 @@ struct Rounds<'a> {
     ledger: Ledger,
     /// The worker whose request the server with the data has received last.
     store_user: usize,
-    /// Each worker's latest hold when it sent its last such request.
+    /// Each worker's latest hold when it sent its last request to the server with the data, as an index into the record's holds.
     store_holds: [Option<usize>; MOST_WORKERS],
     situations: HashMap<String, usize>,
     /// The workers that [start later](Setup::rivals_start), and have not yet.
@@ -67,6 +73,8 @@ impl Workers {
     ) -> Result<Record> {
         let (options, lease) = (&self.options, self.options.lease);
         lane.provide_workers(schedule.workload.0.len(), |lane, it| self.program(lane, it))?;
+        // A run normally starts at least two leases after the previous run. The check of a server file's `reset` must start within
+        // the previous run's lease.
         let leases = if setup.is_checking_reset { 0 } else { 2 };
         lane.reset(leases * lease, SECOND, None)?;
         let driver = Rounds {
@@ -103,7 +111,7 @@ impl Workers {
         result.map(Some)
     }
 
-    /// With short work.
+    /// Runs one round of short work, with a single fault at this request of this worker.
     pub(super) fn run_with_fault(
         &self,
         lane: &mut Lane,
@@ -220,13 +228,14 @@ impl Driver for Rounds<'_> {
             && (node == STORE || run.lane.nodes.has_data(node) && names_data(&request.text()))
     }
 
-    /// The next `hold` does.
+    /// No request ends a lag of the replica here. The next `hold` ends it.
     fn ends_lag(_: usize, _: &Request) -> bool {
         false
     }
 
     fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()> {
         let Connection { worker, node, .. } = run.connections[index];
+        // A write can leave the lock's key unchanged, so the server watches the key when such a write would matter.
         let key = run.driver.ledger.key_to_watch(worker, &run.record);
         let is_watched = key.is_some() && node != STORE;
         if let Some(key) = key.filter(|_| is_watched) {
@@ -235,7 +244,7 @@ impl Driver for Rounds<'_> {
         let sent = run.send(index, &request)?;
         let is_late_write = is_watched && run.lane.nodes[node].service.unwatch()?;
         let reply = run.receive(index, &request, sent)?;
-        // If the client sends the request again, that one gets the faults.
+        // If the client must send the request again, the repeated request gets the faults.
         if let (Some(mut point), false) = (run.fault_point(index, &request), reply.asks_to_resend) {
             point.learn_from(&reply);
             run.offer(point, &request.pattern_with(node, &reply));
@@ -337,6 +346,8 @@ impl Driver for Rounds<'_> {
         if !run.driver.late_workers.is_empty() {
             return run.horizon;
         }
+        // The run ends now in three cases: the check of a reset has seen its first `hold`, an experiment with late rivals has seen
+        // every worker hold the lock, or all workers have exited and no request is on its way.
         if setup.is_checking_reset && !record.holds.is_empty()
             || setup.rivals_start.is_some()
                 && !run.schedule.has_same_clock

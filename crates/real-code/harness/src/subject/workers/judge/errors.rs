@@ -119,7 +119,7 @@ impl Judge<'_> {
         })
     }
 
-    /// Whether a request follows its last hold. Other rules judge whether that works.
+    /// Whether the worker has sent a request that may concern the lock after its last hold. Other rules judge whether that release works.
     fn has_sent_release(&self, worker: usize) -> bool {
         self.record
             .holds_of(worker)
@@ -145,7 +145,7 @@ impl Judge<'_> {
             || self.length(hold) < self.settings.fresh_lease())
             && !self.is_stale(hold, end)
             && !self.is_overlapped(hold);
-        // Whether the release has failed at once and without a contact, so that no server has caused the error.
+        // Whether the release has failed immediately and without a contact, so that no server has caused the error.
         let is_local =
             error.at.time == end.time && self.contacts(worker, end, error.at).next().is_none();
         let mut faults = self.record.faults();
@@ -190,6 +190,7 @@ impl Judge<'_> {
     /// lost its lease, or gives up on a lock that is taken.
     pub(super) fn worker_failure(&self, worker: usize) -> Option<Violation> {
         let record = self.record;
+        // An exit is a moment and a status. The end of a grant, below, is a moment and a reason.
         let (at, _) = record.workers[worker].exit.filter(|it| !it.1.success())?;
         let faults = self.faults_of(worker).filter(|it| it.from <= at);
         // Any fault other than the failure of a single lock server is an excuse, and ends the function here.

@@ -1,4 +1,13 @@
-//! How soon the lock passes to a waiter. A release must be faster than the holder's silence, which needs no key to see.
+//! Judges how soon the lock passes from a holder to a waiter (`slow-handover`), in one run of `fencepost test`.
+//!
+//! A release must let the waiter in sooner than if the holder had simply fallen silent. To test that, a *control* run repeats the schedule
+//! and cuts the holder off from the lock servers. This comparison works even if the lock's key is unknown.
+//!
+//! - A *hold* is a time in which a worker believes that it has the lock. It ends at the worker's `drop`, just before the release.
+//! - A *grant* is a time in which the servers show that the worker owns the lock's key.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something.
+//! - A *minimum holding time* is a design in which an early release deliberately keeps the lock until that time has passed.
+//! - An *ambiguity* may or may not be a defect, and is reported as a warning.
 
 use fencepost_audit::show_duration;
 
@@ -22,7 +31,7 @@ fn time_kept(record: &Record, hold: &Hold) -> Option<Millis> {
 }
 
 impl Judge<'_> {
-    /// The first hold of a rival that was waiting when this one ended, if nobody holds in between.
+    /// The next hold after this hold, if it belongs to a rival that was already waiting, and nobody else holds the lock in between.
     fn successor(&self, hold: &Hold) -> Option<&Hold> {
         let end = hold.until.filter(|it| self.holds_at(*it).is_empty())?;
         let next = self.record.holds.iter().find(|it| it.from > end)?;
@@ -105,6 +114,7 @@ impl Judge<'_> {
             let position = self.record.holds.partition_point(|it| it.from < next.from);
             let rounding = self.settings.rounding();
             let takeover = silent.holds.get(position).map(|it| it.from.time);
+            // `takeover` is when the waiter gets the lock in the control run. If that is later than here, the release has helped.
             let Some(takeover) = takeover.filter(|it| *it <= next.from.time + rounding) else {
                 continue;
             };
@@ -133,8 +143,8 @@ impl Judge<'_> {
         Ok(found)
     }
 
-    /// Whether the lock's key shows a minimum holding time. That counts from the grant, so longer work leaves less of it.
-    /// Without a key, nothing tells it from a release that fails.
+    /// Whether the lock's key shows a minimum holding time. That time counts from the grant, so longer work leaves less of it, which a
+    /// control run with another length of work tests. Without a key, a minimum holding time looks like a release that fails.
     fn keeps_minimum(&self, index: usize, control: &mut Control<'_>) -> Result<bool> {
         let (record, hold) = (self.record, &self.record.holds[index]);
         let (Some(kept), Some((end, how))) = (time_kept(record, hold), record.end_of_grant(hold))
@@ -172,7 +182,8 @@ impl Judge<'_> {
             }))
     }
 
-    /// `None` if slow polling explains the delay. It cannot explain a handover that is later than after silence.
+    /// The defects behind a slow handover, or `None` if slow polling explains the delay. `is_later` says that the handover is even later
+    /// than after the holder's silence, which slow polling cannot explain. An empty list means a violation without a known defect.
     fn defects_of_handover(
         &self,
         hold: &Hold,
@@ -210,7 +221,8 @@ impl Judge<'_> {
             && counts.any(|[(_, before), (at, after)]| *at >= self.end(hold) && after < before)
     }
 
-    /// A holder that seems to send nothing, yet keeps the lock for longer than one that is cut off.
+    /// Detects renewals among the requests that the server file ignores. The holder then seems to send nothing, but keeps the lock for
+    /// longer than a holder that is cut off. Returns the text of the warning.
     pub(super) fn ignored_renewal(&self, control: &mut Control<'_>) -> Result<Option<String>> {
         let Some(hold) = self.record.holds.first().filter(|it| {
             self.settings.ignores_requests

@@ -1,4 +1,11 @@
-//! Names the defects by which a worker comes to act as holder without the lock.
+//! Names the *defects* (known kinds of bug) that explain why a worker believes that it holds a lock which it does not have.
+//!
+//! - A *hold* is a time in which a worker believes that it has the lock. A *grant* is a time in which the servers show that the worker
+//!   owns the lock's key. Grants are visible only if that key is known.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something. A response is *usual* if a
+//!   worker that runs alone gets it too.
+//! - A holder is *stalled* if a pause, or a delayed request to the data store, kept it from noticing the loss of its lock.
+//! - *Evidence* is a defect with its worker and its moment. A moment with the step `usize::MAX` is the very end of that time.
 
 use super::{Judge, defect};
 use crate::defect::{Defect, Evidence};
@@ -25,8 +32,8 @@ pub(crate) fn breaks_connection(applied: &Applied) -> bool {
 }
 
 impl Judge<'_> {
-    /// The defects of those holds that had lost the lock, each by its moment. Empty if one of them fits no defect, so
-    /// that accepting the others cannot hide it.
+    /// The defects of the holds that had lost the lock, each by the moment that is paired with it. The result is empty if any of those
+    /// holds fits no defect, so that `--accept` for the other defects cannot hide it.
     pub(super) fn defects_of<'a>(
         &self,
         holds: impl IntoIterator<Item = (&'a Hold, Moment)>,
@@ -42,7 +49,7 @@ impl Judge<'_> {
         }
     }
 
-    /// `None` if nothing shows that it had lost the lock by then.
+    /// The defects of one hold, or `None` if nothing shows that the hold had lost the lock by the moment `by`.
     fn defects_of_hold(&self, hold: &Hold, by: Moment) -> Option<Vec<Evidence>> {
         if self.lacks_grant(hold) {
             return Some(vec![self.missing_grant(hold)]);
@@ -71,6 +78,7 @@ impl Judge<'_> {
                 .filter(|_| end != End::Released),
         );
         let noticed_by = self.resumption(hold).max(lost.time) + self.settings.detection_time();
+        // The server has lost the key, and the only defect so far says so. A holder that renews should have noticed the loss by now.
         if end == End::Lost && found.len() == 1 && self.traits.renews && last.time > noticed_by {
             found.push(defect(Defect::UnwatchedKey, hold.worker, lost));
         }
@@ -80,13 +88,14 @@ impl Judge<'_> {
         Some(found)
     }
 
-    /// Whether the run shows that it did not have the lock then.
+    /// Whether the run shows that the holder did not have the lock at this moment.
     pub(super) fn is_stale(&self, hold: &Hold, at: Moment) -> bool {
         self.lacks_grant(hold)
             || self.shared_row(hold).is_some()
             || self.loss(hold).is_some_and(|it| it.0 <= at)
     }
 
+    /// Whether the worker had a contact with a lock server before this hold. A hold before the judged part of the run passes too.
     pub(super) fn has_asked(&self, hold: &Hold) -> bool {
         self.contacts(hold.worker, self.start_of(hold.worker), hold.from)
             .next()
@@ -98,11 +107,12 @@ impl Judge<'_> {
         !self.has_asked(hold) || self.sees_grants() && hold.grant.is_none()
     }
 
-    /// An error is the reason unless the server has answered as usual since, or has refused a further attempt.
+    /// The defect of a hold without a grant. The worker is assumed to have mistaken an error for a grant, unless the server has responded
+    /// as usual since that error, or has rejected a further attempt.
     pub(super) fn missing_grant(&self, hold: &Hold) -> Evidence {
         // A fault at the first request of the hold has the same moment as the hold.
         let faults = self.faults_in_round(hold, hold.from);
-        // A fault that has failed the previous release is no error of this acquisition.
+        // A fault that has made the previous release fail is not an error of this acquisition.
         let mut errors = self.record.workers[hold.worker].errors.iter();
         let last_error = errors.rfind(|error| error.at < hold.from);
         let released = last_error
@@ -128,7 +138,8 @@ impl Judge<'_> {
         defect(name, hold.worker, hold.from)
     }
 
-    /// Whether the server that failed has since answered a request of a lone worker. A former primary may go on failing.
+    /// Whether the server that failed has since responded to a request of a kind that a lone worker sends too. This does not count after
+    /// a failover, because a former primary may go on failing.
     fn has_asked_again(&self, hold: &Hold, fault: &Applied) -> bool {
         let server = Some(fault.node.max(PRIMARY));
         let mut contacts = self.contacts(hold.worker, fault.from, hold.from);
@@ -143,7 +154,8 @@ impl Judge<'_> {
             })
     }
 
-    /// When and how it lost the lock. Without grants, a moment by which a whole lease had passed without a renewal.
+    /// When and how the holder lost the lock. If grants are not visible, this is a moment by which a whole lease had passed without
+    /// a renewal.
     fn loss(&self, hold: &Hold) -> Option<(Moment, End)> {
         if self.sees_grants() {
             return self.record.end_of_grant(hold);
@@ -152,6 +164,7 @@ impl Judge<'_> {
             return Some((at, End::Disconnected));
         }
         let lease = self.shortest_life()?;
+        // The reply that granted the lock was held back for at least a whole lease.
         let is_late = self.faults_in_round(hold, hold.from).any(|it| {
             matches!(it.fault.kind, Kind::DelayReply | Kind::PauseReply)
                 && it.until == hold.from.time
@@ -181,7 +194,7 @@ impl Judge<'_> {
         self.traits.usual_exchanges.contains(self.pattern(contact))
     }
 
-    /// Why it was still holding when its lease or its session ended.
+    /// The defects that explain why the worker still held the lock when its lease or its session ended, at the moment `lost`.
     fn lapse(&self, hold: &Hold, lost: Moment, end: End) -> Vec<Evidence> {
         let named = |name, at| vec![defect(name, hold.worker, at)];
         if self.end(hold) < lost || self.was_stalled(hold, lost) {
@@ -222,7 +235,7 @@ impl Judge<'_> {
             time: fault.until,
             step: usize::MAX,
         };
-        // Usual answers may only be those of a new connection, so the lease must have lasted too.
+        // The usual responses might belong only to a new connection, so the lease must have lasted too.
         let has_recovered = self.has_usual_answer(hold, ended, lost)
             && lost.time > fault.until.saturating_add(self.settings.longest_lease());
         let is_in_hold = fault.from >= hold.from || fault.until > hold.from.time;
@@ -271,7 +284,7 @@ impl Judge<'_> {
         (goes_on && matters).then(|| defect(Defect::RefusedRenewal, hold.worker, told))
     }
 
-    /// A holder that runs again, and lets a lease pass without asking the lock server.
+    /// The defect of a holder that resumes after a stall, and then lets a whole lease pass without contacting a lock server.
     fn silence_after_stall(&self, hold: &Hold) -> Option<Evidence> {
         let resumed = self.moment_at(self.resumption(hold));
         let lease = resumed.time..=resumed.time + self.settings.lease;

@@ -1,4 +1,14 @@
-//! Finds the violations of one run, each with the evidence for its defects or its excuse.
+//! The *judge* reads the record of one run of a lock library's workers, and finds the violations in it.
+//!
+//! Each violation has *evidence*: either its *defects*, which are known kinds of bug, or an *excuse*, such as a pause, for which the
+//! library is not to blame. Violations with the same property, cause and defects are one *class*.
+//!
+//! - A *hold* is a time in which a worker believes that it has the lock. A *grant* is a time in which the servers show that the worker
+//!   owns the lock's key. Grants are visible only if that key is known.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something.
+//! - The *traits* are what the runs without faults have shown about the lock.
+//! - A *control* is a further run to compare with, in which a holder may be cut off from the lock servers (*silence*).
+//! - An *ambiguity* may or may not be a defect, and is reported as a warning.
 
 mod cleanup;
 mod commands;
@@ -96,13 +106,14 @@ impl Violation {
     }
 }
 
-/// Keeps the first violation of each class, so that one that is excused or accepted hides no later one.
+/// Keeps the first violation of each class, so that an excused or accepted violation cannot hide a later violation of another class.
 pub(super) fn keep_first(violations: &mut Vec<Violation>) {
     violations.order_by(|it| (it.class(), it.steps));
     violations.dedup_by_key(|it| it.class());
 }
 
-/// Names the wall clock in the violations that the same schedule does not have without this fault of a clock.
+/// Adds the defect `wall-clock` to each violation that the same schedule does not have without this fault of a clock, and removes the
+/// defects that are only its symptoms. `control` has the violations of the run without that fault.
 pub(super) fn blame_clock(
     violations: &mut Vec<Violation>,
     record: &Record,
@@ -158,7 +169,7 @@ impl Judge<'_> {
             found.extend(self.progress_violations());
             self.examine_cleanup(&mut found, control)?;
         }
-        // These compare times, which even another order may change for a correct lock.
+        // These checks compare times. Even a change of order can change those times for a correct lock, so the run must have none.
         if self.record.early_end.is_none() && self.record.applied.is_empty() {
             found.extend(self.slow_handovers(control, &mut observations)?);
             found.extend(self.leaked_connections(control)?);
@@ -196,7 +207,7 @@ impl Judge<'_> {
         holds.any(|it| self.sibling_hold(it).is_some())
     }
 
-    /// The hold of its worker's other thread, during which it began.
+    /// The hold of the same worker's other thread during which this hold began, if there is such a hold.
     fn sibling_hold(&self, hold: &Hold) -> Option<&Hold> {
         self.record
             .holds_of(hold.worker)
@@ -224,7 +235,7 @@ impl Judge<'_> {
             }
             return (Cause::Server, defects);
         }
-        // A lost token, or a lost lock without a key, shows only in the writes that the replica lacked.
+        // A lost token, or a lost lock without a key, shows only in the writes that the replica had not received.
         if defects.is_empty() {
             let failovers = self.record.failovers.iter().filter(|it| it.at <= at);
             defects.extend(
@@ -246,6 +257,7 @@ impl Judge<'_> {
                     && !self.lacks_grant(hold)
                     && faults.any(|it| breaks_connection(it) && hold.includes(it.from))
         };
+        // Without visible grants, the test cannot know whether a fault has taken the lock away, so it does not blame the library.
         let is_guess = !self.sees_grants()
             && faults().next().is_some()
             && holds.iter().any(may_have_lost_lock);
@@ -263,7 +275,7 @@ impl Judge<'_> {
         hold.until.unwrap_or(self.record.moment())
     }
 
-    /// Whether its worker is still alive when it ends.
+    /// Whether the worker is still alive when its hold ends.
     fn outlives(&self, hold: &Hold) -> bool {
         let exit = self.record.workers[hold.worker].exit;
         exit.is_none_or(|(at, _)| at > self.end(hold))
@@ -290,6 +302,7 @@ impl Judge<'_> {
         all.filter(move |it| after < *it && *it <= by)
     }
 
+    /// The step that has just happened at this moment. A moment counts the steps up to and including that step.
     fn step(&self, contact: Moment) -> &Step {
         &self.record.steps[contact.step - 1]
     }
@@ -299,7 +312,7 @@ impl Judge<'_> {
         pattern.expect("a contact is a message")
     }
 
-    /// Whether both have the same server and pattern, apart from the answer.
+    /// Whether two contacts have the same server and the same pattern of request. Their responses may differ.
     fn is_same_request(&self, one: Moment, other: Moment) -> bool {
         self.pattern(one).has_request_of(self.pattern(other))
     }

@@ -1,4 +1,11 @@
-//! What becomes of a grant that nobody uses: a release that does not work, and a leak.
+//! Judges a lock that stays taken although nobody uses it, in one run of `fencepost test`. Either a release has not worked
+//! (`unreleased-lock`), or a worker keeps the lock without knowing it (`leaked-lock`).
+//!
+//! - A *hold* is a time in which a worker believes that it has the lock. It ends at the worker's `drop`, just before the release.
+//! - A *grant* is a time in which the servers show that the worker owns the lock's key.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something. A *change* is a request that
+//!   has written a key of a lock server, and a *heartbeat* is a request that a holder sends during its work.
+//! - A *defect* is a known kind of bug, and a *note* is a minor defect that does not fail the test.
 
 use super::commands::is_lock_request;
 use super::{Judge, Violation, defect};
@@ -26,7 +33,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// Any change on the server counts as a release, since one may leave a marker or keep a minimum holding time.
+    /// The defect of a holder whose lock stays taken after its `drop`, if there is a defect. Any change on the server counts as a
+    /// release, because a release may leave a marker, or keep the lock for a minimum holding time.
     fn release_defect(&self, hold: &Hold) -> Option<Evidence> {
         let (record, worker) = (self.record, hold.worker);
         let dropped = hold.until.filter(|_| self.should_release(hold))?;
@@ -47,6 +55,7 @@ impl Judge<'_> {
             .faults_of(worker)
             .filter(|it| it.from <= end && it.fault.kind != Kind::Shutdown)
             .collect();
+        // A fault excuses the worker, unless it is a single error reply to the release, which the worker could have retried.
         let (name, at) = match (&faults[..], request) {
             ([], Some(request)) => (Defect::FailedRelease, request),
             ([only], Some(request))
@@ -58,12 +67,12 @@ impl Judge<'_> {
             ([], None) => (self.missing_release(hold), dropped),
             _ => return None,
         };
-        // A grant that never ends is more than a note.
+        // If the grant never ends, the problem is too serious for a note, so no note is reported here.
         (!name.is_note() || expiry.is_some()).then(|| defect(name, worker, at))
     }
 
-    /// A worker may leave every lock to its lease, but not only after a fault. A release that
-    /// raises an error is reported as that.
+    /// The defect of a holder that has not sent a release. A worker may let every lock expire by design, but must not start doing so
+    /// only after a fault. A release that raises an error is reported as an error instead.
     pub(super) fn missing_release(&self, hold: &Hold) -> Defect {
         let mut errors = self.record.workers[hold.worker].errors.iter();
         let has_error =
@@ -75,8 +84,8 @@ impl Judge<'_> {
         }
     }
 
-    /// A holder may skip the release of a lease that is about to end. Before its last round, its next acquisition would
-    /// look like a release.
+    /// Whether the test requires a release after this hold. A holder may skip the release of a lease that is about to end. Only the last
+    /// round is judged, because in an earlier round the worker's next acquisition would look like a release.
     pub(super) fn should_release(&self, hold: &Hold) -> bool {
         let record = self.record;
         let is_last = record
@@ -94,16 +103,18 @@ impl Judge<'_> {
         is_lock_request(self.step(contact))
     }
 
-    /// Whether a contact of a waiter may ask for the lock, as a heartbeat does not.
+    /// Whether a contact of a waiter may be an attempt to get the lock. A heartbeat is not an attempt.
     pub(super) fn may_be_attempt(&self, contact: Moment) -> bool {
         self.may_concern_lock(contact) && !self.traits.heartbeats.contains(self.pattern(contact))
     }
 
-    /// Whether a contact after a hold is a request that was sent after it, and no periodic one.
+    /// Whether a contact may be the release of a hold: a request that was sent after the `drop`, and that is not a periodic request.
     pub(super) fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
         let dropped = self.end(hold);
         let earlier = self.contacts(hold.worker, Moment::default(), dropped).rev();
         let mut repetitions = earlier.filter(|it| self.pattern(*it) == self.pattern(contact));
+        // A new kind of request must follow soon after the `drop`. A request that the worker has sent before must come in the same
+        // instant as the `drop`, and must not be a heartbeat that is due at that time anyway.
         let is_due_to_drop = match repetitions.next() {
             None => contact.time <= dropped.time + self.settings.reaction_time(),
             Some(last) => {
@@ -142,7 +153,7 @@ impl Judge<'_> {
         !is_like_release && (repeats(&contact) || first.is_some_and(|it| it > self.end(hold)))
     }
 
-    /// The grant that is left at the end, if it has long had neither a holder nor a fault, with that number of leases.
+    /// The grant that is left at the end of the run, if it has long had neither a holder nor a fault. The number says for how many leases.
     pub(super) fn unused_grant(&self) -> Option<(&Grant, u64)> {
         let grant = self.record.grants.iter().find(|it| it.end.is_none())?;
         let drops = self.record.holds_of(grant.worker).map(|it| self.end(it));
@@ -153,7 +164,7 @@ impl Judge<'_> {
         Some((grant, self.long_since(ends.fold(grant.from, Moment::max))?))
     }
 
-    /// Whether its worker still has its session, or has written its key in the last lease and a half.
+    /// Whether the grant's worker still has its session, or has written the key in the last lease and a half.
     fn is_kept_alive(&self, grant: &Grant) -> bool {
         let (record, conduct) = (self.record, &self.record.workers[grant.worker]);
         let is_renewed = record.changes.iter().any(|it| {
@@ -207,7 +218,7 @@ impl Judge<'_> {
             .is_some_and(|(one, other)| self.is_same_request(one, other))
     }
 
-    /// Without a fault, every grant is held or released.
+    /// The violation if a grant has expired unused. In a run without faults, a worker must either use or release each grant.
     pub(super) fn wasted_lease(&self) -> Option<Violation> {
         let evidence = self.unclaimed_lease(0)?;
         let message = format!(
@@ -226,7 +237,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// Whether a waiter has moved up to the head of a queue. One that has missed an answer may not know of its entry.
+    /// Whether a waiter has moved up to the head of a queue and goes on waiting. A waiter that may have missed a response does not count,
+    /// because it may not know of its entry in the queue.
     fn misses_turn(&self, grant: &Grant) -> bool {
         let may_have_missed_answer = self.faults_of(grant.worker).any(|it| {
             it.from < grant.from
@@ -240,7 +252,7 @@ impl Judge<'_> {
             && !may_have_missed_answer
     }
 
-    /// Why a grant is left at the end.
+    /// The defect that explains why a grant is left at the end of the run.
     pub(super) fn defect_of_unused(&self, grant: &Grant) -> Option<Evidence> {
         let (record, worker) = (self.record, grant.worker);
         let hold = record

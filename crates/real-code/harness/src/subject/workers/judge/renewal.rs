@@ -1,4 +1,12 @@
-//! What the renewals of a holder show: a refusal, no margin, or a lease that keeps growing.
+//! Judges how a holder renews its lease, in one run of `fencepost test`. It recognises a renewal that the server has rejected, a renewal
+//! that leaves no time to spare (`renewal-margin`), and a lease that gets longer with each renewal (`growing-lease`).
+//!
+//! - A *hold* is a time in which a worker believes that it has the lock. A *grant* is a time in which the servers show that the worker
+//!   owns the lock's key. Grants are visible only if that key is known.
+//! - A *life* is the time to live that an acquisition or a renewal gives the key.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends it something.
+//! - A *lone* holder runs without rivals, and shows which requests and responses are *usual*.
+//! - A *control* is a further run to compare with, in which workers may be cut off from the lock servers (*silence*).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,10 +24,10 @@ use crate::subject::workers::setup::Silence;
 use crate::time::{Millis, shown_duration};
 use crate::workload::Work;
 
-/// A life keeps growing if so many of the last renewals each give the longest one so far.
+/// The lives keep growing if this many of the last renewals each give the longest life so far.
 const GROWING_RENEWALS: usize = 2;
 
-/// The pattern of requests, and perhaps their text.
+/// Identifies a series of periodic requests: their pattern, and their exact commands if those recur.
 type Series<'a> = (&'a str, Option<&'a [String]>);
 
 /// How long a key lasts after a request has set its expiry.
@@ -29,7 +37,7 @@ struct Life {
     length: Millis,
 }
 
-/// One for the grant of a hold, and one for each instant with a renewal. Empty without an expiry.
+/// The life that the acquisition gives the key, and one life for each instant with a renewal. The list is empty if no expiry is visible.
 fn lives(record: &Record, hold: &Hold) -> Vec<Life> {
     let Some(grant) = hold.grant.map(|index| &record.grants[index]) else {
         return Vec::new();
@@ -76,7 +84,8 @@ impl Judge<'_> {
             && renewals().all(|renewal| renewal.success.as_ref() != Some(self.pattern(contact)))
     }
 
-    /// Needs a run without faults. A late renewal that has done `known` harm is reported as that.
+    /// The violations of `growing-lease` and `renewal-margin`. The run must have no faults. If a late renewal has already caused one of
+    /// the `known` violations, it is not reported again.
     pub(super) fn faulty_renewals(
         &self,
         known: &[Violation],
@@ -120,8 +129,9 @@ impl Judge<'_> {
                 .iter()
                 .all(|life| life.length + self.settings.rounding() < lives[index].length)
         };
-        // An expiry that is rounded up to a whole second drifts against the renewals.
+        // The position of an expiry within its second.
         let fraction = |life: &Life| (life.from.time + life.length) % 1000;
+        // An expiry that is rounded up to a whole second (1000 ms) drifts against the renewals, which is not growth.
         let is_rounded = last.length < first.length + 1000
             && lives.iter().all(|life| fraction(life) == fraction(first));
         lives.len() > GROWING_RENEWALS
@@ -183,8 +193,11 @@ impl Judge<'_> {
         Vec::from_iter(periodic.iter().map(|at| (*at, series(*at))))
     }
 
-    /// Messages take no time here, so a renewal in the last instant succeeds. No real one would.
-    /// Adds to `observed` each request that may be late without a visible expiry, and whether a rival has tested that.
+    /// The violation if a holder renews too late. Messages take no virtual time, so a renewal in the last instant of the lease succeeds
+    /// in the test, although no real renewal would.
+    ///
+    /// If the expiry is not visible, this adds the pattern of each request that may be late to `observed`, with a flag that says whether
+    /// a rival has tested that request.
     fn late_renewal<'a>(
         &'a self,
         hold: &Hold,
@@ -195,6 +208,8 @@ impl Judge<'_> {
         let (mut last, mut tried) = (BTreeMap::new(), BTreeSet::new());
         for (at, series) in self.periodic_requests(hold) {
             let mut gap = at.time - last.insert(series, at.time).unwrap_or(hold.from.time);
+            // With a visible expiry, a request is late if it extends the key in its last millisecond, or if it comes after a whole life in
+            // which the key has ended. Otherwise only a gap of at least a lease is examined, with one conclusive control for each series.
             let is_late = match lives.iter().rfind(|life| life.from < at) {
                 Some(life) if life.from.time + life.length == at.time => {
                     gap = life.length;
@@ -240,9 +255,8 @@ impl Judge<'_> {
             && self.length(hold) < self.work_of(hold.worker)
     }
 
-    /// Where no key shows the expiry: whether a rival gets the lock if the holder's requests of
-    /// that time arrive an instant later. The rival's last attempt is put off until then.
-    /// `None` if no rival asks at that time.
+    /// Tests a renewal whose expiry no key shows. Returns whether a rival gets the lock if the holder's requests of that `time` arrive
+    /// slightly later (`Settings::instant`). The rival's last attempt is postponed until then. `None` if no rival asks at that time.
     fn ends_if_delayed(
         &self,
         hold: &Hold,
@@ -266,6 +280,8 @@ impl Judge<'_> {
         if holders.len() < self.settings.permits || rivals.is_empty() {
             return Ok(None);
         }
+        // The time after which each worker is held back: the holder's last contact before the renewal, and each rival's last attempt
+        // but one.
         let mut after = [None; MOST_WORKERS];
         for worker in self.workers() {
             let contacts = self.contacts(worker, hold.from, self.record.moment());

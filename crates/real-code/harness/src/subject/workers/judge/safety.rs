@@ -1,4 +1,10 @@
-//! The violations that happen at one step. The audit's checker finds those of grants and of the data.
+//! Finds the safety violations in one run of `fencepost test`: the violations that happen at one step, such as two holders at the same
+//! time or a lost update. The checker of `fencepost audit` finds the violations that concern grants and the data.
+//!
+//! A *hold* is a time in which a worker believes that it has the lock, so `belief-overlap` is a failure of mutual exclusion. A *grant* is
+//! a time in which the servers show that the worker owns the lock's key, and its end is a pair of a moment and a reason. A holder is
+//! *stale* if it no longer has the lock. The *blame* for a violation is its cause with the evidence: either the *defects* (known kinds of
+//! bug), or an *excuse*, such as a pause, which shows that no lock library could have prevented the violation.
 
 use fencepost_audit::{History, Op, Property as Audited, Verdict, show_duration};
 
@@ -65,6 +71,7 @@ impl Judge<'_> {
                 .iter()
                 .any(|it| it.is_shared && worker_name(it.worker) == name)
         };
+        // `indices` maps each event that the audit gets back to its position in the record.
         let (indices, events): (Vec<_>, Vec<_>) = (record.events.iter().cloned().enumerate())
             .filter(|(_, it)| it.op == Op::Write || !is_reader(&it.client))
             .unzip();
@@ -84,7 +91,7 @@ impl Judge<'_> {
                     (Cause::Library, Vec::from_iter(evidence))
                 };
                 let blame = match result.property {
-                    // The record says more about these than the history does.
+                    // The record says more about these properties than the history does, so other functions of this file judge them.
                     Audited::BeliefOverlap | Audited::HoldAfterExpiry | Audited::UnlockedWrite => {
                         continue;
                     }
@@ -121,6 +128,7 @@ impl Judge<'_> {
         Ok(found)
     }
 
+    /// The blame for a stale overwrite or a lost update between these writes.
     fn blame_for_conflict<'a>(&self, writes: impl Iterator<Item = &'a Write>, at: Moment) -> Blame {
         let record = self.record;
         let mut writes: Vec<_> = writes
@@ -196,7 +204,7 @@ impl Judge<'_> {
             .collect()
     }
 
-    /// Whether too many held at some time during it.
+    /// Whether too many workers held the lock at some time during this hold.
     pub(super) fn is_overlapped(&self, hold: &Hold) -> bool {
         self.record
             .holds
@@ -223,6 +231,7 @@ impl Judge<'_> {
         );
         let excuses = holds.iter().filter_map(|it| self.excuse(it, at)).collect();
         holds.retain(|it| self.excuse(it, at).is_none());
+        // `holds` now has only the holds without an excuse. If those alone are not too many, the lease is the cause.
         let blame = if let Some(sibling) = self.sibling_hold(new) {
             let is_shared = new.grant.is_some() && new.grant == sibling.grant;
             (
