@@ -1,7 +1,11 @@
 //! Replays executions of Fencepost's models on real servers; see `docs/internals/replay.md`.
 //!
-//! [`path`] finds an execution, [`translate`] turns it into a [`script`], and [`run`] executes that through one
+//! [`path`] finds an execution, [`translate`] turns it into a [`script`], and [`run`] executes that script through one
 //! [`driver`] per server.
+//!
+//! A *counterexample* is an execution of the model that violates a property. The model counts time in *ticks*, and the replay gives each
+//! tick a real length. A replay has *diverged* if a server disagrees with the model. It is *inconclusive* if, for example, a step was late
+//! or a request failed, and is then tried again with longer ticks.
 
 mod driver;
 mod error;
@@ -140,7 +144,7 @@ impl Session {
         })
     }
 
-    /// Prepares all jobs before the first server starts, and stops at the first that does not succeed.
+    /// Prepares all jobs before the first server starts, and stops at the first job that does not succeed.
     fn run(&self) -> Result<()> {
         let jobs = match self.arguments.property {
             Some(property) => self.counterexample_jobs(property)?,

@@ -1,4 +1,9 @@
-//! Translates a model execution into a [`Script`], and rejects anything that the drivers cannot do.
+//! Translates an execution of a model into a [`Script`] of actions for real servers, and rejects anything that the drivers cannot do.
+//!
+//! The model's interpreter reports *observations* for each step, such as a call of an operation or a crash. A *mapping* lists the
+//! operations and faults of a model's service that a driver can perform. An *address* is a service and one of its servers. A *rule* is an
+//! action that a server takes by itself. The *protected value* is the data that the lock guards. The model does not track its text, so
+//! this file computes what each real server should store. A *snapshot* is the lock's owners and that value after a step.
 
 use std::collections::BTreeMap;
 
@@ -52,9 +57,9 @@ struct Pending<'a> {
     server: ServerIndex,
     operation: &'a Operation,
     request: Request,
-    /// The step and action that sent it to the real server, if it took effect before it returned.
+    /// The indices of the step and of the action that sent the request to the real server, if it took effect before it returned.
     issued: Option<(usize, usize)>,
-    /// The protected value that it has read.
+    /// The protected value that the request has read.
     data: Option<String>,
 }
 
@@ -69,6 +74,7 @@ struct Translator<'a> {
     pending: BTreeMap<(ThreadId, ServerId), Pending<'a>>,
     /// The protected value at each server. A client writes what it last read, with its name appended.
     stored: Vec<String>,
+    /// The protected value that each client has last read.
     last_read: Vec<String>,
     /// Whether the operation being observed has read or written the protected value.
     has_read: bool,
@@ -117,6 +123,7 @@ impl<'a> Translator<'a> {
         let rule = &self.program.services[it.service].acts[usize::from(it.number)];
         let (index, mapping) = self.server((it.service, it.server));
         let is_expiry = mapping.expiry.is_some() && mapping.expiry == rule.given_name();
+        // A rule with a client as its parameter ends that client's lease. A rule without parameters ends the leases of the owners.
         let clients = match (is_expiry, &rule.binders[..]) {
             (true, [Domain::Client]) => vec![self.name(ClientId(it.bound[0]))],
             (true, []) => self.owners(before, (it.service, it.server))?,
@@ -132,6 +139,7 @@ impl<'a> Translator<'a> {
             Event::Proceed { thread, server, .. } => Some((thread, server)),
             _ => None,
         };
+        // The calls that have run in this step and are still blocked at its end.
         let mut blocked = Vec::from_iter(resumed);
         for seen in &step.seen {
             let Observation::Called {
@@ -157,6 +165,8 @@ impl<'a> Translator<'a> {
             };
             self.access_data(thread, &mut call);
             blocked.retain(|it| *it != key);
+            // `Later` means that the operation blocks. `Silence` means that the request has not reached the server, unless the operation
+            // itself chose not to respond.
             if answer == Response::Later {
                 self.actions
                     .push(Action::Begin(call.server, call.request.clone()));
@@ -208,6 +218,7 @@ impl<'a> Translator<'a> {
             .any(|(code, pc)| *code == call.operation.code && is_match(&lines[usize::from(*pc)]))
     }
 
+    /// Applies the read or the write of the protected value that was just observed to this call.
     fn access_data(&mut self, thread: ThreadId, call: &mut Pending) {
         let stored = &mut self.stored[call.server];
         if std::mem::take(&mut self.has_read) {
@@ -219,6 +230,7 @@ impl<'a> Translator<'a> {
         }
     }
 
+    /// Adds a call with the model's response to the script. A call that was issued earlier gets its response in that earlier step.
     fn finish(
         &mut self,
         call: Pending,

@@ -1,6 +1,8 @@
 //! [`SpecError`]: an error in user input, rendered with source snippets by `annotate-snippets`.
 //!
 //! All text is sanitised when rendered, because it may quote the input.
+//!
+//! An *override* is a setting that replaces a value of the file, as `--set` does.
 
 use std::fmt;
 use std::ops::Range;
@@ -104,7 +106,7 @@ impl SpecError {
         self
     }
 
-    /// Whether its help is for this cause.
+    /// Whether the error's help is for this cause.
     #[must_use]
     pub fn has_cause(&self, cause: Cause) -> bool {
         self.0.cause == Some(cause)
@@ -155,7 +157,7 @@ impl SpecError {
         &self.0.help
     }
 
-    /// The changes that the error's help suggests. This is no method, because those are all exported by `fencepost`.
+    /// The changes that the error's help suggests.
     #[must_use]
     pub fn suggested_changes(&self) -> &[Suggestion] {
         &self.0.changes

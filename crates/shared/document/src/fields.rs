@@ -1,4 +1,7 @@
 //! Typed access to TOML tables, with errors for unknown keys, missing keys and invalid values.
+//!
+//! A *dotted name* is the path of a key from the top of the file, such as `lock.ttl`. An *override* sets a key by that name, as `--set`
+//! does.
 
 use std::ops::RangeInclusive;
 
@@ -94,7 +97,7 @@ impl<'a> Fields<'a> {
         })
     }
 
-    /// The value of a required key. If it is misspelt, only that is reported.
+    /// The value of a required key. If the key is misspelt, the error is about the misspelling, and not about a missing key.
     pub fn required(&self, key: &str) -> Result<Field<'a>, SpecError> {
         let typo = || {
             let mut typos = self.misspelled.iter();
@@ -121,6 +124,7 @@ impl<'a> Fields<'a> {
         let example = example.map_or("", |key| key.example);
         let title = format!("{} has no {}", self.described(), quoted(key));
         let error = SpecError::at(&self.place, title, format!("{} is missing", quoted(key)));
+        // At the top level, an example that starts with a bracket is the header of a table.
         if example.starts_with('[') && self.path.is_empty() {
             error.help([Help::new(Change::AddTable, "add a table `{}`", &[example])])
         } else {
@@ -168,12 +172,12 @@ impl<'a> Field<'a> {
         self.number(&range).ok_or_else(|| self.must_be(&allowed))
     }
 
-    /// A whole number in this range, or `any` for no bound.
+    /// A whole number in this range, or `None` for the word `any`, which means no bound.
     pub fn bound(&self, range: RangeInclusive<u16>) -> Result<Option<u16>, SpecError> {
         self.bound_or_word("`any`", range)
     }
 
-    /// A fault budget: a bound, or `none` for zero.
+    /// How often a fault may happen. This works like `bound`, and also accepts the word `none` for zero.
     pub fn budget(&self, range: RangeInclusive<u16>) -> Result<Option<u16>, SpecError> {
         if self.node.text() == Some("none") {
             return Ok(Some(0));
@@ -219,7 +223,8 @@ impl<'a> Field<'a> {
         }
     }
 
-    /// A duration in whole milliseconds, which may be spelt as models do not allow, such as `1 000ms`. `limits` words the range.
+    /// A duration in whole milliseconds. This also accepts spellings that models do not allow, such as `1 000ms`. `limits` describes the
+    /// range in the error message.
     pub fn millis(&self, range: RangeInclusive<u64>, limits: &str) -> Result<u64, SpecError> {
         (self.node.text().and_then(|it| parse_lenient(it).ok()))
             .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
@@ -268,7 +273,7 @@ impl<'a> Field<'a> {
         }
     }
 
-    /// A list.
+    /// The items of a list. `of` describes the expected items in the error message.
     pub fn list(&self, of: &str) -> Result<&'a [Node], SpecError> {
         self.node
             .list()

@@ -1,5 +1,8 @@
 //! The TOML document tree. Every key and value keeps its own source location, so errors point to
 //! the right text even after overrides are merged in.
+//!
+//! An *override* is a setting that replaces a value of the file, as `--set` does. Overrides are applied in numbered *layers*, and a later
+//! layer takes precedence.
 
 use crate::collections::OrderBy;
 use crate::fraction::Fraction;
@@ -26,7 +29,7 @@ pub enum Value {
     Number(String),
     /// `true` or `false`.
     Flag(bool),
-    /// A date or a time, which no key takes.
+    /// A date or a time. No key accepts such a value.
     Date(String),
     /// A list.
     List(Vec<Node>),
@@ -191,12 +194,12 @@ impl Node {
         Some(&self.entry(key)?.node)
     }
 
-    /// As [`Node::get`], for changing the value.
+    /// Works like [`Node::get`], but allows the value to be changed.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Node> {
         self.table_mut()?.get_mut(key)
     }
 
-    /// The entries, or none if this is no table.
+    /// The entries of the table. The slice is empty if the value is not a table.
     pub fn entries(&self) -> &[Entry] {
         self.table().map_or(&[], |table| &table.entries)
     }
@@ -232,7 +235,7 @@ impl Node {
         }
     }
 
-    /// Assigns it to an override layer (see [`Location::layer`]).
+    /// Assigns the value, and all values inside it, to an override layer (see [`Location::layer`]).
     pub fn in_layer(self, layer: usize) -> Node {
         let value = match self.value {
             Value::List(list) => {

@@ -1,4 +1,6 @@
-//! The closing block of `check`, `margin`, `test` and `audit`, as text, as a JUnit outcome and as a GitHub annotation.
+//! The *closing block* is the summary at the end of the output of `check`, `margin`, `test` and `audit`. It has the result, then labelled
+//! fields such as `Cause` and `Fix`, and then the commands to run next. This file renders it as text, as a JUnit outcome and as a GitHub
+//! annotation. A *row* is one line of the wrapped text.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +16,7 @@ use crate::test_suite::{Outcome, Problem};
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";
 
+/// The height to which a block is cut without `--verbose`.
 const MAX_ROWS: usize = 18;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
@@ -219,7 +222,8 @@ impl Block {
         }
     }
 
-    /// An error for a failure, and otherwise a warning. The evidence comes last, because GitHub cuts long messages.
+    /// The GitHub annotation: an error for a failure, and otherwise a warning. `place` is the file, the line and the column. The evidence
+    /// comes last, because GitHub cuts long messages.
     pub fn annotation<'a>(
         &self,
         title: String,
@@ -264,10 +268,11 @@ fn rows(items: &[Item]) -> Vec<String> {
     Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
 }
 
-/// Cuts the longest parts, of which the result has no field. Each part keeps at least its first row, and says that it was cut.
+/// Cuts the longest parts until all fit in `room` rows. The part without a field is the result. Each part keeps at least two rows: its
+/// first row, and a row that says that it was cut.
 fn shorten(parts: &mut [(Option<Field>, Vec<Item>)], room: usize) {
     let mut heights = Vec::from_iter(parts.iter().map(|(_, items)| rows(items).len()));
-    // Half of a fix cannot be carried out, so the other parts give way first.
+    // A user cannot apply half of a fix, so the other parts are cut first.
     let fix = parts
         .iter()
         .position(|(field, _)| *field == Some(Field::Fix));

@@ -1,5 +1,8 @@
 //! The HTTP routes from which the page of stateright's Explorer loads its data. They return the same JSON as stateright's own
 //! server.
+//!
+//! stateright is a model checker, and its Explorer lets a user step through the states of a model in a browser. A *path* identifies a
+//! state: its first number is the index of an initial state, and each further number is the index of an action among the enabled actions.
 
 use std::any::type_name;
 use std::fmt::{self, Debug};
@@ -14,7 +17,7 @@ use crate::refusal::Refusal;
 /// The most actions in a requested path. Each request replays and draws the whole path.
 pub const MAX_PATH: usize = 5_000;
 
-/// The most memory that one answer may add to the process.
+/// The most memory that one response may add to the process.
 const MAX_ANSWER_BYTES: usize = 1 << 30;
 
 /// Checks the number of actions in a requested path.
@@ -166,6 +169,7 @@ where
                 }
                 None => json!({ "actionIndex": index, "action": label, "properties": properties }),
             };
+            // This checks the memory limit of `within_memory` after each successor.
             fencepost_memory::reserve(0);
             successor
         };
@@ -218,7 +222,7 @@ fn actions_of<M: Model>(model: &M, state: &M::State) -> Vec<M::Action> {
     actions
 }
 
-/// What the routes need of a [`Checker`], whose type has no name and whose trait cannot be an object.
+/// The methods of a [`Checker`] that the routes need. The checker's type has no public name, and its trait cannot be a trait object.
 trait Search<M> {
     fn model(&self) -> &M;
     fn start(&self);

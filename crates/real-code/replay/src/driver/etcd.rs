@@ -1,4 +1,9 @@
-//! A single etcd member, with the requests of its Mutex and Session sent through the JSON gateway.
+//! Replays the requests of a model's execution on a real etcd server with a single member. The requests are those of the Mutex and the
+//! Session of etcd's client library, and are sent through the JSON gateway.
+//!
+//! A client's *session* is a lease and the key `lock/LEASE` that is attached to it. The client with the oldest key under `lock/` holds the
+//! lock. The model counts time in *ticks*. Each method returns an `Answer`, which the replay compares with the model's response, and
+//! `context.record` adds a line to the transcript.
 
 use std::collections::BTreeMap;
 
@@ -37,6 +42,7 @@ struct Etcd {
     agent: Agent,
     url: String,
     version: String,
+    /// The length of a lease in the model's ticks. `ttl_seconds` is the same length in real time.
     ttl_ticks: i64,
     ttl_seconds: i64,
     sessions: BTreeMap<String, Session>,
@@ -96,7 +102,7 @@ impl Etcd {
         Ok(Box::new(etcd))
     }
 
-    /// Sends a request. An unknown lease is an answer; any other error is a failure.
+    /// Sends a request. The error for an unknown lease is returned as a normal response, and any other error fails the replay.
     fn post(&self, method: &str, body: &Json) -> Result<Json> {
         let response = self
             .agent
@@ -176,6 +182,7 @@ impl Etcd {
 
     fn try_acquire(&mut self, client: &str, context: &mut Context) -> Result<Answer> {
         let Session { lease, key, .. } = self.session(client)?;
+        // The transaction puts the key only if its create revision is 0, which means that the key does not exist.
         let put = json!({"key": encode(&key), "value": encode(client), "lease": lease});
         let steps = json!([{"request_put": put}, {"request_range": queue()}]);
         let reply = self.post(
@@ -262,6 +269,7 @@ impl Driver for Etcd {
             "grant-lease" => self.grant_lease(&request.client, context),
             "keep-alive" => self.keep_alive(session?.lease, context),
             "try-acquire" => self.try_acquire(&request.client, context),
+            // The operation's first argument is the create revision of the client's key.
             "wait-deletes" => self.has_no_older_key(request.token(0)?, context),
             "get-key" => Ok(Answer::accepted_if(
                 self.read(&session?.key, context)?.is_some(),
@@ -289,7 +297,7 @@ impl Driver for Etcd {
     }
 }
 
-/// A request for the lock's keys, oldest first.
+/// A request for the lock's keys, oldest first. The character `0` follows `/`, so the range covers the prefix `lock/`.
 fn queue() -> Json {
     json!({"key": encode("lock/"), "range_end": encode("lock0"), "sort_target": "CREATE", "sort_order": "ASCEND"})
 }

@@ -1,6 +1,10 @@
-//! A PostgreSQL server with one advisory lock and one table.
+//! Replays the requests of a model's execution on a real PostgreSQL server, with one advisory lock and one table.
 //!
-//! A waiter asks for the lock only when the model grants it, because a real wait queue would choose the next holder.
+//! A waiter asks for the lock only when the model grants it, because a real wait queue would choose the next holder. The model's blocking
+//! operation `take` therefore has two parts: `begin` runs when the client starts to wait, and `take` runs when it gets the lock.
+//!
+//! Each client has a connection with its own name for the lock, and may have a second connection for the data. With `pooled`, all clients
+//! lock through one shared connection. The *admin* connection belongs to the replay itself.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -145,11 +149,13 @@ impl Database {
 
 struct Postgres {
     database: Database,
+    /// How the table rejects stale writes: `off`, a fencing token on `writes`, a token on `reads` too, or a `row-version`.
     fence: &'static str,
     has_transaction_lock: bool,
     is_repeatable_read: bool,
     writes_in_lock_session: bool,
     shares_lock_session: bool,
+    /// Whether a write inserts a new row, instead of updating the only row.
     inserts: bool,
     idle_timeout: Duration,
     /// The client that last locked through the shared session, until it unlocks. The server sees only the pool.
@@ -188,7 +194,8 @@ impl Postgres {
         }
     }
 
-    /// The session that holds the lock, or else the client's second connection.
+    /// The name of the connection for the data. That is the lock's session if `uses_lock_session` is true, and otherwise the client's
+    /// second connection.
     fn data_session(&mut self, client: &str, uses_lock_session: bool) -> Result<String> {
         if uses_lock_session {
             return Ok(self.lock_session(client).to_owned());
@@ -255,6 +262,7 @@ impl Postgres {
         self.set_idle_timeout(client, self.idle_timeout, context)?;
         Ok(Answer::Accepted {
             results: vec![number(token)?, number(version)?],
+            // The transaction took its snapshot before it got the lock, so it sees the value from that time.
             data: (self.has_transaction_lock && self.is_repeatable_read).then(|| value.clone()),
         })
     }
@@ -284,6 +292,7 @@ impl Postgres {
     }
 
     fn update(&mut self, request: &Request, context: &mut Context) -> Result<Answer> {
+        // The operation's argument 0 is the fencing token, and argument 1 is the version that the client has read.
         let fence = match self.fence {
             "writes" | "reads" => format!(", token = {0} WHERE token <= {0}", request.token(0)?),
             "row-version" => format!(" WHERE version = {}", request.token(1)?),

@@ -1,4 +1,5 @@
-//! A standalone ZooKeeper server, with the requests of the lock recipe.
+//! Replays the requests of a model's execution on a real standalone ZooKeeper server. The requests are those of ZooKeeper's lock recipe:
+//! each client creates an ephemeral sequential node under `/lock`, and the client with the lowest number holds the lock.
 //!
 //! A connected client pings by itself, and any request renews its session. To renew a session only when the model
 //! does, a client connects just for `create` and `ping`. All other requests use one long-lived session.
@@ -32,12 +33,14 @@ pub(super) const MAPPING: Mapping = Mapping {
     start: ZooKeeper::start,
 };
 
+/// ZooKeeper's own `tickTime`, which is not the tick of the model.
 const TICK_MS: u64 = 20;
 
 struct ZooKeeper {
     shared: Client,
     address: String,
     timeout: Duration,
+    /// Whether the fencing token is the node's sequence number. Otherwise it is the node's `czxid`.
     uses_sequence_as_token: bool,
     /// Each client's latest session, and the path of its node.
     sessions: BTreeMap<String, (SessionInfo, String)>,
@@ -48,6 +51,7 @@ struct Node {
     client: String,
     path: String,
     sequence: i64,
+    /// The id of the transaction that created the node.
     czxid: i64,
 }
 
@@ -189,6 +193,7 @@ impl ZooKeeper {
     async fn set_data(&self, request: &Request, context: &mut Context) -> Result<Answer> {
         let (_, path) = self.session(&request.client)?;
         let mut multi = self.shared.new_multi_writer();
+        // The client's node is never changed, so this checks only that it still exists.
         multi.add_check_version(path, 0)?;
         multi.add_set_data("/data", request.payload.as_bytes(), None)?;
         let reply = multi.commit().await.map_err(zk::Error::from);
@@ -249,7 +254,7 @@ async fn create_persistent(client: &Client, path: &str) -> Result<()> {
     Ok(())
 }
 
-/// Records a reply. Only the error `refusal` is an answer; any other is a failure.
+/// Records a reply. The error `refusal` means that the server has rejected the request, and any other error fails the replay.
 fn answer<T>(
     request: &str,
     reply: Result<T, zk::Error>,
