@@ -1,4 +1,8 @@
-//! Turns the findings of a search into verdicts.
+//! Runs the search of a system of actors, and turns its findings into a `Report` with one verdict for each property.
+//!
+//! The *plan* is the system together with its properties and limits. *Evidence* is what an execution shows about a property: that it
+//! held, that it was violated, or that the execution cannot be judged. An *obstacle* is anything that prevents a proof, such as a limit
+//! that stopped the search. A *tolerated* violation is reported, but does not fail the check.
 
 use std::fmt;
 
@@ -60,11 +64,11 @@ pub struct Report {
 pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
-    /// `None` for a property of the user's, and for a panic.
+    /// `None` for a property that the user has defined, and for a panic.
     pub(crate) built_in: Option<BuiltIn>,
-    /// Whether it is violated, but does not fail the check.
+    /// Whether the property is violated, but does not fail the check.
     pub(crate) is_tolerated: bool,
-    /// Whether it is unknown because the search stopped soon after another's counterexample.
+    /// Whether the verdict is unknown because the search stopped soon after a counterexample to another property.
     pub(crate) is_cut_short: bool,
     /// The verdict with its reason.
     pub(crate) summary: String,
@@ -76,6 +80,8 @@ pub(crate) struct Entry {
 pub(crate) const COUNTEREXAMPLE: &str = "A counterexample to";
 
 impl Entry {
+    /// `shows_harm` says whether a checked property of the data would reveal any damage that overlapping holders cause. A violation can
+    /// be tolerated only in that case.
     fn new(
         plan: &Plan,
         findings: &Findings,
@@ -153,11 +159,13 @@ impl Execution {
     }
 }
 
-/// The path of each entry that has one. They contain the user's values, which a report must not.
+/// For each entry of a report, the path of its execution, if any. Paths contain the user's values, which a report must not hold.
 pub(crate) type Paths = Vec<Option<Path>>;
 
 impl Report {
-    /// Adapts the plan to what the search finds: a shorter tick, a `Need`, or a property without events.
+    /// Searches the system and decides the verdicts. The search starts again with a changed plan if clock drift needs a shorter tick,
+    /// or if the messages must carry more information (a `Need`). Built-in properties whose events never happen are removed from the
+    /// plan.
     pub(crate) fn check(
         plan: &mut Plan,
         on_violation: OnViolation,
@@ -314,7 +322,7 @@ impl Report {
         );
     }
 
-    /// A tolerated violation does not count.
+    /// Whether any property has this verdict. A tolerated violation does not count.
     pub(crate) fn has(&self, verdict: Verdict) -> bool {
         self.entries
             .iter()
@@ -325,7 +333,7 @@ impl Report {
 /// A verdict, its reason, and the execution that shows it.
 type Decision<'a> = (Verdict, String, Option<&'a Path>);
 
-/// No other code decides that a property is proved.
+/// Decides the verdict on the checked property at `index`. No other code decides that a property is proved.
 fn decide<'a>(
     plan: &Plan,
     findings: &'a Findings,
@@ -354,7 +362,8 @@ fn decide<'a>(
     }
 }
 
-/// Why the search says nothing about the executions that it has not shown.
+/// Returns the reason why the search cannot prove the property, with an execution that shows the reason if there is such an execution.
+/// Returns `None` if nothing prevents a proof.
 fn obstacle<'a>(
     plan: &Plan,
     findings: &'a Findings,

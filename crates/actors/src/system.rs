@@ -1,4 +1,7 @@
-//! The builder of a system.
+//! `System`, the builder with which a user describes stateright actors, their clock, their faults and the properties to check.
+//!
+//! Each method only records a setting in the `Plan`, which `System::check` validates and searches. A *handler* is a method of an actor,
+//! such as `on_msg`. An *event* says what a message or a timeout means for the lock, such as a grant or a write.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -139,6 +142,7 @@ impl<A: Checkable> System<A> {
         self
     }
 
+    /// Rebuilds the handlers from the current actors and mapping, which also discards the cached results of earlier calls.
     fn with_new_handlers(mut self) -> Self {
         let handlers = Handlers::new(self.actors.clone(), self.mapping.clone());
         self.plan.machine.handlers = Arc::new(handlers);
@@ -289,7 +293,8 @@ impl<A: Checkable> System<A> {
         self
     }
 
-    /// Programs could give this name to a property of their own before it was built in.
+    /// Lets a user's property named `belief-overlap` replace the built-in property. Programs could use this name before it was built
+    /// in, and they must keep working.
     fn prefer_own_belief_overlap(&mut self) {
         if self.plan.has_own_belief_overlap() {
             let properties = &mut self.plan.properties;

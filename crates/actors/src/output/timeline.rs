@@ -1,4 +1,11 @@
-//! Replays an execution with absolute times.
+//! Replays an execution of the actors, and turns it into the rows of the timeline that a report prints. The search only tracks how much
+//! time is left on each countdown, so the replay adds the absolute times.
+//!
+//! - A *world* is a state of the whole system, and a *tick* is the unit of time.
+//! - A *move* is one actor's handling of one input, such as a message. A *step* is either a group of moves or a wait.
+//! - An *event* is what a move means for the lock, such as a grant or a write.
+//! - A *tenure* is a period in which a client holds leases from a quorum of servers.
+//! - Servers in *lockstep* take their matching moves in a single step. *Interchangeable* servers differ only in their ids.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,11 +23,11 @@ use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::{Input, Move, Step};
 use crate::semantics::world::World;
 
-/// What gets a row.
+/// Which steps get a row in the timeline.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Detail {
     Steps,
-    /// Only events and faults. Interchangeable servers share a column, and equal events a row.
+    /// Only events and faults get a row. Interchangeable servers share a column, and their equal events share a row.
     Events,
 }
 
@@ -30,14 +37,15 @@ pub(crate) struct Timeline<'a> {
     pub(crate) rows: Vec<Row>,
     /// Every move, including those of the rows that are folded.
     pub(super) history: Vec<Record>,
-    /// Oldest first.
+    /// The periods in which a client has had a quorum, oldest first.
     pub(super) tenures: Vec<Tenure>,
     /// Whether some token has not risen with the grants, even if `token-order` is skipped.
     pub(super) has_misordered_tokens: bool,
     pub(super) world: World,
     pub(super) now: Duration,
-    /// The ticks that the last row stands for.
+    /// The number of ticks that the last row stands for if that row is a wait, and otherwise 0.
     idle_ticks: u32,
+    /// The names of the properties that were violated after the previous step.
     violated: Vec<&'a str>,
     unreceived: Unreceived,
 }
@@ -83,7 +91,8 @@ impl<'a> Timeline<'a> {
         timeline
     }
 
-    /// One row for the wait, and one for each expiry in it.
+    /// Adds one row for the wait, and one row for each expiry during the wait. A wait that directly follows another wait's row replaces
+    /// that row with their sum.
     fn add_wait(&mut self, mut ticks: u32) {
         let settings = &self.plan.machine.settings;
         if self.detail == Detail::Steps {
@@ -117,6 +126,7 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Ends the tenure of each client that has lost its quorum, and starts a tenure for each client that has gained a quorum.
     fn update_tenures(&mut self, end: End) {
         let quorum = self.plan.machine.settings.quorum;
         let mut holders = BTreeSet::from_iter(self.world.ledger.holders(quorum));
@@ -185,7 +195,7 @@ impl<'a> Timeline<'a> {
         }
     }
 
-    /// The row of a record, if it has an event or a fault.
+    /// Adds a row for the record at this index of the history, if the record has an event or a fault.
     fn add_events(&mut self, index: usize) {
         let names = Vec::from_iter(self.plan.machine.settings.names.iter().map(String::as_str));
         let record = &self.history[index];
@@ -208,6 +218,7 @@ impl<'a> Timeline<'a> {
             [only] => format!("{} {phrase}", names[only.actor]),
             _ => format!("{phrase} (x{})", moves.len()),
         };
+        // The same event at the same time on another server of the shared column is counted in the last row, as in "(x3)".
         let joins_last = self.rows.last().is_some_and(|last| {
             is_server(&made)
                 && last.moves.first().is_some_and(is_server)
@@ -228,7 +239,7 @@ impl<'a> Timeline<'a> {
         tick.map_or("-".to_owned(), |_| time(self.now))
     }
 
-    /// Whether or not the property is checked.
+    /// Whether the last step violates the property, even if the property is not checked.
     pub(super) fn last_step_violates(&self, property: BuiltIn) -> bool {
         self.world
             .ledger

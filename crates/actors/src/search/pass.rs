@@ -1,9 +1,20 @@
-//! Runs stateright's breadth-first search at one precision, and judges what it reaches.
+//! Runs stateright's breadth-first search over a system of actors, and records what the reached states show about the properties.
 //!
-//! With several properties, stateright keeps the last counterexample of each, not the first. With
-//! several threads it is not breadth-first, and with one it ignores its timeout. So it gets one
-//! thread and one property, "go on". It cannot see that one zone covers another, so it is given
-//! only the successors that the store admits.
+//! - A state consists of a *world* (the actors, messages and timers) and a *zone* (a set of possible values of the clocks).
+//! - A *pass* is one search at one `Precision`, which says which zones are merged or dropped.
+//! - A *fact* is anything about a state that a verdict can depend on, such as a violation.
+//! - A *link* holds the messages in flight from one actor to another. The search does not continue from a state with a full link.
+//! - The clock is *stopped* if the actors can exchange messages forever without time passing.
+//! - The *reduction* postpones moves that nothing else can notice, so that fewer states are stored.
+//!
+//! The first pass merges zones. That is fast and misses nothing, but it can add executions that the system does not have. A fact is
+//! therefore *confirmed* only when its path replays with exact times. If the replay fails, further passes that merge fewer zones look
+//! for the fact, which is called *refining*.
+//!
+//! With several properties, stateright keeps the last counterexample of each property instead of the first. With several threads its
+//! search is not breadth-first, and with one thread it ignores its timeout. So stateright gets one thread and one property, "go on",
+//! which fails when the pass wants to stop. stateright cannot see that one zone contains another, so it is given only the successors
+//! that no stored state covers.
 
 use std::hash::{Hash, Hasher};
 use std::mem;
@@ -28,10 +39,11 @@ use crate::semantics::property::Evidence;
 use crate::semantics::step::Path;
 use crate::semantics::world::World;
 
-/// A search that reaches so many states also looks for deep violations, with a prompt pass.
+/// When the first pass reaches this many states, it also looks for deep violations with a `Precision::Prompt` pass, which delivers
+/// messages in one fixed order. The value is a tuning choice.
 const PROMPT_AT: usize = 50_000;
 
-/// Is told each counterexample when it is found, with the names of the properties.
+/// A callback that receives each counterexample as soon as it is found, with the names of the violated properties.
 pub(crate) type OnViolation = fn(&Plan, &[&str], &Path);
 
 pub(crate) fn search(plan: &Plan, on_violation: OnViolation) -> Findings {
@@ -49,22 +61,28 @@ pub(super) struct Pass {
     /// The precisions that have yet to be tried before the exact one, from the last to the first.
     finer: Vec<Precision>,
     has_tried_prompt: bool,
+    /// The random walks that look for deep violations during the first pass.
     walks: Walks,
-    /// How many the pass has computed, as a measure of its work.
+    /// The number of successors that the pass has computed, as a measure of its work.
     successors: usize,
     /// The number of states when the pass first knew of a counterexample.
     failed_at: Option<usize>,
     findings: Findings,
     has_stopped: bool,
     store: Store,
+    /// Statistics of the stored worlds, for the advice that is given when the search reaches a limit.
     growth: Growth,
+    /// This field and the next record the deliveries that take no time, in order to detect a stopped clock. A pass with the reduction
+    /// uses `all_deliveries`, and any other pass uses `first_deliveries`.
     first_deliveries: FirstDeliveries,
     all_deliveries: AllDeliveries,
 }
 
 #[derive(Clone, PartialEq)]
 struct Node {
+    /// The number of this state in the store.
     number: usize,
+    /// The hash of the world, without the evidence of the last step.
     key: u64,
     world: World,
     zone: Arc<Zone>,
@@ -112,6 +130,7 @@ impl Pass {
         checker.model().pass().finish()
     }
 
+    /// Tests for a stopped clock, runs the further passes that are still needed, and returns the findings.
     fn finish(&mut self) -> Findings {
         if !self.has_stopped {
             self.findings.is_complete = !self.precision.can_miss();
@@ -153,7 +172,7 @@ impl Pass {
             .run()
     }
 
-    /// The successors of a state, or else the initial states, that have yet to be searched.
+    /// Adds the successors of `node` that must still be searched to `admitted`. Without a node, it adds the initial states.
     fn expand(&mut self, node: Option<&Node>, admitted: &mut Vec<Node>) {
         let plan = self.plan.clone();
         if let Some(node) = node {
@@ -208,6 +227,8 @@ impl Pass {
         }
     }
 
+    /// Confirms the new facts of a successor and stores it. Returns `None` if the successor is not to be searched, for example because
+    /// a stored state covers it or because it is outside the user's boundary.
     fn visit(&mut self, from: Option<&Node>, next: Successor<'_>) -> Option<Node> {
         let Successor {
             step,
@@ -220,6 +241,7 @@ impl Pass {
         let key = key(&world);
         world.ledger.evidence = evidence;
 
+        // `None` means that the world is new. Otherwise the flag says whether a stored state already covers the zone.
         let is_covered = self.store.covers(key, &world, &zone);
         let is_new_world = is_covered.is_none();
         let is_cut = is_new_world && self.plan.contains(&world) == Ok(false);
@@ -314,7 +336,8 @@ impl Pass {
         false
     }
 
-    /// Tries to replay the facts that are new. One that has failed is tried less and less often.
+    /// Tries to confirm the new facts by replaying the path to their state. `trails` returns two candidates for that path: a short
+    /// candidate, and the chain of parents. A fact whose replay has failed is tried less and less often.
     fn confirm(
         &mut self,
         mut facts: Vec<Fact>,
@@ -328,6 +351,8 @@ impl Pass {
         } = &mut self.findings;
         facts.retain(|fact| confirmed.lacks(fact));
         facts.retain(|fact| {
+            // A more exact pass looks for the fact when the number of states has doubled. A fact that only shows that a property is
+            // not vacuous, or that a condition can hold, waits until the end of this pass.
             let refine_at = Some(if fact.is_harmless() {
                 usize::MAX
             } else {
@@ -339,6 +364,7 @@ impl Pass {
             };
             let sightings = unconfirmed.entry(fact.clone()).or_insert(first);
             sightings.count += 1;
+            // Replay the fact on its 1st, 4th, 9th, 16th, ... appearance.
             sightings.count.isqrt().pow(2) == sightings.count
         });
         if facts.is_empty() {
@@ -354,7 +380,8 @@ impl Pass {
             .find_map(|trail| replay(&self.plan.machine, selection, trail))
         {
             let mut shown = Fact::all_of(&self.plan, &last);
-            // Folded resends may fill a link in truth, but then they cut no search short.
+            // Folded resends (one message that stands for several copies) may really fill a link in the replay, but they have not cut
+            // the search short.
             shown.retain(|fact| *fact != Fact::FullLink || facts.contains(fact));
             shown.extend(
                 facts
@@ -364,13 +391,14 @@ impl Pass {
             );
             self.record(shown, &path);
         }
-        // Such a pass is meant to rule its goal out, which it no longer can.
+        // An `Ordered` or `Phased` pass is meant to rule its goal out, which it cannot do once it has reached the goal.
         self.has_stopped |= matches!(self.precision, Precision::Ordered | Precision::Phased)
             && self.goal.as_ref().is_some_and(|goal| facts.contains(goal));
         self.has_stopped |= self.is_done();
     }
 
-    /// Searches more exactly for each unconfirmed fact that is due after so many states.
+    /// Runs more exact passes for each unconfirmed fact that is due at this number of states. With `usize::MAX`, every fact that has
+    /// not been refined yet is due.
     fn refine(&mut self, states: usize) {
         if self.precision != Precision::Merged {
             return;
@@ -452,7 +480,8 @@ impl Pass {
     /// Runs another pass, and keeps what it confirms.
     fn search_for(&mut self, precision: Precision, goal: Option<&Fact>) -> Findings {
         let mut plan = Plan::clone(&self.plan);
-        // A pruned pass proves nothing, so it gets no more than a multiple of the work so far.
+        // A pass that can miss executions proves nothing, so it gets no more than a multiple of the work so far. The two numbers are
+        // tuning choices.
         let share = 10_000 + 8 * self.findings.states;
         if precision.can_miss() && !matches!(plan.max_states, AtMost(max) if max < share) {
             plan.max_states = AtMost(share);
@@ -467,7 +496,7 @@ impl Pass {
         found
     }
 
-    /// A pass that shares the time limit of this one, and knows what it has confirmed.
+    /// Creates a pass that shares the time limit of this pass, and starts with the facts that this pass has confirmed.
     fn continue_with(&self, plan: &Plan, precision: Precision, goal: Option<&Fact>) -> Pass {
         let mut pass = Pass::new(plan, precision, self.on_violation);
         (pass.began, pass.goal) = (self.began, goal.cloned());
@@ -476,6 +505,7 @@ impl Pass {
     }
 }
 
+/// Presents a pass to stateright as a model. An action is simply the successor that it leads to.
 struct Search(Mutex<Pass>);
 
 impl Search {

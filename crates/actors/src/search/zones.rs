@@ -1,9 +1,14 @@
 //! Computes the successors of a state (a *world*) whose countdowns are represented by a zone. A *zone* is a set of possible
 //! clock values, described by bounds on each clock and on the differences between clocks.
 //!
-//! A clock is minus the ticks that are left, so it rises to zero, and there are finitely many
-//! zones. The length of a timer or a pause is chosen when it starts. All bounds are whole ticks and
-//! include their ends, so zones reach exactly what single ticks would.
+//! A *countdown* is the time that is left on a timer, a message, a pause or a lease, in *ticks*, the unit of time. Each running
+//! countdown has a *clock*, whose value is minus the ticks that are left. A clock therefore rises to zero, and there are finitely many
+//! zones. The length of a timer or a pause is chosen when it starts. All bounds are whole ticks and include their ends, so zones reach
+//! exactly the states that single ticks would reach.
+//!
+//! A message or timer is *due* if it must be handled before more time can pass. A *guard* is the part of a zone in which a step is
+//! possible. A *deadline* is a timer that fires even while its actor is paused. Servers in *lockstep* take their matching moves in a
+//! single step. *Invisible* moves are the moves that the `reduction` module postpones.
 
 use std::borrow::Cow;
 
@@ -26,6 +31,7 @@ pub(super) struct Successor<'a> {
     pub(super) step: Option<&'a Step>,
     /// The values of the earlier clocks at which the step leads here.
     pub(super) guard: &'a Zone,
+    /// How the interchangeable servers were renumbered, so that worlds that differ only in the servers' ids become equal.
     pub(super) renaming: Renaming,
     /// For each clock, the earlier clock that it continues.
     pub(super) sources: Vec<Option<usize>>,
@@ -44,10 +50,10 @@ pub(super) enum Selection<'a> {
     Reduced(&'a Reduction),
 }
 
-/// Is told the prelude and the step of a successor, its world, and the guard.
+/// A callback that receives the prelude and the step of a successor, its world, and the guard.
 type Arrive<'a> = &'a mut dyn FnMut(&[Move], Option<&Step>, World, &Zone);
 
-/// Visits the successors of a state, or else the initial states.
+/// Visits the successors of a state, or the initial states if `state` is `None`.
 pub(super) fn successors(
     machine: &Machine,
     state: Option<(&World, &Zone)>,
@@ -101,6 +107,8 @@ pub(super) fn successors(
             arrive(moves, None, next, guard);
         });
     }
+    // If nothing is due, time can pass until a countdown that needs no step, such as a lease, runs out. Each set of countdowns that
+    // can run out together gives a successor.
     if zone.clocks() > 0 && world.failure.is_none() && world.due_actors().next().is_none() {
         let clocks = Vec::from_iter(world.expiring().filter_map(Countdown::clock));
         let mut later = zone.clone();
@@ -223,7 +231,7 @@ fn pause_guard<'a>(
         })
 }
 
-/// Visits the parts of a zone, each with those of the `clocks` that are zero in it.
+/// Splits a zone by which of the `clocks` are zero, and visits each part with the list of the clocks that are zero in it.
 fn split(
     zone: &Zone,
     clocks: &[usize],
@@ -243,6 +251,7 @@ fn split(
     }
 }
 
+/// Sets the countdowns of these clocks to zero.
 fn run_out(mut world: World, clocks: &[usize]) -> World {
     world.count_down(|countdown| {
         if countdown
@@ -255,7 +264,8 @@ fn run_out(mut world: World, clocks: &[usize]) -> World {
     world
 }
 
-/// Gives each running countdown a clock, in the order of the world, and drops the other clocks.
+/// Gives each running countdown a clock, in the order of the world, and drops the other clocks. Returns, for each new clock, the old
+/// clock that it continues, and the zone of the new clocks.
 fn assign_clocks(settings: &Settings, world: &mut World, old: &Zone) -> (Vec<Option<usize>>, Zone) {
     let mut clocks = Clocks {
         sources: Vec::with_capacity(2 * old.clocks()),
@@ -282,6 +292,7 @@ fn assign_clocks(settings: &Settings, world: &mut World, old: &Zone) -> (Vec<Opt
         .iter_mut()
         .flat_map(|process| &mut process.pause)
     {
+        // A pause lasts at least one tick.
         clocks.add_window(pause, 1);
     }
     let leases = world
@@ -321,6 +332,7 @@ struct NewClock {
 }
 
 impl Clocks {
+    /// Gives the countdown a clock, unless it is zero or never ends. A countdown that has just started lasts at least `fewest` ticks.
     fn add(&mut self, countdown: &mut Countdown, fewest: u32) {
         if !matches!(*countdown, Countdown::ZERO | Countdown::Never) {
             self.push(countdown, fewest);

@@ -1,4 +1,12 @@
-//! Which moves a state allows.
+//! Lists the steps that are possible in a *world*, a state of the whole system of actors, and finds the steps that a search can skip.
+//!
+//! - A *move* is one actor's handling of one input, such as a message, a timeout or a fault. A *step* is usually one move. Servers in
+//!   *lockstep* make their matching moves in a single step.
+//! - A *link* holds the messages in flight from one actor to another. If the network *is a set*, as in stateright by default, a
+//!   delivery leaves its message in flight, so that it can be delivered again.
+//! - A *hold* is a pause that begins after a handler has run and before its messages leave. These messages are *held*.
+//! - A message or timer is *due* if it must be handled before more time can pass.
+//! - A *deadline* is a timer that fires on time even while its actor is paused.
 
 use std::borrow::Cow;
 use std::slice;
@@ -12,7 +20,8 @@ use super::transition::{Machine, handlers_of};
 use super::world::World;
 use crate::limit::Limit;
 
-/// A longer link delivers its ignored messages, so that they do not fill it.
+/// The search may leave a message that its recipient would ignore in flight only if the link has at most this many messages. A longer
+/// link delivers such messages, so that they do not fill the link.
 pub(crate) const SHORT_LINK: usize = 8;
 
 /// The first steps, from `Machine::before_start`. There are several if `on_start` can have a fault.
@@ -43,7 +52,7 @@ pub(crate) fn starts(machine: &Machine) -> Vec<Step> {
     starts.into_iter().map(Step::Moves).collect()
 }
 
-/// Every step but a wait.
+/// Returns every possible step except waiting, including the steps with faults.
 pub(crate) fn enabled(machine: &Machine, world: &World) -> Vec<Step> {
     if world.failure.is_some() {
         return Vec::new();
@@ -75,7 +84,7 @@ fn group(settings: &Settings, moves: Vec<Move>) -> Vec<Vec<Move>> {
     }
     let mut groups: Vec<Vec<Move>> = Vec::new();
     for next in moves {
-        // A copy arrives alone, and a set does not tell a copy from its original.
+        // A duplicate arrives alone, and a network that is a set cannot distinguish a duplicate from its original.
         let is_alone = settings.network_is_set() && next.input.envelope().is_some();
         let matches = |member: &Move| !is_alone && member.matches(&next, &settings.lockstep);
         match groups.iter_mut().find(|group| group.iter().all(matches)) {
@@ -152,7 +161,7 @@ pub(crate) fn can_pause(settings: &Settings, world: &World, actor: usize) -> boo
         && faults.any(|(fault, left)| !left.is_zero() && fault.pauses(actor))
 }
 
-/// The deliveries come first.
+/// Returns the moves that use no fault, with the deliveries first.
 fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
     let mut moves = Vec::with_capacity(world.network.messages.len() + world.timers.len());
     for link in world
@@ -183,7 +192,8 @@ fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
                 continue;
             }
             moves.push(Move::new(dst, Input::Receive(envelope())));
-            // The copies that a fault allows are real, so they replay.
+            // A repeated message stands for one or more copies, so it can be received and stay in flight. With unlimited duplicates,
+            // `faults` adds this move instead: the copies that a fault allows are real, so they replay.
             if message.is_repeated && settings.unlimited_duplicates().is_none() {
                 moves.push(Move::new(dst, Input::ReceiveCopy(envelope())));
             }
@@ -216,8 +226,8 @@ fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
     moves
 }
 
-/// A message is lost only where it could be received instead. No actor can tell that from an
-/// earlier loss.
+/// Returns the moves that use a fault. A message is lost only at a point where it could be received instead, because no actor can
+/// distinguish that from an earlier loss.
 fn faults(settings: &Settings, world: &World, moves: &[Move]) -> Vec<Move> {
     let deliveries = || {
         moves.iter().filter_map(|ordinary| match &ordinary.input {
@@ -259,7 +269,7 @@ fn faults(settings: &Settings, world: &World, moves: &[Move]) -> Vec<Move> {
     faults
 }
 
-/// The moves of one step, up to each crash within one of them.
+/// Returns each way in which a crash inside a handler can cut this step short: the moves before the crash, and the move that crashes.
 fn with_crashes(machine: &Machine, world: &World, moves: &[Move]) -> Vec<Vec<Move>> {
     let mut steps = Vec::new();
     if !machine.settings.can_crash(moves[0].actor) {
@@ -279,7 +289,7 @@ fn with_crashes(machine: &Machine, world: &World, moves: &[Move]) -> Vec<Vec<Mov
     steps
 }
 
-/// The move, cut short between each `send` and `save`, in either order.
+/// Returns the variants of a move in which the actor crashes between a `send` and a `save` of its handler, in either order.
 fn crashes_within(machine: &Machine, world: &World, whole: &Move) -> Vec<Move> {
     let (settings, actor) = (&machine.settings, whole.actor);
     let mut moves = Vec::new();

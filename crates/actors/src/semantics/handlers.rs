@@ -1,4 +1,8 @@
-//! Caches the reactions of the actors, and checks that they are deterministic and symmetric.
+//! Calls the handlers of the user's actors, caches the results, and checks that the handlers are deterministic and symmetric.
+//!
+//! A *call* is one handler, such as `on_msg`, with its arguments. Its *reaction* is the actor's new state, its commands (such as
+//! messages to send), and its *events*, which say what the call means for the lock, such as a grant or a write. Handlers are
+//! *symmetric* if they treat all servers alike that the user has declared interchangeable.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -16,6 +20,7 @@ use crate::event::Kind;
 /// Long enough for a clock that counts whole seconds to advance.
 const CLOCK_TEST_GAP: Duration = Duration::from_millis(1020);
 
+/// Runs a call on the actor with the given index. It hides the type of the user's actors from the rest of the crate.
 type Dispatch = dyn Fn(usize, &Call, &mut Interner) -> Reaction + Send + Sync;
 
 pub(crate) struct Handlers {
@@ -26,9 +31,10 @@ pub(crate) struct Handlers {
 #[derive(Default)]
 struct Cache {
     values: Interner,
+    /// The result of each call so far, by the index of the actor and the call.
     reactions: HashMap<(usize, Call), Result<Arc<Reaction>, Failure>, FixedState>,
     last_new_call: Option<Instant>,
-    /// One example of each variant that has occurred.
+    /// One example of each kind of event that has occurred.
     kinds: Vec<Kind>,
 }
 
@@ -141,6 +147,7 @@ impl Handlers {
         catch_panic(|| (self.dispatch)(actor, call, values))
     }
 
+    /// Whether running the call again gives the same state and commands as the `first` run.
     fn repeats(&self, actor: usize, call: &Call, first: &Reaction, values: &mut Interner) -> bool {
         self.run(actor, call, values).is_ok_and(|second| {
             first.state == second.state && first.effects.commands == second.effects.commands
@@ -148,7 +155,7 @@ impl Handlers {
     }
 
     /// Renaming the servers in a call must rename them in the reaction, and change nothing else.
-    /// Swaps of neighbours generate all renamings, so they are tried on every renamed call.
+    /// Every renaming is a series of swaps of two neighbouring servers, so it is enough to try these swaps on every renamed call.
     fn require_symmetry(
         &self,
         settings: &Settings,

@@ -1,7 +1,19 @@
 //! The *ledger* is the part of a state that tracks leases, grants and values in order to decide the built-in properties.
 //!
-//! The ledger keeps no history: a grant is forgotten once nothing refers to it, and a value is only current or
-//! outdated. So actors with finitely many states have a finite search, however long they run.
+//! - A *lease* is one server's promise to one client. A *grant* starts when a client's leases reach the quorum.
+//! - A client is *under* the newest grant that it has heard of, even after the leases have ended. Its fencing tokens and its writes are
+//!   judged by that grant. A message from a server *announces* the grant to the client.
+//! - A grant is *ambiguous* if the client may be acting on newer leases that never formed a quorum. Its tokens and writes then cannot
+//!   be judged.
+//! - A *resource* is an actor that stores data. The *basis* of a write is the value that the writer last read or wrote. If the basis is
+//!   outdated when the write is accepted, an update is lost.
+//! - A client is *at work* while it is in its critical section.
+//! - The *context* of a message is what the ledger attaches to it, such as the sender's grant. The actors cannot see the context.
+//! - A *link* holds the messages in flight from one actor to another, in the order in which they were sent.
+//!
+//! The ledger keeps no history: a grant is forgotten once nothing refers to it, and a value is only current or outdated. So actors with
+//! finitely many states have a finite search, however long they run. `docs/internals/actor-search.md` states the rules from the user's
+//! point of view.
 
 use super::countdown::Countdown;
 use super::network::{Context, GrantRef, Message, Network};
@@ -15,11 +27,12 @@ pub(crate) struct Ledger {
     pub(crate) leases: Vec<Lease>,
     /// Oldest first. Everything else refers to a grant by its index here.
     grants: Vec<Grant>,
-    /// One for each actor, or none if the system has no events.
+    /// One entry for each actor, or no entries if the system has no events.
     clients: Vec<Client>,
-    /// As it limits a further grant to the client of the last one.
+    /// The highest token so far, as the lower limit for a further grant to the client that had the last grant.
     highest_token: Option<Floor>,
     at_work: ActorSet,
+    /// The resources that have accepted at least one write.
     written: ActorSet,
     /// The resources that have not saved anything since their last write.
     unsaved: ActorSet,
@@ -34,13 +47,14 @@ pub(crate) struct Lease {
     pub(crate) client: usize,
     pub(crate) server: usize,
     pub(crate) ticks_left: Countdown,
+    /// Whether the server has crashed since it gave this lease.
     pub(crate) predates_crash: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Grant {
     client: usize,
-    /// `None` once the client has shown its token.
+    /// The tokens that would be in the right order for this grant, or `None` once the client has shown its token.
     token_range: Option<TokenRange>,
     /// The resources that have accepted a write under a later grant.
     overtaken_at: ActorSet,
@@ -50,7 +64,8 @@ struct Grant {
 struct Version {
     resource: usize,
     number: u64,
-    /// An equal message is a retry, until the writer reads again and then sends one.
+    /// The write that created this version. An equal message counts as a retry of that write, until the writer reads again and then
+    /// sends the message anew.
     request: Option<Request>,
 }
 
@@ -61,7 +76,7 @@ struct Request {
     has_read_again: bool,
 }
 
-/// The highest token of the earlier grants, and the lowest of the later ones.
+/// A grant's token must lie above the highest token of the earlier grants, and below the lowest token of the later grants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct TokenRange {
     above: Option<Floor>,
@@ -86,14 +101,16 @@ impl Floor {
 struct Client {
     has_had_lease: bool,
     newest_grant: Option<GrantRef>,
-    /// How many leases since that grant have left it without a quorum, until they make the grant ambiguous.
+    /// The number of leases since `newest_grant` that have left the client without a quorum. Counting stops when the grant becomes
+    /// ambiguous.
     leases_without_quorum: usize,
-    /// The newest grant that it has heard of.
+    /// The newest grant that the client has heard of.
     under: Option<GrantRef>,
-    /// The resources whose value its next write would not descend from.
+    /// The resources whose current value the client has not seen, so that its next write there would have an outdated basis.
     outdated_at: ActorSet,
 }
 
+/// A set of actors, with one bit for each actor's index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct ActorSet(u64);
 
@@ -142,13 +159,15 @@ impl Ledger {
             .set(event.client, event.kind == Kind::StartWork);
     }
 
-    /// Follows a whole step, since work that starts and ends within one overlaps nothing.
+    /// Checks that at most one client is at work. This runs after a whole step, because work that starts and ends within one step
+    /// overlaps nothing.
     pub(crate) fn judge_work(&mut self, before: &Ledger) {
         if self.at_work != before.at_work && self.workers().count() > 1 {
             self.judge(BuiltIn::BeliefOverlap, true);
         }
     }
 
+    /// Records a new or renewed lease, checks it for overlaps, and starts a grant if the client's leases now reach the quorum.
     /// `received` is the index of the message that the server is acting on, if any.
     pub(crate) fn grant(
         &mut self,
@@ -171,6 +190,8 @@ impl Ledger {
 
         let own = self.leases.iter().filter(|it| it.client == client);
         let has_quorum = own.clone().count() >= quorum;
+        // A lease that replaces another lease does not change their number. It reaches the quorum anew only if the old lease is from
+        // before a crash of its server, and the leases without such a crash now make exactly a quorum.
         let reaches_quorum = match replaced {
             None => own.count() == quorum,
             Some(old) => {
@@ -180,6 +201,8 @@ impl Ledger {
         let has_last_grant = self.grants.last().is_some_and(|last| last.client == client);
         let starts_grant = reaches_quorum && !(is_renewal && has_last_grant);
         if starts_grant {
+            // Mark the client's messages that are still in flight to the other servers of this grant. If such a message later obtains
+            // a lease without a quorum, the grant becomes ambiguous.
             for Message {
                 src, dst, context, ..
             } in &mut network.messages
@@ -212,18 +235,22 @@ impl Ledger {
         } else if let Some(newest) = &mut record.newest_grant
             && !(has_quorum || is_renewal || newest.is_ambiguous)
         {
+            // The client may act on these new leases or on its old grant, if it has had enough new leases for a quorum, though never
+            // at the same time, or if the request was already in flight when the grant started.
             record.leases_without_quorum += 1;
             let request = received.map(|index| &network.messages[index]);
             newest.is_ambiguous = record.leases_without_quorum == quorum
                 || request.is_some_and(|sent| sent.src == client && sent.context.predates_grant);
         }
         if client == server {
+            // An actor that grants a lease to itself knows of the grant without a message.
             record.under = record.newest_grant;
         }
     }
 
-    /// Before a grant, marks the messages that are older than its request. If the server is not
-    /// receiving that request, it is taken to be the newest message that the server has acted on.
+    /// Before a lease is recorded, marks the client's messages to the server that are older than the request for the lease. A release
+    /// with this mark does not end the lease. If the server is not receiving the request in this step, the request is taken to be the
+    /// newest message that the server has acted on.
     pub(crate) fn mark_older_messages(
         &self,
         network: &mut Network,
@@ -241,8 +268,9 @@ impl Ledger {
         }
     }
 
-    /// If the client did not send the `cause`, the release may hide an overlap. But a server may
-    /// end a lease without a duration by itself, as when a session times out.
+    /// Ends a lease, unless the client sent the release before it requested the lease. `cause` is the message that the server is acting
+    /// on. If the client did not send that message, the release may hide an overlap, so the overlap properties become unknown. But a
+    /// server may end a lease without a duration by itself, as when a session times out.
     pub(crate) fn release(&mut self, server: usize, client: usize, cause: Option<&Message>) {
         if cause.is_some_and(|request| request.src == client && request.context.predates_lease) {
             return;
@@ -271,6 +299,8 @@ impl Ledger {
             .position(|it| (it.server, it.client) == (server, client))
     }
 
+    /// Records the fencing token that a client has taken, and checks that the tokens increase in the order of the grants. Clients can
+    /// show their tokens in any order, so the token also narrows the ranges of the grants that have no token yet.
     pub(crate) fn token(&mut self, client: usize, token: u64) {
         let record = self.clients[client];
         let Some(own) = unambiguous(record.under) else {
@@ -316,7 +346,7 @@ impl Ledger {
         }
     }
 
-    /// The recipient of the message at `index` accepts it as a write.
+    /// Records that the recipient of the message at `index` accepts it as a write, and checks for a stale overwrite and a lost update.
     pub(crate) fn write(&mut self, network: &mut Network, index: usize, kind: Kind) {
         let request = &network.messages[index];
         let (resource, context) = (request.dst, request.context);
@@ -367,8 +397,8 @@ impl Ledger {
         self.replace_value(network, index);
     }
 
-    /// A read tells the version only after a write that had none. So a resource that serves an old
-    /// value does not make it current.
+    /// Records the version number that a read returns, but only if the last write had no version. A resource that serves an old value
+    /// therefore does not make that value current.
     pub(crate) fn read(&mut self, resource: usize, number: Option<u64>) {
         if let (Err(index), Some(number)) = (self.find_version(resource), number)
             && self.written.contains(resource)
@@ -387,7 +417,8 @@ impl Ledger {
             .binary_search_by_key(&resource, |version| version.resource)
     }
 
-    /// Returns whether the write builds on an outdated version, if the versions decide that.
+    /// Records the version that a write creates. Returns whether the write is based on an outdated version, or `None` if the versions
+    /// do not decide that, because a version is unknown or the write is a retry.
     fn replace_version(&mut self, write: &Message, versions: Option<Versions>) -> Option<bool> {
         let resource = write.dst;
         let (index, old) = match self.find_version(resource) {
@@ -422,6 +453,8 @@ impl Ledger {
         replaced.filter(|_| !is_retry).map(|number| number != basis)
     }
 
+    /// Notes that a message is sent. If it equals the last write but the writer has read again since, it is a new write and not a
+    /// retry.
     pub(crate) fn send(&mut self, src: usize, dst: usize, msg: &Value) {
         if let Ok(index) = self.find_version(dst) {
             self.versions[index]
@@ -430,7 +463,8 @@ impl Ledger {
         }
     }
 
-    /// Only the writer knows the new value: from the message at `index` until its next read.
+    /// Marks every copy of the resource's old value as outdated, after the write at `index`. Only the writer knows the new value. Its
+    /// messages have a current basis from that write until its next read or crash, which `ends_basis` marks.
     fn replace_value(&mut self, network: &mut Network, index: usize) {
         let (writer, resource) = (network.messages[index].src, network.messages[index].dst);
         for client in &mut self.clients {
@@ -520,6 +554,7 @@ impl Ledger {
         }
     }
 
+    /// Removes the grants that no client and no message refers to, and renumbers the references to the remaining grants.
     pub(crate) fn forget_unused_grants(&mut self, network: &mut Network) {
         if self.grants.is_empty() {
             return;
@@ -556,6 +591,7 @@ impl Ledger {
         self.evidence.push((property, evidence));
     }
 
+    /// Records that this execution cannot be judged for the property, which prevents a proof.
     fn doubt(&mut self, property: BuiltIn, reason: &'static str) {
         self.evidence.push((property, Evidence::Unclear(reason)));
     }

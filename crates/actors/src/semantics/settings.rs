@@ -1,4 +1,5 @@
-//! The clock and the faults that the user has chosen.
+//! The clock, the network and the faults that the user has chosen for a system of actors. This module validates these settings, and
+//! converts durations to *ticks*, the unit in which time passes. An actor is identified by its index in `names`.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -17,18 +18,25 @@ pub(crate) struct Settings {
     pub(crate) names: Vec<String>,
     /// `None` if the system has no clock.
     pub(crate) tick: Option<Duration>,
+    /// The longest time that a message can take.
     pub(crate) delay: Limit<Duration>,
     pub(crate) reordering: bool,
     pub(crate) faults: Vec<Fault>,
-    /// Actors, and the percentage by which their timers can be wrong.
+    /// Each entry has a list of actors, and the percentage by which their timers can fire early or late.
     pub(crate) drifts: Vec<(Vec<usize>, u32)>,
     pub(crate) starts_together: bool,
+    /// The actors that are down until they start, which is at any time or never.
     pub(crate) late_starters: Vec<usize>,
+    /// The servers that act as one: their equal messages and equal timeouts are a single step.
     pub(crate) lockstep: Vec<usize>,
+    /// The servers that differ only in their ids, so that the search may renumber them.
     pub(crate) interchangeable: Vec<usize>,
+    /// Whether the user maps messages and timeouts to events, such as grants and writes, for the built-in properties.
     pub(crate) has_events: bool,
-    /// What the events have needed so far. `None` outside a check, which keeps everything.
+    /// If the network is a set, the information about messages that the events have needed so far. The search drops the rest. This is
+    /// `None` outside a check, and all information is then kept.
     pub(crate) needs: Option<Vec<Need>>,
+    /// The number of servers that must give a client a lease before it holds the lock.
     pub(crate) quorum: usize,
 }
 
@@ -41,7 +49,9 @@ pub(crate) struct Fault {
 
 #[derive(Clone)]
 pub(crate) enum FaultKind {
+    /// The actors that can pause, and the longest pause.
     Pause(Vec<usize>, Limit<Duration>),
+    /// The actors that can crash.
     Crash(Vec<usize>),
     Loss,
     Duplicate,
@@ -237,7 +247,8 @@ impl Settings {
         })
     }
 
-    /// Whether the rules of `message_set` apply.
+    /// Whether the messages in flight form a set, as in stateright's default network: each message can be delivered at any time, in any
+    /// order and any number of times. The rules of the `message_set` module then apply.
     pub(crate) fn network_is_set(&self) -> bool {
         self.reordering && self.delay == Unlimited && self.unlimited_duplicates().is_some()
     }

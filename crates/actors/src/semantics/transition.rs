@@ -1,4 +1,13 @@
-//! What a step does.
+//! Computes the *world*, a state of the whole system of actors, that follows from a step.
+//!
+//! - A *step* is a wait of some *ticks* (the unit of time) or a list of moves. A *move* is one actor's handling of one input.
+//! - A handler's *reaction* is the actor's new state, its commands and its events. An *event* says what the move means for the lock,
+//!   such as a grant or a write. The *ledger* records the events and checks the built-in properties.
+//! - A *deadline* is a timer that fires on time even while its actor is paused. Most of its effects are *deferred* until the actor
+//!   resumes.
+//! - A *hold* is a pause that begins after a handler has run. The handler's messages are *held* until the actor resumes.
+//! - A *watchdog* is the countdown of a `never_longer_than` property. It runs while the property's condition is true.
+//! - A *boundary* is a condition of the user's that limits which states are searched.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,22 +31,24 @@ use crate::event::{Event, Kind};
 
 type TimerFilter = Arc<dyn Fn(&Value) -> bool + Send + Sync>;
 
+/// The rules of a system: everything that is needed to compute the next world.
 #[derive(Clone)]
 pub(crate) struct Machine {
     pub(crate) settings: Settings,
     pub(crate) handlers: Arc<Handlers>,
+    /// A timer is a deadline if any of these filters accepts it.
     pub(crate) deadlines: Vec<TimerFilter>,
     pub(crate) boundaries: Vec<Condition>,
     /// Whether a property or a boundary reads the states of the actors.
     pub(crate) has_conditions: bool,
     /// Conditions, and how long each may last.
     pub(crate) watchdogs: Vec<(Condition, Duration)>,
-    /// If a move can be repeated at once, lets each of its messages stand for one or more copies.
-    /// That forgets their number, so it adds executions.
+    /// If this is set and a move can be repeated immediately, each message that the move sends stands for one or more copies. That
+    /// forgets the number of copies, so it adds executions.
     pub(crate) folds_resends: bool,
 }
 
-/// Is told each move that is made, with its events.
+/// A callback that receives each move that is made, with its events.
 pub(crate) type Listener<'a> = &'a mut dyn FnMut(&Move, &[Event]);
 
 impl Machine {
@@ -116,6 +127,7 @@ impl Machine {
         watchdogs.position(|(condition, _)| condition.name == property)
     }
 
+    /// Returns a countdown that reaches zero one tick after the longest time that the condition may last.
     fn watchdog(&self, longest: Duration) -> Result<Countdown, Failure> {
         match self.settings.ticks("a time limit", longest)?.checked_add(1) {
             Some(ticks) => Ok(Countdown::Ticks(ticks)),
@@ -132,7 +144,8 @@ impl Machine {
         Ok(true)
     }
 
-    /// No watchdog starts before all actors have. Beyond a boundary none starts either, so an execution goes on there for a limited time.
+    /// Starts or stops each watchdog according to its condition. No watchdog starts before all actors have started. No watchdog starts
+    /// beyond a boundary either, so an execution continues there only for a limited time.
     fn set_watchdogs(&self, world: &mut World) -> Result<(), Failure> {
         if !self.watchdogs.is_empty() && !world.is_beyond_boundary {
             world.is_beyond_boundary = !self.is_within_boundaries(world)?;
@@ -208,7 +221,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Does what needs no handler. Returns the index of the message to receive, if any.
+    /// Applies the part of a move that needs no handler. Returns the index of the message to receive, if any.
     fn take_input(&self, world: &mut World, next: &Move) -> Result<Option<usize>, Failure> {
         let actor = next.actor;
         if let Some(fault) = next.fault {
@@ -239,7 +252,8 @@ impl Machine {
         Ok(None)
     }
 
-    /// A deadline changes the state and the work of a paused actor at once, but nothing leaves that actor yet.
+    /// Handles a deadline that fires during a pause. The actor's state, its cancelled timers and the start or end of its critical
+    /// section take effect immediately. The call is stored, and runs again for its other effects when the actor resumes.
     fn defer(
         &self,
         world: &mut World,
@@ -301,6 +315,7 @@ impl Machine {
         Ok(())
     }
 
+    /// Enters an event in the ledger. `received` is the index of the message that the actor is handling, if any.
     fn record(
         &self,
         world: &mut World,
@@ -379,7 +394,7 @@ impl Machine {
             let mut context = world
                 .ledger
                 .context(src, dst, effects.events.iter().any(is_read));
-            // Only a write needs its grant, and these servers accept none.
+            // Only a write needs to carry its sender's grant, and interchangeable servers do not accept writes.
             context
                 .under
                 .take_if(|_| settings.interchangeable.contains(&dst));

@@ -1,4 +1,16 @@
-//! The messages and timers of one actor, and the sequences of invisible moves that they allow.
+//! Lists the sequences of invisible moves that one actor can make, for the partial-order reduction in the parent module.
+//!
+//! - An actor's *inbox* has its pending messages and timers, which are called *items*.
+//! - A *move* takes one item: the actor receives the message, or the timer fires. The move is *invisible* if no other actor and no
+//!   property can notice it, so the search may postpone it.
+//! - An item is *due* if it must be taken before more time can pass. An *instant* is all that happens between two ticks.
+//! - A *world* is a state of the whole system, and a *zone* is a set of possible values of its clocks. A clock is minus the ticks that
+//!   are left, so it is 0 when its item is due, and at most -1 before that.
+//! - A *condition* is a predicate of the user's on the actors' states, and the *ledger* tracks leases and writes for the built-in
+//!   properties.
+//! - A *deadline* is a timer that fires on time even while its actor is paused.
+//!
+//! `docs/internals/actor-reduction.md` gives the reason for each condition that an invisible move must meet.
 
 use std::borrow::Cow;
 
@@ -18,7 +30,7 @@ use crate::semantics::transition::Machine;
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
-/// Enough for every subset of eight replies.
+/// The most sequences that an inbox may have. This is enough for every subset of eight replies.
 const MAX_SEQUENCES: usize = 256;
 
 /// What the rest of the system can notice in a state.
@@ -35,8 +47,9 @@ pub(super) struct Visibility {
 struct Item<'a> {
     value: &'a Value,
     message: Option<&'a Message>,
+    /// The time left until the message must arrive or the timer must fire.
     latest: Countdown,
-    /// The earlier messages of its link.
+    /// For a message, the earlier messages from the same sender.
     earlier: Set,
 }
 
@@ -48,7 +61,7 @@ pub(super) struct Sequence {
     outcome: Outcome,
     /// The timers that fire.
     fired: Set,
-    /// What its last move removes, in any order with this outcome.
+    /// The items that the last move removes, over all orders of the moves that have this outcome.
     removed_last: Set,
     /// The items whose moves are invisible after it.
     invisible_next: Set,
@@ -66,7 +79,7 @@ struct LastMove {
 /// Sequences with the same outcome lead to the same world.
 #[derive(Clone, Default, PartialEq)]
 struct Outcome {
-    /// Received, fired or cancelled.
+    /// The items that were received, fired or cancelled.
     removed: Set,
     /// The messages that the actor did not ignore, of which the ledger takes note.
     acted_on: Set,
@@ -86,7 +99,7 @@ pub(super) struct Inbox<'a> {
     due: Set,
     /// The timers that can be due in the zone, and need not be.
     maybe_due: Set,
-    /// The first is empty.
+    /// All sequences of invisible moves. The first sequence is always the empty sequence.
     pub(super) sequences: Vec<Sequence>,
     /// The clients whose leases a sequence can end.
     pub(super) released: Set,
@@ -135,7 +148,7 @@ impl<'a> Inbox<'a> {
         Some(inbox)
     }
 
-    /// Adds the sequences that have one more move than this one.
+    /// Adds the sequences that consist of the sequence at index `after` and one more invisible move.
     fn extend(&mut self, after: usize, visibility: Visibility) {
         let Outcome { removed, state, .. } = self.sequences[after].outcome.clone();
         let Some(state) = state else {
@@ -170,7 +183,7 @@ impl<'a> Inbox<'a> {
             && (self.machine.settings.reordering || (item.earlier - removed).is_empty())
     }
 
-    /// The conditions of the reduction, for the move that takes `item` in the state `before`.
+    /// Whether the move that takes `item` in the actor's state `before` is invisible.
     fn is_invisible(
         &self,
         item: Item<'_>,
@@ -188,6 +201,9 @@ impl<'a> Inbox<'a> {
             (event.kind, event.actor) == (Kind::Release, self.actor)
                 && item.message.is_some_and(|sent| sent.src == event.client)
         };
+        // A local move sends nothing, starts no timer (it may cancel timers), changes no random choice and saves nothing. Its only
+        // event is the release of the sender's lease. Its message does not stand for several resends, and is not a response to a read
+        // that the actor acts on.
         let is_local = sends.is_empty()
             && timers.values().all(|(_, range)| range.is_none())
             && choices.is_empty()
@@ -250,7 +266,8 @@ impl<'a> Inbox<'a> {
         if !reaction.effects.events.is_empty() {
             outcome.releases |= own;
         }
-        // A sequence that fires fewer timers is possible wherever this one is.
+        // A known sequence with the same outcome that fires only some of these timers is possible wherever the new sequence is, so the
+        // new sequence is not needed.
         let covers =
             |known: &&mut Sequence| known.outcome == outcome && (known.fired - fired).is_empty();
         match self.sequences.iter_mut().rev().find(covers) {
@@ -265,6 +282,7 @@ impl<'a> Inbox<'a> {
         }
     }
 
+    /// Whether the actor has a step that takes neither a message nor a timer: a random choice or a crash.
     fn has_step_without_item(&self) -> bool {
         let mut choices = self.world.choices.iter();
         choices.any(|choice| choice.actor == self.actor) || self.can_crash()
@@ -389,7 +407,7 @@ impl Item<'_> {
     }
 }
 
-/// `None` if they do not fit in a `Set`.
+/// Lists the actor's incoming messages and then its timers. Returns `None` if they do not fit in a `Set`.
 fn items(world: &World, actor: usize) -> Option<SmallVec<Item<'_>, 8>> {
     let mut items = SmallVec::<Item, 8>::new();
     let messages = world.network.messages.iter();
@@ -418,7 +436,8 @@ fn items(world: &World, actor: usize) -> Option<SmallVec<Item<'_>, 8>> {
     (items.len() <= Set::CAPACITY).then_some(items)
 }
 
-/// The step reports a client that does not exist.
+/// Returns the clients to which these events grant or renew a lease. An id that does not fit in a `Set` is skipped, because the step
+/// itself reports a client that does not exist.
 fn grantees(events: &[Event]) -> Set {
     let grants = events.iter().filter(|event| event.kind.is_lease());
     let clients = grants.map(|event| event.client);
