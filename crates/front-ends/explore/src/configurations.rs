@@ -1,5 +1,9 @@
-//! Keeps the results of the command line's check as they arrive, and checks a variant or a fix when a page asks for it.
-//! Each result gets its own instance of stateright.
+//! Keeps the results that the `explore` server shows. The results of the command line's check are stored as they arrive, and a variant
+//! or a fix is checked on its own thread when a page asks for it. Each result gets its own instance of stateright.
+//!
+//! A *configuration* is a model with one choice of variant and settings. A *mount* is the prefix of a URL that names a configuration,
+//! such as `/variant=fenced/fix`. The default mount names the configuration of the command line. The check of that configuration has up
+//! to three results: a *preview* from a short search, then the verdicts, and then the verdicts with *advice*, such as a fix.
 
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -66,7 +70,7 @@ pub(super) struct Configurations {
     preview: OnceLock<Stateright>,
     /// The result of that check, once it has its verdicts.
     first: Mutex<Option<Stateright>>,
-    /// `None` if there are no others.
+    /// The function that checks other configurations, or `None` if the server has only one configuration.
     pub checker: Option<Checker>,
     others: Mutex<HashMap<Mount, Arc<Check>>>,
 }
@@ -153,7 +157,8 @@ impl Configurations {
         mounts.filter_map(|mount| self.get(&mount))
     }
 
-    /// Starts the next check that the configuration needs, unless it is running.
+    /// Returns the progress of the mount's check, and starts the next check that the mount needs unless that check is running. A mount
+    /// such as `/variant=fenced/fix` needs a chain of checks, because the fix is known only from the variant's result.
     pub(super) fn check(&self, mount: &Mount) -> Progress {
         let Some(first) = self.get(&Mount::default()) else {
             let has_preview = *mount == Mount::default() && self.preview.get().is_some();
@@ -178,7 +183,7 @@ impl Configurations {
         served.err().unwrap_or(Progress::Ready)
     }
 
-    /// Stops such a check, or forgets that it has failed.
+    /// Stops the running checks that the mount needs, and forgets the failed checks so that they can be started again.
     pub(super) fn cancel(&self, mount: &Mount) {
         self.others().retain(|own, check| {
             let stays = check.served().is_ok() || mount.chain().all(|it| it != *own);
@@ -234,6 +239,7 @@ impl fmt::Debug for Configurations {
 }
 
 impl Check {
+    /// Returns the result if it can be served, and otherwise the progress or the error to show instead.
     fn served(&self) -> Result<Stateright, Progress> {
         let result = (self.result.get()).ok_or_else(|| self.running.progress(false))?;
         let stateright = result.clone().map_err(failed)?;

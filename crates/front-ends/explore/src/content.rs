@@ -1,7 +1,11 @@
-//! What both pages show: one state space, and the verdicts of all searches of a configuration.
+//! The content of the two pages of `explore`, the timeline and stateright's Explorer: one state space, and the verdicts of all searches
+//! of a configuration.
 //!
-//! The first search defines the states and action indices. Every other one is an *observer*: it follows the same
-//! events in its own product, to tell where its property is violated.
+//! A *product* is a model combined with the monitors of some properties. A check can need several searches, each with its own product.
+//! The first search defines the states that the pages show, and the *action indices*: a path is the list of the indices of the actions
+//! taken. Every other search is an *observer*. It follows the same events in its own product, to show where its property is violated.
+//!
+//! A *timed* model has real durations, and any other model counts time in *ticks*. A *trace* is a replayed execution.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -46,6 +50,7 @@ pub(super) struct Content {
     pub product: Product,
     #[serde(skip)]
     observers: Vec<Product>,
+    // The additional actions at each position that the counterexamples need. `add_path` fills this map.
     #[serde(skip)]
     pub shortcuts: HashMap<Position, Vec<Action>>,
     /// The empty trace and the timed counterexamples, in `product`.
@@ -249,7 +254,7 @@ impl Content {
             .any(|it| it.verdict == "proved within bounds")
     }
 
-    /// The weightiest violation that is a failure or harms the data.
+    /// The most important violation that fails the check or corrupts the data.
     pub(super) fn first_failure(&self) -> Option<&Entry> {
         let failures = self
             .findings
@@ -289,7 +294,7 @@ impl Content {
         self.products().flat_map(safety_properties)
     }
 
-    /// The product that monitors one of those.
+    /// The product that monitors this safety property.
     pub(super) fn monitor_of(&self, id: PropertyId) -> Option<&Product> {
         self.products()
             .find(|product| safety_properties(product).any(|it| it.id == id))
@@ -303,6 +308,7 @@ impl Content {
         self.observers.iter().map(|it| Some(it.initial())).collect()
     }
 
+    /// Advances every observer by one event. An observer that cannot follow the event has the state `None` from then on.
     pub(super) fn observe(&self, before: &Observed, event: &Event) -> Observed {
         let step = |(product, state): (&Product, &Option<ProductState>)| {
             let state = state
@@ -326,7 +332,8 @@ impl Content {
     }
 }
 
-/// The searches of a check. One with a counterexample that needs faster steps is first, because it has the most paths.
+/// Returns the searches of a check, each once. A search whose counterexample needs steps that take less than a tick comes first,
+/// because that search has the most paths.
 fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
     let fast = check.properties().filter(|it| it.needs_fast_steps());
     let own = check.searches.iter();

@@ -1,4 +1,10 @@
-//! [`JobPages`]: the paths of jobs on both pages. stateright browses their [`JobModel`], and only the texts are replaced.
+//! [`JobPages`] shows the executions of jobs on both pages of `explore`, the timeline and stateright's Explorer. stateright browses the
+//! [`JobModel`] directly, and this module replaces its debug texts with readable texts.
+//!
+//! A *job* is a list of steps, such as `lock; call mail; unlock`, that several workers run. A *path* is a list of *choices*: the first
+//! choice selects the *team*, the workers that start, and each later choice is an index into the actions that are possible at that
+//! point. A *harm* is a property of jobs that can be violated. A *playback* has the lines and states of an execution's timeline, a
+//! *story* explains one violation, and a *rerun* is the same schedule with the fix applied.
 
 use fencepost_check::job::JobCheck;
 use fencepost_job::{Execution, JobModel};
@@ -25,11 +31,11 @@ use crate::stateright::view::Panel;
 pub(super) struct JobPages {
     check: JobCheck,
     routes: Routes<JobModel>,
-    /// The path of each counterexample, and its schedule with the fix.
+    /// For each counterexample: the violated property, the path, and the same schedule with the fix.
     counterexamples: Vec<(Harm, Counterexample, Option<Rerun>)>,
 }
 
-/// A path that has started its workers.
+/// A path that is not empty, and so has started its workers, with everything that the pages show about it.
 struct Walk<'a> {
     execution: Execution,
     playback: Playback,
@@ -95,6 +101,7 @@ impl JobPages {
             .find(|(_, own, _)| own.choices == path);
         let violated = (execution.violations() & self.check.plan.properties).iter();
         let mut stories = Vec::from_iter(violated.filter_map(|harm| Story::of(&execution, harm)));
+        // `false` sorts first: the path's own counterexample leads, and tolerated violations follow the other violations.
         stories.sort_by_key(|story| {
             (
                 known.is_none_or(|(harm, ..)| *harm != story.harm),
@@ -215,6 +222,8 @@ impl Subject for JobPages {
             let own = listing
                 .address(name)
                 .map(|address| address.trim_prefix("#/steps/").to_owned());
+            // Without a counterexample from the check, use the path that stateright's own search has found. An entry of `searched` is
+            // the expectation, the name of the property, and that path.
             let path = own.or_else(|| {
                 searched
                     .iter()
@@ -282,6 +291,7 @@ impl Subject for JobPages {
 
     fn view(&self, path: &[Choice]) -> Option<Value> {
         let model = self.routes.model();
+        // `same_as` is the position of the first equal state on the path. Position 0 is the state before any worker starts.
         let state = |steps: usize, description: StateDescription, same_as: usize| {
             let mut state = json!({
                 "time": 0,

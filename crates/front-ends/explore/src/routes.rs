@@ -1,4 +1,10 @@
-//! Checks each request's `Host` and `Origin`, finds its configuration, and routes it to the timeline or to stateright.
+//! Routes the HTTP requests of the `explore` server. It checks each request's `Host` and `Origin`, finds its configuration, and passes
+//! the request to the timeline page or to stateright's Explorer.
+//!
+//! A *mount* is the prefix of a URL that names a configuration of the model, such as `/variant=fenced/fix`. The default mount names the
+//! configuration of the command line. The server starts before that check has finished, and its results arrive in stages: possibly a
+//! *preview* from a short search, then the verdicts, and then the *advice*, such as a fix. A function that returns `None` instead of a
+//! response makes the request wait for a later stage, unless its comment says otherwise.
 
 use std::sync::Arc;
 
@@ -29,7 +35,7 @@ struct Routes<'a> {
     version: &'a Version,
 }
 
-/// `None` if the request has to wait for the check.
+/// Answers a request, or returns `None` if the request has to wait for the check.
 pub(super) fn respond(
     model: &Reloadable,
     hosts: &AllowedHosts,
@@ -74,7 +80,7 @@ fn route(version: &Version, request: &Request) -> Option<Response> {
     (configurations.get(&mount).is_none_or(is_current)).then_some(response)
 }
 
-/// The responses that do not depend on the result of a check.
+/// Answers the requests that do not depend on the result of a check. Returns `None` for any other request.
 fn without_result(
     version: &Version,
     method: &Method,
@@ -117,7 +123,8 @@ fn unfinished(version: &Version) -> Option<String> {
     version.error.clone().filter(|_| !has_verdicts)
 }
 
-/// A page shows the progress and the preview's answer. The other routes wait, so that they mean the same at any time.
+/// Answers a request that arrives before the verdicts. A page shows the progress and the result of the preview. The other routes wait,
+/// so that their responses mean the same at any time.
 fn before_verdicts(version: &Version, path: &str) -> Option<Response> {
     let preview = version.configurations.get(&Mount::preview());
     if PAGES.contains(&path) {
@@ -134,7 +141,8 @@ fn before_verdicts(version: &Version, path: &str) -> Option<Response> {
     unfinished(version).map(|error| http::message(StatusCode::SERVICE_UNAVAILABLE, &error))
 }
 
-/// A request for the preview waits until the check has a result. If that is not a preview, there will be none.
+/// Answers a request for a preview that does not exist. The request waits until the check has a result. If that result already has the
+/// verdicts, there will never be a preview, so pages and links are redirected to the default mount.
 fn without_preview(version: &Version, path: &str) -> Option<Response> {
     version.configurations.get(&Mount::default())?;
     Some(match path {
@@ -216,7 +224,7 @@ impl Routes<'_> {
     }
 }
 
-/// In place of a page, serves one that has the configuration checked.
+/// Answers a request for a configuration that has no result yet. A request for a page gets a waiting page, which starts the check.
 fn unchecked(mount: &Mount, path: &str) -> Response {
     let page = path.split_once(PATH_OF).map_or(path, |it| it.0);
     if PAGES.contains(&page) {
@@ -242,7 +250,7 @@ fn json(value: &impl Serialize) -> Option<(&'static str, String)> {
     Some((http::JSON, serde_json::to_string(value).ok()?))
 }
 
-/// The values of a header. One that is not ASCII becomes empty, and so matches no name.
+/// Returns the values of a header. A value that is not ASCII becomes empty, and so does not match any allowed name.
 fn values(request: &Request, name: HeaderName) -> Vec<&str> {
     let values = request.headers().get_all(name).iter();
     values

@@ -1,4 +1,9 @@
-//! What a word means where it stands, and which names could stand there.
+//! Finds what a word in a model's code refers to, and which names could be typed at a position. The language server uses only the
+//! tokens around the position, so this also works in code that does not parse.
+//!
+//! A model is a TOML file whose strings contain code. Each such string is a *block*. The *outline* lists the blocks and the *symbols*
+//! (declared names) of a file. A *table* is a service, a client or a node, whose name can stand before a dot. A *binder* introduces a
+//! variable in a property, such as the `c` of `c in worker`. A *head* is the first line of a declaration, such as an `operation`.
 
 use fencepost_language::syntax::tokens::{self, Line, Token};
 use fencepost_loader::Storage;
@@ -20,8 +25,9 @@ pub(crate) struct Cursor<'a> {
     outline: &'a Outline,
     block: usize,
     line: Line<'a>,
+    /// The index of the token in its line.
     index: usize,
-    /// In the block's code.
+    /// The byte offset in the block's code.
     offset: usize,
     /// Whether its line declares variables, fields or arguments.
     has_types: bool,
@@ -106,7 +112,7 @@ fn typed_spans(lines: &[Line<'_>]) -> Vec<std::ops::Range<usize>> {
 }
 
 impl<'a> Cursor<'a> {
-    /// On the word that the offset touches, or else on the token that would begin there.
+    /// Creates a cursor on the word that the offset touches, or else on the token that would begin there.
     pub(super) fn new(outline: &'a Outline, block: usize, offset: usize) -> Cursor<'a> {
         let code = outline.blocks[block].source.code();
         let lines = tokens::lines(code);
@@ -148,6 +154,7 @@ impl<'a> Cursor<'a> {
         ]
     }
 
+    /// Returns the text of the token `by` places before the cursor, or an empty string if the line has no such token.
     fn before(&self, by: usize) -> &'a str {
         let token = self.index.checked_sub(by).map(|at| &self.line.tokens[at]);
         token.map_or("", |it| it.text)
@@ -254,7 +261,8 @@ impl<'a> Cursor<'a> {
         })
     }
 
-    /// Whether a service's variable can follow its name here, which otherwise an operation does.
+    /// Whether the name at the cursor can be a variable. After `service.` it usually names an operation, and it can be a variable only
+    /// in a declaration, in a property, or in one of the listed statements.
     pub(crate) fn takes_variable(&self) -> bool {
         let statement = self.line.text(self.line.statement_start());
         !matches!(self.context(), Context::Member(_))
@@ -303,7 +311,7 @@ impl<'a> Cursor<'a> {
         name == "storage" && is_storage || [name, word] == ["work", "unbounded"]
     }
 
-    /// Whether the parser takes this keyword as such even if something has its name.
+    /// Whether the parser treats this word as a keyword here even if a symbol has the same name.
     fn excludes_name(&self, token: &Token<'_>) -> bool {
         let next = self.line.text(self.index + 1);
         let begins_statement = self.index == self.line.statement_start()
@@ -315,6 +323,7 @@ impl<'a> Cursor<'a> {
             || self.before(1) == "fresh"
     }
 
+    /// Returns the symbol with this name that the word at the cursor most likely refers to.
     fn symbol(&self, name: &str) -> Option<&'a Symbol> {
         let here = self.block().source.place(&(self.offset..self.offset));
         let is_qualifier = self.line.text(self.index + 1) == ".";
@@ -327,6 +336,8 @@ impl<'a> Cursor<'a> {
             let role = symbol.block.map(|block| self.outline.blocks[block].role);
             let is_elsewhere = symbol.block != Some(self.block);
             let is_later = start > here.span().start;
+            // The smallest tuple wins, and `false` is smaller than `true`. So the criteria are in the order of their importance, and
+            // the distance from the cursor only breaks ties.
             (
                 is_unlikely,
                 role == Some(Role::Storage),

@@ -1,4 +1,5 @@
-//! The message loop. One thread reads, and another answers, so that edits that arrive together are analysed once.
+//! The message loop of the language server. One thread reads the editor's messages, and another thread handles them. Diagnostics are
+//! computed only when no message is waiting or a request needs them, so that edits that arrive together are analysed once.
 
 mod input;
 mod requests;
@@ -28,7 +29,7 @@ const DEFECT: &str =
 pub enum Ending {
     /// After the `shutdown` request.
     Orderly,
-    /// The editor left without it.
+    /// The editor left without sending `shutdown`.
     Abrupt,
 }
 
@@ -136,7 +137,8 @@ impl Server {
                 self.outbox
                     .push(Response::new_err(id, code, too_long()).into());
             }
-            // An edit for the previous text would damage the document.
+            // The skipped message may have changed the document, so the text is cleared. Applying later edits to the previous text
+            // would damage the document.
             Input::Skipped {
                 document: Some(uri),
                 ..
@@ -146,7 +148,7 @@ impl Server {
     }
 
     fn answer(&mut self, request: Request) {
-        // An editor asks for the fixes of the diagnostics that it has.
+        // An editor asks for the fixes of the diagnostics that it has, so bring the diagnostics up to date first.
         while self.publish_next() {}
         let Request { id, method, params } = request;
         let result = catch_unwind(AssertUnwindSafe(|| self.result(&method, params)));
@@ -158,7 +160,7 @@ impl Server {
         self.outbox.push(response.into());
     }
 
-    /// The protocol has no way to reject a notification.
+    /// Handles a notification. The caller ignores an error, because the protocol has no way to reject a notification.
     fn notice(&mut self, Notification { method, params }: Notification) -> serde_json::Result<()> {
         match &*method {
             _ if self.phase != Phase::Running => {}
@@ -217,7 +219,8 @@ impl Server {
         true
     }
 
-    /// `None` for a document that is not ours, about which nothing is sent unless it was ours before.
+    /// Sends the diagnostics of a document. `diagnostics` is `None` for a document that is closed or is not a Fencepost file. In that
+    /// case a message is sent only to clear earlier diagnostics.
     fn publish(&mut self, uri: Uri, diagnostics: Option<Vec<lsp::Diagnostic>>) {
         let was_diagnosed = self.diagnosed.contains(&uri);
         self.diagnosed.retain(|it| *it != uri);
