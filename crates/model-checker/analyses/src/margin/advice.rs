@@ -1,4 +1,9 @@
-//! The sentences of the text report that say why a configuration fails and what to change.
+//! The sentences of the text report of `margin` that say why a configuration fails and what to change.
+//!
+//! A *margin* is the range of values of one setting, the *key*, in which a model is safe. A *remedy* is a change of other settings that
+//! removes a violation, and an *attempt* is one checked candidate for a remedy. The *tolerance* is the result of `--tolerate`, which
+//! asks how to make one given value of the key safe. The margin of the *data* counts only the properties about stored data, such as
+//! `lost-update`. The *closing block* is the summary at the end of the report.
 
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
@@ -16,12 +21,12 @@ use super::{Margin, first_failure};
 
 #[derive(Default)]
 pub(super) struct Advice {
-    /// What the result adds to the margin itself.
+    /// The sentences that follow the margin itself in the result of the closing block.
     pub(super) answers: Vec<String>,
     pub(super) cause: Vec<String>,
-    /// Only what is proved.
+    /// The remedies to recommend. Only remedies that are proved safe are listed here.
     pub(super) fix: Vec<String>,
-    /// The rest, which goes above the closing block.
+    /// All other sentences, which are printed above the closing block.
     pub(super) remarks: Vec<String>,
 }
 
@@ -221,6 +226,7 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
     lines
 }
 
+/// Points to a variant of the model that is expected to be safe with pauses of any length, if there is such a variant.
 fn any_pause(margin: &Margin) -> Option<String> {
     let (variant, property) = margin.plan.variant_for_any_pause()?;
     let summary = variant.summary.as_ref().map(|it| format!(": {it}"));

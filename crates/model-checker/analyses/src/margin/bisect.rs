@@ -1,10 +1,18 @@
-//! Chooses the values to check: exponential search away from the start, then bisection of each change of verdict.
+//! Chooses the values of a setting (the *key*) that `margin` checks in order to find the *edges*, where the verdict changes.
+//!
+//! The search jumps away from the start in growing steps, first downwards and then upwards, and bisects each interval whose ends have
+//! different verdicts. A *point* is a value with its verdict. A key is *monotone* if a violation at one value implies a violation at
+//! every larger value, as for the longest pause.
+//!
+//! A full check is expensive, so two hints choose the values to check first. The latest counterexample can be tried cheaply at other
+//! values. And the proof for a short pause can sometimes be *extended* to longer pauses, which suggests where the edge is.
 
 use std::collections::BTreeMap;
 
 use super::verdict::Probe;
 
-/// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
+/// How many neighbours to try on each side of a value that the model rejects. For example, a model that computes `ttl / 3` rejects two
+/// of every three values.
 const NEIGHBOURS: i64 = 12;
 
 /// After this many counterexamples in a row that fall short of the edge, checks go further beyond each new one. That
@@ -17,6 +25,7 @@ pub struct Range {
     pub(super) from: i64,
     pub(super) to: i64,
     pub(super) start: i64,
+    /// The distance between two neighbouring values, and so the precision of an edge.
     pub(super) resolution: i64,
     /// The shortest upward jump.
     pub(super) stride: i64,
@@ -51,7 +60,7 @@ pub(super) trait Checker {
     /// Whether the proof of any value above 0 is extended to larger ones.
     fn extends_proofs(&self) -> bool;
 
-    /// What that extension suggests: the last safe value, and a violated one close to it.
+    /// The edge that the extended proof suggests, as a pair: the last safe value, and a value close to it that is likely violated.
     fn likely_edge(&self) -> Option<(i64, i64)>;
 }
 
@@ -71,6 +80,7 @@ impl<E> Bisection<'_, E> {
             return Ok(());
         };
         let mut at = start;
+        // Search downwards in at most five growing jumps. The last divisor gives 0, and so reaches the lower end of the range.
         for divisor in [2, 2, 4, 16, i64::MAX] {
             if self.has_ended(start, at, Probe::Passed) {
                 break;
@@ -88,6 +98,7 @@ impl<E> Bisection<'_, E> {
             self.find_edges(next, at)?;
             at = next;
         }
+        // Search upwards. Without a hint, each jump at least doubles the value.
         at = start;
         while !self.has_ended(start, at, Probe::Violated) {
             let target = match self.checker.likely_edge() {
@@ -104,7 +115,8 @@ impl<E> Bisection<'_, E> {
         Ok(())
     }
 
-    /// Whether to stop in one direction, in which monotonicity would preserve `lasting`.
+    /// Whether the search can stop in one direction. For a monotone key, it stops at the verdict `lasting`, which then holds for all
+    /// further values in that direction. For any other key, it stops once it has seen both a safe and a violated value.
     fn has_ended(&self, start: i64, at: i64, lasting: Probe) -> bool {
         let has = |verdict| {
             self.points
@@ -140,6 +152,8 @@ impl<E> Bisection<'_, E> {
         let mut guesses = 0_u32;
         while let Some((violated, safe)) = self.guess(low, high) {
             guesses += 1;
+            // Check the last value that seems violated, or one step beyond it if the safe end is not its neighbour. After
+            // `EXACT_GUESSES`, the number of steps grows eightfold each time, up to half of the distance to the safe end.
             let growth = 8_i64.saturating_pow(guesses.saturating_sub(EXACT_GUESSES));
             let steps = growth.min((violated - safe).abs() / range.resolution / 2);
             let steps = steps.max(((violated - safe).abs() > range.resolution).into());
@@ -177,7 +191,8 @@ impl<E> Bisection<'_, E> {
         }))
     }
 
-    /// The last value of an interval that seems violated, and the interval's safe end.
+    /// Returns a pair: the value nearest to the safe end at which the latest counterexample still seems to work, and the safe end of
+    /// the interval. It runs no check. Returns `None` if the counterexample does not separate the two ends.
     fn guess(&self, low: i64, high: i64) -> Option<(i64, i64)> {
         let (mut violated, safe) = match (self.points[&low], self.points[&high]) {
             (Probe::Violated, Probe::Passed) => (low, high),
@@ -222,6 +237,8 @@ impl<E> Bisection<'_, E> {
                 return Ok(Some(candidate));
             }
         }
+        // Every candidate was invalid. If the candidates did not cover the whole interval, record an invalid point, so that the search
+        // can continue on both sides of it.
         if (value - low).max(high - value) <= (NEIGHBOURS + 1) * self.range.resolution {
             return Ok(None);
         }

@@ -1,4 +1,15 @@
-//! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
+//! Explains the violation that `margin` has found in a *timed* model, which is a model with real durations.
+//!
+//! A *margin* is the range of values of one setting, the *key*, in which the model is safe. A *schedule* is a counterexample without
+//! its times. A *threshold* is the last value of a duration, in one direction, at which that schedule is still possible. The
+//! explanation has up to four parts:
+//!
+//! - The *inequality* between durations under which the violation happens.
+//! - The faults that are enough to cause the violation.
+//! - The *remedies*, which are changes of other settings that remove the violation.
+//! - The margin of the *data*, which counts only the properties about stored data.
+//!
+//! The *effort* of each further check is limited to a number of *zones*, which are the states of a timed search.
 
 use fencepost_check::{CheckResult, is_progress};
 use fencepost_language::program::faults::FaultKind::{ClockDrift, ClockJump, ClockOffset};
@@ -27,7 +38,8 @@ pub(super) struct Cause {
 }
 
 impl<'a> Margin<'a> {
-    /// The reason that needs no further check: a safe value lies just beyond the counterexample's threshold.
+    /// Returns the reason for the violation if it needs no further check. That is the case if a value just beyond the counterexample's
+    /// threshold is already proved safe, or if no duration affects the counterexample.
     pub(super) fn reason_at_edge(&self) -> Option<Reason> {
         let schedule = Schedule::of(&self.plan, self.shown_check()?)?;
         let Some(own) = self.own_threshold(&schedule) else {
@@ -39,7 +51,8 @@ impl<'a> Margin<'a> {
             .then_some(Reason::Timing(own.inequality))
     }
 
-    /// Where the schedule ends as the margin's key moves towards safety.
+    /// Returns the threshold at which the schedule becomes impossible as the margin's key moves towards the nearest safe value. The
+    /// direction is 1 for larger values and -1 for smaller values.
     fn own_threshold(&self, schedule: &Schedule) -> Option<Threshold> {
         let value = self.shown()?;
         let safe = self
@@ -80,11 +93,12 @@ impl<'a> Margin<'a> {
 
     /// A threshold of the duration that has removed the violation.
     fn threshold_of_remedy(&self, check: &CheckResult, cause: Option<&Cause>) -> Option<Threshold> {
+        // An attempt's `duration` is the pair of the new value and the threshold that this value has crossed.
         let crossed = |all: &Remedies| all.proved().find_map(|it| Some(it.duration.clone()?.1));
         let Some(tolerance) = &self.tolerance else {
             return crossed(cause?.remedies.as_ref()?);
         };
-        // That one belongs to another value of the margin's key.
+        // The threshold from `--tolerate` belongs to another value of the margin's key, so it is computed again for this check.
         let other = crossed(&tolerance.remedies)?;
         Schedule::of(&self.plan, check)?.threshold(&other.key, other.direction)
     }
@@ -93,8 +107,8 @@ impl<'a> Margin<'a> {
         self.values(Probe::Passed).next().is_some()
     }
 
-    /// The inequality of the margin's key, if the checked values do not confirm it. At the edge of a key that is no
-    /// duration, that of the tightest threshold.
+    /// Finds and confirms the inequality of the margin's key, if the checked values have not already given a reason. If the key has no
+    /// threshold, as when it is not a duration, but has a safe value, the tightest threshold of any duration is used instead.
     fn inequality_of_key<E>(
         &self,
         check: &CheckResult,
@@ -147,7 +161,8 @@ impl<'a> Margin<'a> {
         }))
     }
 
-    /// A lease that a fast clock ends early, or a lack of progress, says nothing about the data.
+    /// Measures a second margin for the properties about the data alone, if the violation says nothing about the data. That is the case
+    /// for a lease that a fast clock ends early, and for a lack of progress.
     fn margin_of_data<E>(
         &self,
         check: &CheckResult,
@@ -191,7 +206,8 @@ impl<'a> Margin<'a> {
 }
 
 impl<'a> Margin<'a> {
-    /// Adds what takes further checks. These change no verdict and no exit code. `max_states` is the limit of the command.
+    /// Adds the parts of the explanation that need further checks. These checks change no verdict and no exit code. `max_states` is the
+    /// limit that the user has given to the command.
     pub fn explain<E>(
         &mut self,
         max_states: Option<usize>,

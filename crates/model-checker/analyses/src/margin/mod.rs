@@ -1,5 +1,11 @@
-//! Margins: the values of one key at which a configuration's verdict changes. Each value is an ordinary check,
-//! unless the proof of a shorter pause extends to it.
+//! The `margin` command finds the values of one setting, the *key*, at which a configuration's verdict changes. For example, it finds
+//! the longest pause that a lock survives. Each value gets an ordinary check, unless the proof for a shorter pause can be *extended* to
+//! cover it.
+//!
+//! A *point* is a value with its verdict, and an *edge* lies between two points with different verdicts. A key is *monotone* if a
+//! violation at one value implies a violation at every larger value. A proof is *vacuous* if the situation that its property is about
+//! never arises. An *omission* is something that the model must still state before it can pass. A *broken limit* is a restriction of
+//! the real system on its settings that the configuration does not meet.
 
 mod adjustment;
 mod advice;
@@ -49,18 +55,20 @@ pub struct Margin<'a> {
     plan: Plan<'a>,
     range: Range,
     points: BTreeMap<i64, Probe>,
-    /// The check at each valid point at which some property applies, without those to which another proof extends.
+    /// The check at each valid point at which some property applies. Points that an extended proof covers have no check.
     checks: BTreeMap<i64, CheckResult>,
-    /// The points to which the proof of a shorter pause extends. It is not vacuous.
+    /// The points that the proof for a shorter pause covers. Such a proof is not vacuous.
     extended: BTreeSet<i64>,
-    /// The check of the configuration as it stands, if that is none of the points: its value can be absent, unbounded
+    /// The check of the unchanged configuration, if its value of the key is not one of the points. That value can be absent, unbounded
     /// or out of range.
     as_configured: Option<CheckResult>,
     /// What makes the reported counterexample possible.
     reason: Option<Reason>,
+    /// The faults and remedies of the violation, if no checked value is safe.
     cause: Option<Cause>,
     /// The margin for harm to the data alone, if the reported violation says nothing about that.
     data: Option<Box<Margin<'a>>>,
+    /// The result of `--tolerate`, which asks how to make one given value safe.
     tolerance: Option<Tolerance>,
     /// The limit of the command that has stopped a check for `reason`, `cause` or `data`.
     explanation_cut_off: Option<Limit>,
@@ -95,6 +103,7 @@ impl<'a> Plan<'a> {
             checker: &mut checks,
             points: BTreeMap::new(),
         };
+        // `Err(None)` only stops the search early, and the points so far are still reported.
         if let Err(Some(error)) = bisection.run() {
             return Err(error);
         }
@@ -167,7 +176,8 @@ impl Margin<'_> {
         }
     }
 
-    /// The verdict to report at a point. It is safe only if a proof that checks something covers it.
+    /// The verdict to report at a point. The point is safe only if a proof that is not vacuous covers it. For a monotone key, a proof
+    /// at any larger value covers it too.
     fn verdict(&self, value: i64) -> Verdict {
         let covering = value..=if self.plan.is_monotone {
             i64::MAX
@@ -199,6 +209,7 @@ impl Margin<'_> {
     /// The check of the configuration, if it is none of the points and has a worse result than all of them.
     fn unexplained_check(&self) -> Option<&CheckResult> {
         let check = self.as_configured.as_ref()?;
+        // The tuples compare from left to right: a model error is worse than a violation, which is worse than an unknown.
         let severity = |it: &CheckResult| {
             (
                 it.model_error().is_some(),
@@ -279,7 +290,7 @@ impl Margin<'_> {
             })
     }
 
-    /// The properties that the margin is about. A tolerated one is among them only if it fails at some value.
+    /// The properties that the margin is about. A tolerated property is included only if it fails the check at some value.
     fn properties(&self) -> Vec<&'static str> {
         let rows = || self.all_checks().flat_map(|check| check.properties());
         let is_omitted = |id| rows().any(|row| row.id == id && is_optional_violation(row));

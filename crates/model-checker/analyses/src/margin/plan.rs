@@ -1,4 +1,8 @@
 //! Validates the arguments of `margin` and plans the check for each value.
+//!
+//! `margin` varies one setting, the *key*, to find where the verdict changes. A `Tunable` describes that key, and gives the *overrides*
+//! (as with `--set`) for each of its values. A *timed* model has real durations, and any other model counts time in *ticks*. A *remedy*
+//! is a change of another setting that removes a violation.
 
 use fencepost_check::{CheckPlan, Request, RequestError};
 use fencepost_document::SpecError;
@@ -26,6 +30,7 @@ pub struct Plan<'a> {
     pub(super) tunable: Tunable,
     /// Whether a violation persists at all larger values, by construction.
     pub(super) is_monotone: bool,
+    /// The properties that the user has named with `--property`. If this is empty, the model's required properties are checked.
     pub(super) by_name: Vec<PropertyId>,
     /// What the model, as it is configured, must still state before it can pass.
     pub omissions: Vec<SpecError>,
@@ -57,7 +62,8 @@ impl<'a> Plan<'a> {
             by_name: by_name.to_vec(),
             omissions: model.omissions,
         };
-        // More executions can repair a goal.
+        // A goal is a state that some execution must reach. A larger bound adds executions, which can turn a failed goal into a
+        // reached goal, so the key is then not monotone.
         let mut checked = plan
             .check_as_configured()?
             .into_iter()
@@ -107,6 +113,7 @@ impl<'a> Plan<'a> {
             from => from,
         };
         let start = key.configured.unwrap_or(from);
+        // By default, the range ends at four times the key's typical size or its configured value, whichever is larger.
         let scale = key.scale.max(start).max(from).max(4 * resolution);
         let to = self.value("--to", to, from)?.unwrap_or(max.min(4 * scale));
         let ends = [from, to].map(|value| key.overrides(value));
@@ -128,8 +135,9 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// Whether `only-fault` names the row `pause`, and a value of 0 leaves the model without pauses. That row then has a
-    /// pause of any length, so its harm says nothing about larger values.
+    /// Whether the value 0 would be checked with unlimited pauses. That happens if `only-fault` names the fault `pause`, and 0 leaves
+    /// the model itself without pauses. The check of the storage then adds a pause of any length, so a violation at 0 says nothing
+    /// about larger values.
     fn zero_means_any_pause(&self) -> bool {
         let model = |value| {
             self.file
@@ -210,7 +218,7 @@ impl<'a> Plan<'a> {
     /// Checks that the search has a valid start and something to require.
     ///
     /// # Errors
-    /// Otherwise.
+    /// If the model is invalid at and around the start, or if it has no property to check.
     pub fn validate(&self, range: Range) -> Result<(), RequestError> {
         // A length of 0 turns the fault off, so it is valid even in a model that cannot have the fault.
         if self.tunable.is_fault_length() && range.start == 0 {
@@ -247,7 +255,8 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    /// The check of one value, if any property is left: one that nothing could violate at this value is left out.
+    /// Plans the check of one value. A property that nothing could violate at this value is left out. Returns `None` if no property is
+    /// left.
     pub(super) fn check_at(&self, value: i64) -> Result<Option<CheckPlan>, RequestError> {
         self.check_with(&self.tunable.overrides(value))
     }
@@ -278,7 +287,8 @@ impl<'a> Plan<'a> {
         self.check_of(overrides, &self.by_name)
     }
 
-    /// A check that explains a violation of these properties, and is about no other model than its own.
+    /// Plans a check that only serves to explain a violation of these properties. It gives the verdicts of this one model, without
+    /// further checks of derived models.
     pub(super) fn check_for(
         &self,
         overrides: &[Override],
@@ -314,7 +324,7 @@ pub(super) fn is_of_system(key: &str) -> bool {
     !is_fault && key != STEP_KEY
 }
 
-/// The overrides, with this one in place of any other of its key.
+/// Returns the overrides with `setting` added, in place of any earlier override of the same key.
 pub(super) fn with_setting(overrides: &[Override], setting: Override) -> Vec<Override> {
     let mut all = overrides.to_vec();
     all.retain(|it| it.key() != setting.key());

@@ -1,4 +1,12 @@
-//! Looks for settings with which a violated configuration is safe. Counterexamples propose them, and ordinary checks decide.
+//! Looks for *remedies*: changes of settings that make a violated configuration safe. Counterexamples suggest the changes, and an
+//! ordinary check of each change, an *attempt*, decides whether it works.
+//!
+//! - A *threshold* is the last value of a duration, in one direction, at which a counterexample is still possible. A remedy moves the
+//!   duration past the threshold. If that gives a new counterexample, the search continues with its threshold.
+//! - A *switch* is a change that is not a duration: a flag, a choice or a variant of the model.
+//! - A *limit* is a restriction of the real system on its settings. If a new value breaks a limit, a *partner* is a change of another
+//!   duration that satisfies the limit again.
+//! - The *effort* is the budget of the search. `Trials` runs the checks within that budget.
 
 use std::collections::VecDeque;
 
@@ -15,15 +23,15 @@ use super::trials::Trials;
 use super::verdict::Verdict;
 use super::{Plan, first_failure};
 
-/// The round values in each direction that are tried to meet a limit. They span at least a factor of 10.
+/// The number of round values that are tried for a partner, in each direction. They span at least a factor of 10.
 const PARTNER_VALUES: usize = 100;
 
 /// The changes that were tried on one violated check.
 #[derive(Debug, Default)]
 pub(super) struct Remedies {
-    /// Each duration has only its last value here.
+    /// The attempts. For a duration that was moved several times, only the attempt with its last value is kept.
     pub(super) attempts: Vec<Attempt>,
-    /// The settings that a counterexample asks for, but the real system does not take.
+    /// Each setting that a counterexample suggests but that the real system does not accept, with the limit that it breaks.
     pub(super) forbidden: Vec<(String, BrokenLimit)>,
     /// Whether the effort was used up with changes left to check.
     pub(super) is_incomplete: bool,
@@ -31,14 +39,14 @@ pub(super) struct Remedies {
 
 #[derive(Debug)]
 pub(super) struct Attempt {
-    /// Another variant than that of the margin.
+    /// The variant of the model, if the attempt uses another variant than the margin does.
     pub(super) variant: Option<String>,
-    /// As `--set` takes them.
+    /// The changed settings, in the form `key=value` that `--set` takes.
     pub(super) settings: Vec<String>,
     /// If the only change is to one duration: its value, and the last threshold on the way there.
     pub(super) duration: Option<(i64, Threshold)>,
     pub(super) check: CheckResult,
-    /// Whether the setting has done all that it can, so that a second one is worth trying.
+    /// Whether changing this setting further cannot help, so that it is worth trying together with a second setting.
     needs_second: bool,
 }
 
@@ -72,8 +80,8 @@ struct Search<'a, 't, E> {
 }
 
 impl Plan<'_> {
-    /// Tries single durations, then flags, choices and variants, and then pairs. Without `likely` durations, the
-    /// counterexample gives them.
+    /// Tries single durations, then flags, choices and variants, then pairs of settings, and finally durations with a partner. `likely`
+    /// has the thresholds to start from. If it is empty, they are taken from the counterexample.
     pub(super) fn remedies<E>(
         &self,
         violated: &CheckResult,
@@ -153,8 +161,8 @@ impl<E> Search<'_, '_, E> {
         }
     }
 
-    /// Moves the durations of a counterexample in turns, so that one which does not matter cannot use up the effort.
-    /// `first` is a setting that the violated check already has.
+    /// Moves the durations of a counterexample in turns, so that a duration that does not matter cannot use up the effort. When pairs
+    /// are tried, `first` is the first setting of the pair, which the violated check already has.
     fn durations(
         &mut self,
         violated: &CheckResult,
@@ -166,9 +174,11 @@ impl<E> Search<'_, '_, E> {
         {
             thresholds = schedule.promising_thresholds();
         }
+        // Each entry is a duration to move, and the index of its previous attempt, which its next attempt replaces.
         let mut queue = VecDeque::<(Adjustment, Option<usize>)>::new();
         for it in thresholds {
             let is_new = queue.iter().all(|known| !known.0.threshold.moves_like(&it));
+            // The round with partners only retries a duration that was stopped by a limit on several parameters.
             let is_blocked = self
                 .found
                 .forbidden
@@ -300,6 +310,8 @@ impl<E> Search<'_, '_, E> {
             let changes = settings.iter().flat_map(|it| Override::parse(it));
             let overrides = changes.fold(asked.overrides.clone(), |all, it| with_setting(&all, it));
             let changed = self.check_plan(&plan.of_variant(variant.or(plan.variant)), &overrides);
+            // Skip a change that breaks a new limit, that drops one of the kept properties, or with which the same counterexample is
+            // still possible.
             let Some(changed) = changed.filter(|it| {
                 let known = &violated.plan.model.broken_limits;
                 it.model
@@ -347,7 +359,7 @@ fn key_of(setting: &str) -> &str {
     setting.split_once('=').map_or(setting, |it| it.0)
 }
 
-/// A limit on this key. The user's own settings may break others.
+/// Returns a broken limit that involves this key. Other broken limits are ignored, because the user's own settings may break them.
 fn broken_limit<'a>(model: &'a Model, key: &str) -> Option<&'a BrokenLimit> {
     let name = key.rsplit('.').next()?;
     model

@@ -1,7 +1,13 @@
-//! The constraints on the times of a counterexample's events, as linear functions of the model's durations.
+//! Computes how far each duration of a model can change before a counterexample becomes impossible.
 //!
-//! A program has only the values of its durations. So the same events are followed again with one key changed a little,
-//! which shows how much of that key each constraint contains.
+//! A *sketch* is a counterexample's events without their times. Each *constraint* bounds the distance in time between two of these
+//! events. This module expresses the constraints as linear functions of the model's durations. A compiled program has only the values
+//! of its durations, and not their names. So the same events are followed again with one *key* (a setting) changed a little, which
+//! gives the *slope* of each constraint: how much it changes per unit of that key.
+//!
+//! The events become impossible when the constraints along a *cycle* contradict each other. The sum of that cycle is an *inequality*
+//! between durations, such as "the pause is longer than the lease". A *threshold* is the last value of one duration at which the
+//! inequality holds. Its *direction* is 1 if the duration grows, and -1 if it shrinks. Durations are in nanoseconds.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -20,7 +26,7 @@ use super::cycle::{self, Cycle};
 use super::inequality::{Inequality, MILLISECOND, Reason, Term, Threshold};
 use super::{Plan, first_failure};
 
-/// A change of which thirds, percents and other common fractions are whole nanoseconds.
+/// The change, in nanoseconds, with which slopes are measured. Its thirds, percents and other common fractions are whole nanoseconds.
 const SMALL_CHANGE: i64 = 630_000;
 
 /// The units, in milliseconds, that are tried for a key which the model rounds down.
@@ -79,7 +85,7 @@ impl<'a> Schedule<'a> {
             schedule.durations.extend(schedule.dependence(key, program));
         }
         schedule.durations.extend(schedule.constants()?);
-        // So far, the slopes are in the time of each timer's clock.
+        // So far, the slopes are in the local time of each timer's clock, which may drift. Convert them to real time.
         for duration in &mut schedule.durations {
             for (slope, it) in duration.slopes.iter_mut().zip(&schedule.constraints) {
                 let [of, own] = [it.rate.of, it.rate.own].map(|it| i64::from(it).into());
@@ -104,6 +110,8 @@ impl<'a> Schedule<'a> {
         let matters = |slopes: &Vec<Fraction>| slopes.iter().any(|it| *it != 0.into());
         let (unit, slopes) = match self.program(&key, value + SMALL_CHANGE) {
             Some(changed) if changed.timing == program.timing => {
+                // The small change has had no effect, so the model may round the key down. Find the smallest unit that has an effect,
+                // and the same slopes when it is doubled.
                 let mut units = UNITS.into_iter().map(|it| it * MILLISECOND);
                 units.find_map(|unit| {
                     let changed = self
@@ -143,7 +151,7 @@ impl<'a> Schedule<'a> {
             .collect()
     }
 
-    /// The parts of the distances that no key explains.
+    /// Returns the parts of the constraints' distances that no key explains, as durations without a key.
     fn constants(&self) -> Option<Vec<Duration>> {
         let mut constants = BTreeMap::new();
         for (at, constraint) in self.constraints.iter().enumerate() {
@@ -174,7 +182,7 @@ impl<'a> Schedule<'a> {
         changes.filter_map(|(it, direction)| Some((it, direction, self.limit(it, direction)?)))
     }
 
-    /// The reason if no duration can end the schedule.
+    /// Returns the reason `Order` if no change of any duration makes the events impossible, so that only their order matters.
     pub(super) fn plain_order(&self) -> Option<Reason> {
         self.limits()
             .next()
@@ -250,7 +258,8 @@ impl<'a> Schedule<'a> {
             MAX_DURATION
         };
         let cycle = cycle::limiting(&self.constraints, &duration.slopes, end - duration.value)?;
-        // The two bounds of a timer are neighbours.
+        // The lower and the upper bound of one timer are neighbours in the list of constraints. A cycle of only these two just says
+        // that the timer's range must not be empty.
         let is_range = matches!(cycle.members[..], [least, most] if least + 1 == most);
         let waits = cycle
             .members
@@ -259,7 +268,8 @@ impl<'a> Schedule<'a> {
         (waits && !is_range).then_some(cycle)
     }
 
-    /// The constraints leave out the rounds of busy loops, which must fit at the threshold too.
+    /// Whether the counterexample really still replays at the threshold. The constraints leave out the iterations of busy loops, which
+    /// must fit at the threshold too.
     pub(super) fn reaches(&self, threshold: &Threshold) -> bool {
         let room = threshold.last - threshold.value;
         let change = room - room % threshold.unit.max(MILLISECOND);
@@ -270,7 +280,7 @@ impl<'a> Schedule<'a> {
         })
     }
 
-    /// The times of the events cancel out in the sum of a cycle.
+    /// Adds up the constraints of a cycle. The times of the events cancel out, which leaves an inequality between durations.
     fn sum(&self, cycle: &Cycle) -> Option<Inequality> {
         let term = |duration: &Duration| {
             let mut by_rate = BTreeMap::new();

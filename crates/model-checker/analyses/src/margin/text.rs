@@ -1,4 +1,9 @@
-//! The text report of `margin`.
+//! The text report of `margin`, which finds the values of one setting (the *key*) at which a model is safe.
+//!
+//! The report has a summary of the safe and the violated values, notes on how far these results hold, the *shown check*, and the
+//! *closing block* with the result, its cause and its fix. The shown check is the check of one selected value, usually the violation
+//! next to the safe values. A key is *monotone* if a violation at one value implies a violation at every larger value. A proof is
+//! *vacuous* if the situation that its property is about never arises.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
@@ -20,7 +25,7 @@ use super::tolerate::Tolerance;
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure, limit_warning};
 
-/// Without `verbose`, the check at the edge is shown only if the closing block cannot explain it.
+/// Renders the report. Without `verbose`, the verdicts of the shown check are printed only if the closing block cannot explain them.
 pub fn text(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
     let (plan, advice) = (&margin.plan, Advice::of(margin));
     let paint = Paint {
@@ -84,7 +89,7 @@ fn needs_verdicts(check: &CheckResult, verbose: bool) -> bool {
     }
 }
 
-/// The shown check prints its own warnings about limits.
+/// Returns the warnings about settings that the real system would not accept, except for the warnings that the shown check prints.
 fn other_warnings(margin: &Margin) -> IndexSet<String> {
     let limits = margin
         .shown_check()

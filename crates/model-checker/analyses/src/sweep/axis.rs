@@ -1,4 +1,8 @@
-//! Parses and validates a sweep axis: a numeric model key and its range of values.
+//! Parses and validates an *axis* of the `sweep` command: a numeric setting of the model (a *key*) and the values at which to check it,
+//! such as `ttl=1..40` or `drift=0%..2%..0.5%`.
+//!
+//! A *short-form* model only configures the built-in lock, so it has a fixed set of keys. A *long-form* model has its own code and
+//! parameters. Values are stored as 16-bit counts of one unit. A *span* is a range of bytes in the argument, which errors underline.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -161,6 +165,7 @@ impl Axis {
     }
 }
 
+/// The keys that an axis can name in one model, and the hints for an error about an unknown key.
 struct NumericKeys<'a> {
     /// `None` for short-form models, which all have the same keys.
     long: Option<&'a ModelFile>,
@@ -274,6 +279,7 @@ impl<'a> Parser<'a> {
             .map_err(|cause| self.error(span, &cause, ""))
     }
 
+    /// Parses `FROM..TO` or `FROM..TO..STEP`, and returns all values and the step.
     fn values(
         &self,
         quantity: &Quantity,
@@ -319,6 +325,7 @@ impl<'a> Parser<'a> {
         parts
     }
 
+    /// Parses FROM or TO as a number without a unit. The allowed range `0..=0` marks a key that does not take such numbers.
     fn end(&self, quantity: &Quantity, span: Range<usize>) -> Result<u16, SpecError> {
         let number: Option<u16> = self.words(span.clone()).parse().ok();
         let allowed = &quantity.range;

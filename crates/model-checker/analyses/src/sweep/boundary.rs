@@ -1,7 +1,10 @@
 //! Fits the simplest threshold formula that matches a property's verdict in every known cell of a sweep.
 //!
-//! Each row or column confines the threshold to an interval, and the first template that meets all
-//! intervals wins. `a` and `b` are the axes, `c` and `d` constants, and OP is `>=` or `<=`:
+//! A *sweep* checks a model for each combination of the values of one or two settings, its *axes*. Each combination is a *cell* of a
+//! grid. The result of this module is a formula for the violating cells, such as `pause >= ttl + 3`.
+//!
+//! Each row or column confines the threshold to an interval, and the first template that meets all intervals wins. `a` and `b` are the
+//! axes, `c` and `d` are constants, and OP is `>=` or `<=`:
 //!
 //! ```text
 //! a OP c     a OP b + d     a OP d - b     a OP c * b
@@ -110,7 +113,7 @@ fn formula(grid: &Grid, fails: Fails) -> Option<String> {
     })
 }
 
-/// Simplest first.
+/// The templates, simplest first. Each returns the right-hand side of the formula if it fits the profile.
 const TEMPLATES: [fn(&Profile) -> Option<String>; 6] = [
     constant,
     sum,
@@ -233,17 +236,20 @@ impl Profile {
     }
 }
 
+/// Fits `a OP c`.
 fn constant(profile: &Profile) -> Option<String> {
     let (low, high) = (profile.highest(|d| d.low), profile.lowest(|d| d.high));
     (low <= high).then(|| profile.violating_end(low, high).to_string())
 }
 
+/// Fits `a OP b + d`.
 fn sum(profile: &Profile) -> Option<String> {
     let low = profile.highest(|d| d.low - d.at);
     let high = profile.lowest(|d| d.high - d.at);
     (low <= high).then(|| shifted(profile.other.as_deref(), 0_i64.clamp(low, high)))?
 }
 
+/// Fits `a OP d - b`.
 fn difference(profile: &Profile) -> Option<String> {
     let low = profile.highest(|d| d.low + d.at);
     let high = profile.lowest(|d| d.high + d.at);
@@ -251,6 +257,7 @@ fn difference(profile: &Profile) -> Option<String> {
     (low <= high).then(|| format!("{} - {other}", profile.violating_end(low, high)))
 }
 
+/// Fits `a OP c * b`.
 fn product(profile: &Profile) -> Option<String> {
     let other = profile.other.as_ref()?;
     // At 0 the product is 0 for every factor.
@@ -258,6 +265,7 @@ fn product(profile: &Profile) -> Option<String> {
     if !profile.constraints.iter().all(is_possible) {
         return None;
     }
+    // The factor must be at least `low / at`, rounded up, and at most `high / at`, rounded down.
     let min = |d: &Constraint| match d.at {
         0 => -INFINITY,
         at => -(-d.low).div_euclid(at),

@@ -1,4 +1,9 @@
-//! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
+//! The result of a sweep: the verdicts for each combination of axis values, and their classification for display.
+//!
+//! A *sweep* checks a model for each combination of the values of one or two settings, its *axes*. Each combination is a *cell*, and a
+//! *series* has the verdicts of one property in all cells. The *asked* properties are the properties that are checked. A *note* is a
+//! property whose violation is reported but does not fail a check. A proof is *vacuous* if the situation that its property is about
+//! never arises. A *broken limit* is a restriction of the real system that the settings do not meet.
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{BrokenLimit, Fencing};
@@ -59,7 +64,7 @@ pub enum Kind {
     StaleOverwrite,
     /// Another property is violated, and neither of those two.
     Other,
-    /// The check lacks a verdict, or evidence for one.
+    /// The check has no verdict for some property, or not enough evidence for its verdict.
     Unknown,
 }
 
@@ -106,7 +111,7 @@ impl Cell {
         }
     }
 
-    /// `failures` says for each checked property whether it fails.
+    /// Classifies the cell. `failures` says for each checked property whether it fails, with `None` if that is unknown.
     fn kind(&self, failures: impl Iterator<Item = Option<bool>>) -> Kind {
         let failures: Vec<_> = failures.collect();
         if self.violated.contains(Property::StaleOverwrite) {
@@ -133,6 +138,7 @@ pub struct Grid {
     pub(super) fixed: Vec<String>,
     axes: Vec<Axis>,
     asked: CheckSet,
+    /// Whether the user has named the properties with `--property`.
     asked_by_name: bool,
     cells: Vec<Cell>,
     /// One series for each checked property.
@@ -147,9 +153,9 @@ pub struct Grid {
     pub(super) code_warnings: Vec<fencepost_loader::Warning>,
     /// The properties that are violated in some cell, but would not fail its `check`.
     pub(super) tolerated: Vec<PropertyId>,
-    /// Whether a client has `pace = "lockstep"`.
+    /// Whether a client has `pace = "lockstep"`, which assumes that each of its steps takes exactly one tick.
     pub(super) assumes_lockstep: bool,
-    /// Whether the model of some cell has an omission.
+    /// Whether the model of some cell is incomplete, and so cannot pass.
     pub(super) has_omissions: bool,
     /// The remark that `check` tries more faults, if it does.
     pub(super) without_table: Option<&'static str>,
@@ -211,6 +217,8 @@ impl Grid {
         {
             *vacuous.entry(reason).or_default() += 1;
         }
+        // A violated property is tolerated if the user has not named it, it is not a note, and either the model does not require it or
+        // every violation of it is harmless.
         let tolerated = series.iter().filter(|series| {
             let id = series.id;
             let violating = || (0..cells.len()).filter(|cell| series.counts(*cell) == Some(true));
@@ -341,8 +349,8 @@ impl Grid {
             .map(|_| self.kind_at(row * self.columns() + column))
     }
 
-    /// The category of a cell of this grid. A [`Cell`] lacks the user properties and `leaked-lock`, so the result is
-    /// unknown if equal cells differ in those. [`Grid::kind`] is exact, and faster.
+    /// The category of a cell of this grid. A [`Cell`] does not have the user properties or `leaked-lock`, so the result is unknown if
+    /// equal cells differ in these properties. [`Grid::kind`] is exact, and faster.
     #[must_use]
     pub fn kind_of(&self, cell: &Cell) -> Kind {
         let equal = Vec::from_iter((0..self.cells.len()).filter(|it| self.cells[*it] == *cell));

@@ -22,12 +22,15 @@ pub const MOST_CELLS: usize = 100_000;
 pub struct Plan {
     pub(super) subject: Subject,
     pub(super) axes: Vec<Axis>,
+    /// The built-in properties that are checked in every cell.
     pub(super) asked: CheckSet,
     /// The properties that have a search of their own.
     pub(super) selected: IndexSet<PropertyId>,
+    /// Whether the user has named the properties with `--property`.
     pub(super) asked_by_name: bool,
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
+    /// The model of the first cell.
     pub(super) first: Model,
     /// What the models of all cells must still state before they can pass.
     pub omissions: Vec<SpecError>,
@@ -44,7 +47,7 @@ struct Recipe {
 }
 
 impl Recipe {
-    /// Refuses an axis whose ends give the same model, at both ends of the other axis.
+    /// Rejects an axis that has no effect: its first and last value give the same model, at both ends of the other axis.
     fn check_effects(&self, axes: &[Axis]) -> Result<(), SpecError> {
         let cells = combinations(axes);
         let ends = [&cells[0], &cells[cells.len() - 1]];
@@ -74,6 +77,7 @@ impl Recipe {
     }
 }
 
+/// What is swept, for the titles of reports: the model's name and file, the variant, and the `--set` arguments.
 #[derive(Clone, Debug)]
 pub(super) struct Subject {
     pub model: String,
@@ -203,6 +207,7 @@ impl Plan {
     }
 }
 
+/// Returns the values of every cell, with the first axis changing fastest.
 pub(super) fn combinations(axes: &[Axis]) -> Vec<Vec<u16>> {
     match axes {
         [across, up] => {
