@@ -1,6 +1,8 @@
-//! `check --save-expect`: records verdicts in the `expect` tables of a model file.
+//! `check --save-expect` records verdicts in the `expect` tables of a model file, so that later checks can compare with them.
 //!
-//! A [`Recording`] loads the file and decides what changes. `edit` changes its text.
+//! A *variant* is a named set of settings in the file. Its `expect` table maps each property to the expected verdict, and each entry is
+//! an *expectation*. Variants are identified by their index in the file. A [`Recording`] loads the file and decides what changes, and
+//! the module `edit` changes its text.
 
 mod edit;
 mod recordable;
@@ -18,7 +20,7 @@ use crate::Searched;
 use crate::job::JobCheck;
 use edit::Document;
 
-/// The variant that a file without one gets.
+/// The name of the variant that is added to a file without variants.
 const NEW_VARIANT: &str = "default";
 
 /// A model file whose verdicts are to be saved.
@@ -28,7 +30,7 @@ pub struct Recording {
     pub path: PathBuf,
     text: String,
     encoding: Encoding,
-    /// The variant and key of each expectation whose property does not exist or apply.
+    /// The index of the variant, and the key, of each expectation whose property does not exist or apply.
     obsolete: Vec<(usize, String)>,
 }
 
@@ -41,7 +43,7 @@ pub struct Verdicts<'a> {
 }
 
 impl Verdicts<'_> {
-    /// `None` for the check of a file's own settings beside its variants, which no line can record.
+    /// Returns `None` if the check is of the file's own settings, in addition to its variants. No `expect` table belongs to that check.
     pub fn of_model(check: &Searched) -> Option<Verdicts<'_>> {
         (!check.plan.is_beside_variants()).then(|| Verdicts {
             origin: &check.plan.origin,
@@ -53,7 +55,7 @@ impl Verdicts<'_> {
         })
     }
 
-    /// As [`Verdicts::of_model`].
+    /// Does the same as [`Verdicts::of_model`] for a check of jobs.
     pub fn of_jobs(check: &JobCheck) -> Option<Verdicts<'_>> {
         let decided = check
             .verdicts()
@@ -73,15 +75,15 @@ impl Verdicts<'_> {
 pub struct Change {
     pub variant: String,
     pub property: String,
-    /// As it was written; `None` for a new entry.
+    /// The old verdict as it was written, or `None` for a new entry.
     pub old: Option<String>,
-    /// `None` for a removed entry.
+    /// The new verdict, or `None` for a removed entry.
     pub new: Option<&'static str>,
 }
 
 /// The new content of a file.
 pub struct Update {
-    /// The name of the variant that a file without one has got.
+    /// The name of the variant that was added, if the file had no variants.
     pub new_variant: Option<&'static str>,
     pub content: Vec<u8>,
     pub changes: Vec<Change>,
@@ -158,12 +160,14 @@ impl Recording {
         (variant, changes)
     }
 
-    /// Each step edits all variants at once, because it parses the whole file.
+    /// Applies the changes, which are listed by the index of their variant. Each stage edits all variants together, because each stage
+    /// parses the whole file again.
     fn edited(
         &self,
         old: &Document,
         variants: &[(usize, Vec<Change>)],
     ) -> Result<Document, SpecError> {
+        // An element of `missing` is the index of a variant, with the pairs of property and verdict to add to it.
         let (mut replaced, mut missing) = (Vec::new(), Vec::new());
         for (variant, changes) in variants {
             let mut entries = Vec::new();
@@ -184,7 +188,7 @@ impl Recording {
         }
         new = new.with(missing.iter().filter_map(|it| new.add_table(it.0)))?;
         new = new.with(missing.iter().filter_map(|it| new.add(it.0, &it.1)))?;
-        // One entry of each table at a time, since neighbours share a comma.
+        // Remove only one entry of each table at a time, because neighbouring entries share a comma.
         loop {
             let removals = Vec::from_iter(variants.iter().filter_map(|(variant, changes)| {
                 let mut obsolete = changes.iter().filter(|it| it.new.is_none());
@@ -211,8 +215,8 @@ fn load(path: &Path, root: &Node) -> Result<ModelFile, Vec<SpecError>> {
     draft::load(&document, Some(Directory::of(path)))
 }
 
-/// Removes and returns the expectations with an error at their key. One with an error at its value expects `unknown`
-/// instead, so that its property is still checked.
+/// Removes the expectations that have an error at their key, and returns the variant's index and the key of each. An expectation with
+/// an error at its value is changed to `unknown` instead, so that its property is still checked.
 fn forget_invalid_expectations(root: &mut Node, errors: &[SpecError]) -> Vec<(usize, String)> {
     let places = Vec::from_iter(errors.iter().filter_map(|it| Some(it.primary()?.0)));
     let has_error = |place: &Location| {

@@ -1,4 +1,9 @@
-//! [`Assessment`]: the verdicts on one design under all its faults, and what each fault does alone.
+//! Builds the [`Assessment`] of a check of jobs: the verdicts under all faults together, and a table of what each fault does alone.
+//!
+//! A *job* is a list of steps, such as `lock; call mail; unlock`. A *design* is the jobs with their number of workers and their faults.
+//! A *harm* is a property of jobs that can be violated. A *row* is the result under one fault, or a few faults. The *wanted* properties
+//! are the properties to check, and a violation of a *decisive* property fails the check. A result *relies on the next run* if it is
+//! safe only because a later scheduled run makes up for a failed run.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,13 +15,15 @@ use fencepost_search::Limit;
 
 use super::searcher::{FOR_PART, Goal, Searcher};
 
-/// The states in which a search that has failed looks for the other violations, for each number of workers.
+/// After a decisive violation, the search for the verdicts looks for other violations in this many further states, for each number of
+/// workers.
 const AFTER_FAILURE: usize = 20_000;
+/// The same limit as `AFTER_FAILURE`, for the search of one row.
 const AFTER_FAILURE_IN_ROW: usize = 8_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct Assessment {
-    /// One counterexample for each violated property. Those with the fewest faults come first, and among those the worst.
+    /// One counterexample for each violated property. The counterexamples with the fewest faults come first, and among them the worst.
     pub violations: Vec<Violation>,
     /// The properties that cannot be violated.
     pub proved: Harms,
@@ -118,7 +125,7 @@ fn confirmed(design: &Design, findings: &Findings) -> Vec<Violation> {
     findings.paths.iter().map(confirm).collect()
 }
 
-/// For each property, the best of the counterexamples that need only these faults.
+/// For each property, returns the best counterexample that needs only these faults.
 fn best(all: &[Violation], faults: &[Fault]) -> Vec<Violation> {
     let possible = all.iter().filter(|violation| violation.needs_only(faults));
     first_of_each(possible.cloned().collect(), None)
@@ -201,6 +208,8 @@ impl Searcher {
                 is_complete = findings.covered_workers >= design.workers;
                 relies_on_next_run = findings.relies_on_next_run;
             }
+            // `is_complete` says whether the row's own search has covered every state. The row of all faults together has no search of
+            // its own, so its flag is `false`.
             rows.push((faults, is_complete, relies_on_next_run));
         }
         let together = (design.faults.clone(), false, assessment.relies_on_next_run);
@@ -232,7 +241,8 @@ impl Searcher {
         assessment
     }
 
-    /// Searches only if the table does not have the answer, and if the jobs have a lock that could be left out.
+    /// Whether the design stays safe if locks can also be lost. It searches only if the table does not have the answer, and if the jobs
+    /// have a lock that could be left out.
     fn is_safe_with_lost_lock(
         &mut self,
         design: &Design,

@@ -1,4 +1,8 @@
-//! [`Searcher`]: runs the searches of one check of jobs, within the user's limits and its own.
+//! [`Searcher`] runs the searches of one check of jobs, within the user's limits and its own limits, and caches their results.
+//!
+//! A *job* is a list of steps, such as `lock; call mail; unlock`. A *design* is the jobs with their number of workers and their faults,
+//! and a *team* is one choice of the workers that start. A *harm* is a property of jobs that can be violated. The report is computed in
+//! *parts*, such as the verdicts, the table of faults and the fix. All searches of one part share a limit on states.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -12,7 +16,7 @@ use web_time::Instant;
 
 use crate::run::session::{JobEngine, Session};
 
-/// The states for the verdicts with two workers. They take a few seconds.
+/// The limit on states for the verdicts with two workers. That many states take a few seconds.
 const FOR_VERDICTS: usize = 1_600_000;
 
 /// The states of all searches for one further part of the report, such as the table or the fix.
@@ -27,7 +31,7 @@ const MEMORY_STRIDE: usize = 1 << 14;
 /// The searches for one part of the report.
 #[derive(Clone, Debug)]
 pub struct SearchWork {
-    /// "the verdicts".
+    /// The name of the part, such as "the verdicts".
     pub purpose: &'static str,
     pub searches: usize,
     pub states: usize,
@@ -35,10 +39,12 @@ pub struct SearchWork {
     pub time: Duration,
 }
 
-/// What one search looks for. See [`Search`] for the first three fields.
+/// What one search looks for. The first three fields are passed on to [`Search`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Goal {
+    /// The properties to check.
     pub wanted: Harms,
+    /// After a violation of one of these properties, the search continues only for `states_after_failure` states.
     pub decisive: Harms,
     pub states_after_failure: usize,
     /// Whether a pass is followed by a short search with one more worker, unless the user has set their number.
@@ -107,7 +113,7 @@ impl Searcher {
         searcher
     }
 
-    /// The time for a state grows with the number of workers.
+    /// Reduces a limit for jobs with more than two workers, because the time for a state grows with the number of workers.
     fn scaled(&self, states_with_two_workers: usize) -> usize {
         states_with_two_workers * 2 / self.workers
     }
@@ -170,6 +176,7 @@ impl Searcher {
             usize::from(goal.tries_more_workers && !self.has_exact_workers),
         );
         let found = match self.engine {
+            // stateright searches only for the first part, the verdicts.
             JobEngine::Stateright(threads) if self.searches.len() == 1 => {
                 self.with_stateright(design, wanted, threads)
             }
@@ -197,7 +204,8 @@ impl Searcher {
         found
     }
 
-    /// The wanted properties that the search finds violated, or none after a proof. `None` if a limit has stopped it.
+    /// Returns the wanted properties that the search finds violated, which is the empty set after a proof. Returns `None` if a limit
+    /// has stopped the search without a result.
     pub(super) fn some_violations(&mut self, design: &Design, goal: Goal) -> Option<Harms> {
         let findings = self.search(design, goal).findings;
         let violated = findings.violated();
@@ -236,9 +244,10 @@ impl Searcher {
         Found { findings, limit }
     }
 
-    /// stateright's counterexamples are the shortest, but may not have the fewest faults.
+    /// Searches with stateright. Its counterexamples are the shortest, but may not have the fewest faults.
     fn with_stateright(&self, design: &Design, wanted: Harms, threads: usize) -> Found {
-        // It counts each state as often as it is generated, and cannot be stopped in another way.
+        // stateright counts each state as often as it is generated, so its limit is a multiple of the limit on distinct states. It
+        // cannot be stopped in another way.
         let generated = 4 * self.max_states;
         let mut builder = JobModel::new(design)
             .checker()

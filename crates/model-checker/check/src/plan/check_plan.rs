@@ -1,4 +1,14 @@
-//! [`CheckPlan`]: one configuration of a model, the properties to check, and the condition for passing.
+//! A [`CheckPlan`] has one configuration of a model, the properties to check, and the condition for passing.
+//!
+//! - A *configuration* is a model with a *variant* (a named set of settings in its file) and *overrides* from the command line.
+//! - A check passes in one of two ways. A check of all variants compares each verdict with the variant's *expectations*. A check of one
+//!   configuration passes if no *required* property is violated.
+//! - A *tolerated* or *accepted* violation is reported, but does not fail the check. A *harm* is a violation that damages data or
+//!   repeats an effect.
+//! - A *query* is one search, for the properties that can be searched together.
+//! - A *storage* is a database that `--storage` puts in place of the model's own store. Its *table* has one *row* for each single
+//!   fault, and the setting `only-fault` selects among the rows.
+//! - A *blind write* is a write that is not based on a read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -69,18 +79,19 @@ pub struct CheckPlan {
     pub compare: Option<String>,
     /// How the built-in properties are decided.
     pub(crate) method: Method,
+    /// Whether the searches also allow steps that take less than a tick.
     pub(crate) steps: Steps,
-    /// Present if one violation can be answer enough.
+    /// Present if the check may end soon after one violation.
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) extent: Extent,
-    /// Lists its searches, and those of the plans that are derived from it.
+    /// Records the work of this plan's searches, and of the searches of the plans that are derived from it.
     pub meter: Meter,
 }
 
-/// What a caller needs to know about a configuration. Each includes those before it.
+/// How much a caller needs to know about a configuration. Each level includes the levels before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Extent {
-    /// The verdicts of this one model, which explain a violation but call nothing safe.
+    /// The verdicts of this one model. They can explain a violation, but are not enough to call the configuration safe.
     Verdicts,
     /// The caller needs to know whether the check passes with the faults that the user has configured, or has named in `only-fault`.
     ChosenFaults,
@@ -90,7 +101,7 @@ pub(crate) enum Extent {
     Report,
 }
 
-/// After a violation of one of these properties, the others get only so many states.
+/// After a violation of a `decisive` property, the search for the other properties gets only `states` further states.
 #[derive(Clone, Debug)]
 pub(crate) struct EarlyEnd {
     pub(crate) decisive: Vec<PropertyId>,
@@ -119,6 +130,7 @@ impl CheckPlan {
         queries
     }
 
+    /// Tells the search which violations may end it early, and which properties are optional.
     fn demand(&self, query: &Query) -> Demand {
         let checks = |is_meant: &dyn Fn(PropertyId) -> bool| {
             query
@@ -150,13 +162,14 @@ impl CheckPlan {
         let mut decisive = self.properties.clone();
         decisive.retain(|id| self.fails_by_violation(*id));
         let mut states = AFTER_FAILURE;
-        // That report shows no other property.
+        // The report on a storage does not show the properties that are only notes, so they are not checked.
         if self.model.storage.is_some() && !self.checks_expectations() && !self.asked_by_name {
             let all = std::mem::take(&mut self.properties).into_iter();
             (self.properties, states) = (all.filter(|id| !self.model.is_note(*id)).collect(), 0);
-            // It also says whether the data is safe, which a lock that gets stuck leaves open.
+            // That report also says whether the data is safe, which a lock that gets stuck leaves open. So a violation of liveness
+            // must not end the search.
             decisive.retain(|id| !id.is_liveness(&self.model.program));
-            // A repeated write comes first there, but the row's cell names a lost update if it can.
+            // With late requests, the search finds a repeated write first, but the table should name a lost update if one is possible.
             if self.model.storage_faults.only == Some(SingleFault::LateRequest) {
                 states = 2 * AFTER_FAILURE;
             }
@@ -344,12 +357,13 @@ impl CheckPlan {
         self.expectations.is_some()
     }
 
-    /// Whether both plans are variants of one file, which share a report.
+    /// Whether both plans are variants of the same file, and so share a report.
     pub fn is_variant_beside(&self, other: &CheckPlan) -> bool {
         self.checks_expectations() && other.checks_expectations() && self.origin == other.origin
     }
 
-    /// Whether the plan has the file's own settings, and is checked beside the variants. No line of the file can record its verdicts.
+    /// Whether the plan has the file's own settings, and is checked in addition to the variants. No line of the file can record its
+    /// verdicts.
     pub fn is_beside_variants(&self) -> bool {
         self.checks_expectations() && self.variant.is_none()
     }

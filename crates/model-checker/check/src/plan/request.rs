@@ -1,4 +1,9 @@
 //! Expands a model file and command-line options into one [`CheckPlan`] per configuration.
+//!
+//! A *variant* is a named set of settings in the file, with the verdicts that it *expects*. An *override* is a setting from the command
+//! line, such as `--set ttl=4`. A *configuration* is the model with at most one variant and any overrides. `by_name` has the properties
+//! that the user has named with `--property`. An *omission* is a mistake that does not prevent the search, but keeps the model from
+//! passing.
 
 use std::collections::BTreeSet;
 
@@ -86,8 +91,8 @@ impl<'a> Request<'a> {
         Ok(plans)
     }
 
-    /// Plans the file's own settings, if no variant has them and none is safe. A pass would otherwise only say that old bugs
-    /// still show.
+    /// Plans a check of the file's own settings, if no variant has these settings and no variant is expected to be safe. Otherwise a
+    /// pass would only say that the known bugs are still found.
     fn own_settings(&self, variants: &[CheckPlan]) -> Result<Option<CheckPlan>, RequestError> {
         let is_safe = |(variant, plan): (&Variant, &CheckPlan)| {
             let mut expectations = variant.expectations.iter();
@@ -150,7 +155,7 @@ impl<'a> Request<'a> {
         Ok(())
     }
 
-    /// The built-in properties first, then the others.
+    /// Returns the properties to check: first the built-in properties, and then the others.
     fn properties(&self, variant: Option<&Variant>, model: &Model) -> Vec<PropertyId> {
         let is_expected =
             |id: &PropertyId| variant.is_some_and(|it| it.expectations.contains_key(id));

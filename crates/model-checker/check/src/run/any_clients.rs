@@ -1,7 +1,9 @@
-//! Extends the proofs of a check to any number of clients, or finds a number of clients that refutes them.
+//! Implements `--clients any`: extends the proofs of a check to any number of clients, or finds a number of clients that refutes them.
 //!
-//! The view abstraction proves a property from some number of clients on, and ordinary searches cover the numbers
-//! below. Where it gives no proof, they go on to five clients in search of a counterexample.
+//! *View abstraction* searches *views*, which keep the shared state and only a few of the clients. It can prove a property for every
+//! number of clients from `views.from` on, and ordinary searches cover the smaller numbers. If it gives no proof, ordinary searches go
+//! on to five clients in search of a counterexample. A *family* is the same model with each number of clients. A proof is *vacuous* if
+//! the situation that its property is about never arises.
 
 use std::sync::Arc;
 
@@ -21,6 +23,7 @@ const MOST_CLIENTS: usize = 5;
 
 /// Each client multiplies the states, so these searches have a limit even if the user has set none.
 const MOST_STATES: usize = 3_000_000;
+/// The same limit for a model with real durations, whose states are called zones.
 const MOST_ZONES: usize = 300_000;
 
 /// What is known about a property that is proved for the configured number of clients, and violated for none so far.
@@ -29,15 +32,17 @@ struct Open {
     is_vacuous: bool,
     /// `None` if the abstraction gave a proof.
     failure: Option<AbstractionFailure>,
+    /// The numbers of clients for which an ordinary search has proved the property.
     proved: Vec<usize>,
     /// Whether searches with more clients are pointless.
     is_finished: bool,
+    /// A number of clients for which there is no verdict, and the reason.
     stopped: Option<(usize, String)>,
     bounds: IndexSet<String>,
 }
 
 impl Open {
-    /// Records a search without a verdict. What stops one with several clients also stops those with more.
+    /// Records a search without a verdict. Whatever stops a search with several clients also stops the searches with more clients.
     fn stop(&mut self, count: usize, why: String) {
         self.stopped = Some((count, why));
         self.is_finished = count > 1;
@@ -63,7 +68,8 @@ pub(crate) fn extend<E>(
             row.plan = Arc::clone(same);
         }
     }
-    // The proof of a goal is a failure, which stands whatever more clients reach.
+    // A goal is a state that should be reachable, so a proof that it is not reached is a failure. That failure stands whatever more
+    // clients reach.
     let proofs = check
         .properties()
         .filter(|row| row.verdict.is_proof() && !row.info().is_goal());
@@ -80,7 +86,7 @@ pub(crate) fn extend<E>(
         ..Query::new(plan.model.clone(), covered.collect()).metered(&plan.meter, None)
     };
     let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
-    // With a reused count the views prove nothing.
+    // If the parameter that sets the number of clients is also used for something else, the views prove nothing.
     if same.is_ok()
         && reused.is_none()
         && !query.properties.is_empty()
@@ -230,7 +236,8 @@ fn search_with<E>(
     Ok(())
 }
 
-/// A proof for any number needs the abstraction's, and an ordinary one for each smaller number.
+/// Sets the final verdict of a property. A proof for any number of clients needs a proof by the abstraction, and an ordinary proof for
+/// each number that is too small for the abstraction.
 fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
     open.bounds.extend(row.search.bounds());
     if !open.bounds.is_empty() {

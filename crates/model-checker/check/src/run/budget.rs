@@ -1,7 +1,8 @@
-//! [`Budget`]: runs the searches of several checks under shared limits.
+//! A [`Budget`] runs the searches of several checks under the user's shared limits on time and states.
 //!
-//! A search may use all the time that is left, except a reserve for each search that is still to come. The reserve is
-//! half of an equal share. A search that was stopped starts again if the others leave it twice the time that it had.
+//! A check consists of *queries*, and each query is answered by one search. A search's *allowance* is the time that it may use: all the
+//! time that is left, except a *reserve* for each search that is still to come. The reserve is half of an equal share. A search that
+//! has run out of time starts again if the other searches leave it more than twice the time that it had.
 
 mod concurrent;
 
@@ -22,23 +23,26 @@ pub(crate) use concurrent::on_threads;
 #[derive(Debug)]
 pub struct Budget {
     limits: Limits,
+    /// Whether the limit on states covers all searches together, instead of each search alone.
     sums_states: bool,
+    /// Whether a search that has run out of time may start again.
     may_repeat: bool,
     /// Whether the engine may use reductions.
     pub(crate) has_reductions: bool,
-    /// The searches that have not begun.
+    /// The number of searches that have not begun.
     waiting: u32,
-    /// The time that is kept for each of them.
+    /// The time that is kept for each waiting search.
     reserve: Duration,
-    /// Is told of violations while the searches run.
+    /// The callback that is told of violations while the searches run.
     pub(crate) notify: Option<Notify>,
-    /// Tests replace the clock.
+    /// The clock, which tests replace.
     now: fn() -> Instant,
 }
 
+/// One query of a check, and its answer once it has been searched.
 struct Slot {
     query: Query,
-    /// With the time that it was allowed.
+    /// The answer, with the time that its search was allowed.
     answer: Option<(Answer, Duration)>,
 }
 
@@ -64,7 +68,7 @@ impl Budget {
         self
     }
 
-    /// Repeats no search. The processes of a cluster would not agree on when to.
+    /// Turns off repeated searches, because the processes of a cluster would not agree on when to repeat a search.
     #[must_use]
     pub fn without_repeats(mut self) -> Budget {
         self.may_repeat = false;
@@ -87,7 +91,7 @@ impl Budget {
         self.waiting = self.waiting.saturating_sub(searches);
     }
 
-    /// Half of the time that is left, without any reserve.
+    /// Returns a new budget with half of the time that is left, and without any reserve.
     pub(crate) fn half(&self) -> Budget {
         Budget::new(&self.limits_for(self.time_left() / 2, None))
     }
@@ -188,7 +192,7 @@ impl Budget {
         Ok(())
     }
 
-    /// Returns whether a search was repeated.
+    /// Repeats each search that has run out of time, if it can now get enough more time. Returns whether a search was repeated.
     fn repeat_stopped<E>(
         &mut self,
         checks: &mut [Vec<Slot>],
@@ -220,7 +224,8 @@ impl Budget {
         search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<(), E> {
         let answer = self.search_within(&slot.query, allowance, None, search)?;
-        // With bad luck, a longer search is stopped before it has the counterexamples of a shorter one.
+        // With bad luck, the longer search is stopped before it finds the counterexamples of the shorter search. Keep the old answer
+        // then.
         let kept = match (slot.answer.take(), answer) {
             (Some((Ok(old), _)), Ok(new)) if lacks_a_violation(&new, &old) => Ok(old),
             (_, new) => new,
@@ -272,7 +277,7 @@ impl Budget {
         timeout.saturating_sub(spent.unwrap_or_default())
     }
 
-    /// The time for the next search, if the waiting ones and `others` follow it.
+    /// The time for the next search, if the waiting searches and `others` further searches follow it. It is at least an equal share.
     pub(crate) fn allowance(&self, others: u32) -> Duration {
         let (left, others) = (self.time_left(), self.waiting.saturating_add(others));
         let unreserved = left.saturating_sub(self.reserve.saturating_mul(others));
@@ -280,7 +285,7 @@ impl Budget {
     }
 }
 
-/// Limits a further query of a check, if the first one has a decisive violation.
+/// Limits the states of the query at `index`, if the first query of the same check has found a violation that fails the check.
 fn follow_first(slots: &mut [Slot], index: usize) {
     let Slot {
         query,
@@ -314,7 +319,7 @@ impl Slot {
     }
 }
 
-/// The limits, under which a search also stops beyond this many states of its own.
+/// Returns these limits, tightened so that a search also stops after this many states of its own.
 pub(crate) fn limited(limits: &Limits, states: usize) -> Limits {
     let most = limits.spent.states.saturating_add(states);
     Limits {
@@ -333,7 +338,7 @@ fn lacks_a_violation(new: &Search, old: &Search) -> bool {
     new.found.limit().is_some() && old.properties().any(|id| has(old, id) && !has(new, id))
 }
 
-/// After a model error, that is the only result of a check.
+/// Combines the answers of a check. If a search has met a model error, that error is the only result of the check.
 fn result(plan: &Arc<CheckPlan>, slots: Vec<Slot>) -> Searched {
     let mut searches = Vec::new();
     for Slot { query, answer, .. } in slots {

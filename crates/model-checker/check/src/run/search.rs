@@ -1,4 +1,9 @@
-//! [`Search`]: runs the driver on a model, has the oracle confirm the counterexamples, and answers by [`PropertyId`].
+//! A `Query` asks for the verdicts on some properties of a model, and a [`Search`] is its answer.
+//!
+//! The *driver*, in the crate `search`, explores the states. The *oracle* is a second, independent definition of each property, and it
+//! must confirm every counterexample by replaying it. Its *witness* says why the execution violates the property. Callers name a
+//! property by its [`PropertyId`], whereas the driver uses a `CheckId`, the property's key within one search. In a cluster,
+//! `on_process_0` runs a closure in the first process and gives the result to all processes.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -20,7 +25,7 @@ use web_time::Instant;
 
 use crate::plan::clients::ClientFamily;
 
-/// Properties that can be searched together: built-in ones, or a single other one.
+/// Properties that can be searched together: either built-in properties, or a single other property.
 #[derive(Clone, Debug)]
 pub struct Query {
     /// The model, specialised for the property unless that is built in.
@@ -29,6 +34,7 @@ pub struct Query {
     pub properties: Vec<PropertyId>,
     pub(crate) method: Method,
     pub(crate) hints: Hints,
+    /// Whether the search also allows steps that take less than a tick.
     pub(crate) steps: Steps,
 }
 
@@ -75,7 +81,8 @@ impl Query {
         }
     }
 
-    /// The findings have only the size of the search and its limit.
+    /// Searches for a proof for any number of clients. The proofs are in `Search::views`, and the findings have only the size of the
+    /// search and its limit.
     fn search_views(
         &self,
         family: &ClientFamily,
@@ -125,6 +132,7 @@ impl Query {
         Ok(search)
     }
 
+    /// Has the oracle confirm each counterexample of the driver's result, including the counterexamples of its earlier searches.
     pub(crate) fn confirmed(
         &self,
         checked: Checked,
@@ -158,7 +166,8 @@ impl Query {
         let mut query = self.clone();
         (query.model.program, query.hints) = (program, Hints::default());
         query.hints.meter = self.hints.meter.clone();
-        // These are never dropped, because the last search may have a proof within smaller bounds.
+        // The counterexamples of earlier searches are confirmed without a limit, so that they are never dropped. The last search may
+        // have a proof within smaller bounds.
         let earlier = earlier.into_iter().map(|it| {
             self.confirmed(it, cluster, &Limits::default())
                 .map(Arc::new)
@@ -198,7 +207,7 @@ impl Query {
         }
     }
 
-    /// Whether one of these properties is searched with the built-in ones.
+    /// Whether the property `id`, one of `properties`, shares the first query with the built-in properties.
     pub fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
         id.built_in().is_some()
             || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
@@ -270,7 +279,7 @@ impl Search {
         self.found.all_bounds(&self.query.model.bounds())
     }
 
-    /// The earlier search that has the counterexample to a property, if this one lacks it.
+    /// The earlier search that has the counterexample to a property, if the last search does not have it.
     pub fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
         let property = self.query.check(id);
         let mut earlier = self.earlier.iter();

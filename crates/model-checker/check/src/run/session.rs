@@ -1,4 +1,9 @@
-//! The searches of one command: their engine, their shared limits, and the cluster connection if there is one.
+//! A `Session` runs all searches of one command. It has their engine, their shared limits, and the cluster connection if there is a
+//! cluster.
+//!
+//! A *plan* says what to check in one configuration of a model. It consists of *queries*, and an engine answers each query in one or
+//! more *passes* over the states. A *cluster* is a group of processes that run the same command and share each search, and *process 0*
+//! is its first process. A *derived* check is a further check of a changed model, for *advice* such as a fix.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -27,7 +32,7 @@ pub struct Session {
     pub budget: Budget,
     /// Called as each search begins. What it returns is dropped when the search ends.
     pub show_progress: ShowProgress,
-    /// Is told what is known before the results.
+    /// The callback that is told of early findings, before the results are complete.
     pub notify: Option<Notify>,
     /// If present, each check gets these limits anew, and each search the whole limit on states. No check follows a model error.
     pub limits_per_check: Option<Limits>,
@@ -83,9 +88,10 @@ pub(crate) fn answer(
     })
 }
 
-/// The default engine for queries that run at once. Each pass gets an equal share of the threads when it begins.
+/// The default engine for queries that run concurrently. Each pass gets an equal share of the threads when it begins.
 struct SharedThreads {
     engine: Fast,
+    /// The number of queries that are running.
     queries: AtomicUsize,
     show_progress: ShowProgress,
 }
@@ -118,7 +124,9 @@ impl Engine for SharedThreads {
 /// What decides the verdicts of jobs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JobEngine {
+    /// Fencepost's own search, with the reductions that make it smaller.
     Reduced,
+    /// Fencepost's own search, without reductions.
     Plain,
     /// stateright's breadth-first search, with this many threads. The table and the fix use the plain search.
     Stateright(usize),
@@ -196,7 +204,8 @@ impl Session {
         })
     }
 
-    /// In a cluster, these options with what process 0 accepts, denies and wants as advice.
+    /// In a cluster, returns these options with process 0's choices of accepted violations, denied warnings and advice. Returns `None`
+    /// without a cluster.
     ///
     /// # Errors
     /// If a peer is lost.
@@ -229,6 +238,8 @@ impl Session {
         }))
     }
 
+    /// Checks that all processes of the cluster have the same models, properties and conditions for passing.
+    ///
     /// # Errors
     /// If a process of the cluster has other plans.
     pub fn require_same(&self, plans: &[Arc<CheckPlan>]) -> Result<(), SearchError> {
@@ -249,7 +260,7 @@ impl Session {
             .map_err(|failure| Box::new((failure, plans[0].model.clone())))
     }
 
-    /// Advice survives a failed search, but the command must not survive a lost peer.
+    /// Fails if another process of the cluster is lost. Advice ignores a failed search, but a lost process must end the command.
     pub fn check_peers(&self, plan: &CheckPlan) -> Result<(), SearchError> {
         on_process_0(self.cluster(), || ())
             .map_err(|failure| Box::new((failure, plan.model.clone())))

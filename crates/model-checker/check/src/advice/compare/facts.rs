@@ -1,5 +1,6 @@
-//! [`Fact`]: the outcome of a step, in terms that two configurations of a model share. Text would not do, because a
-//! fix renames labels and adds steps.
+//! A [`Fact`] describes the outcome of a step in terms that two configurations of a model share, such as "client A's write is
+//! rejected". Facts are used to replay a counterexample in another configuration, for example with a fix, and to find the first step
+//! that has another outcome. Comparing the steps' texts would not work, because a fix renames labels and adds steps.
 
 use fencepost_language::program::ClientId;
 use fencepost_language::program::clocks::Rate;
@@ -19,9 +20,10 @@ pub(super) struct Fact {
 pub(super) enum Topic {
     /// A server grants or renews a lease.
     Lease,
+    /// The client's leases reach a quorum of the servers.
     Quorum,
     LeaseEnd,
-    /// The client begins to act as holder.
+    /// The client begins to believe that it holds the lock.
     Hold,
     HoldEnd,
     Read,
@@ -29,7 +31,7 @@ pub(super) enum Topic {
     /// Something else that the properties see, or a fault.
     Effect(String),
     TimerTest,
-    /// An operation at a server.
+    /// A request, with the name of the operation and the name of the server.
     Call(String, String),
     /// A message or rule, which matters only through what follows.
     Detail(String),
@@ -48,7 +50,7 @@ pub(super) enum FactOutcome {
 }
 
 impl Fact {
-    /// Whether a replay without it has left the schedule.
+    /// Whether a replay must reproduce this fact in order to count as the same schedule.
     pub(super) fn is_essential(&self) -> bool {
         self.outcome != FactOutcome::Refused
             && !matches!(
@@ -65,7 +67,8 @@ impl Fact {
         matches!(self.topic, Topic::HoldEnd | Topic::LeaseEnd)
     }
 
-    /// Whether a client that does it in addition does more than prepare its next step.
+    /// Whether this fact, as an addition to the schedule, is more than the preparation of a client's next step: the end of a lease or
+    /// of holding the lock, or a write or effect that is not rejected.
     pub(super) fn is_major(&self) -> bool {
         let is_deed = matches!(self.topic, Topic::Write | Topic::Effect(_));
         self.is_ending() || is_deed && !self.is_refusal()
@@ -92,7 +95,7 @@ pub(super) fn missing(expected: &[Fact], actual: &[Fact]) -> Vec<Fact> {
     missing.cloned().collect()
 }
 
-/// Whether something that was expected has another outcome.
+/// Whether an expected fact is missing, and a new fact has the same client and topic but another outcome.
 pub(super) fn contradict(expected: &[Fact], actual: &[Fact]) -> bool {
     let new = missing(actual, expected);
     let lacking = missing(expected, actual);

@@ -1,9 +1,16 @@
-//! Follows a schedule in another configuration, and finds the first step whose outcome differs.
+//! Follows a *schedule*, the steps of a counterexample, in another configuration of the model, and finds the first step whose outcome
+//! differs. This shows, for example, at which step a fix prevents the violation.
 //!
-//! Each step of the schedule is given to the same [`Actor`], and the same time passes between the steps. The other
-//! configuration may need more steps for the same facts, which a detour supplies, or fewer, so that facts come early.
-//! Neither is a difference. But a detour that takes time can change the order of the schedule. An outcome that then differs
-//! may be an accident, so the replay ends before it.
+//! Steps are compared by their *facts*, such as "client A's write is rejected". The *essential* facts are the facts that a replay must
+//! reproduce. Each step of the schedule is given to the same [`Actor`], and the same time passes between the steps. `at` is always a
+//! position in the schedule.
+//!
+//! The other configuration may need more steps for the same facts, and these further steps are a *detour*. It may also need fewer
+//! steps, so that facts come early. The *surplus* keeps these facts until the schedule asks for them, which *settles* them. Neither
+//! case counts as a difference. But a detour that takes time can change the order of the schedule. An outcome that then differs may be
+//! an accident, so the replay ends before it.
+//!
+//! A counterexample to a liveness property consists of a *stem* and a loop that repeats forever. A *round* is one run of that loop.
 
 use fencepost_semantics::interpreter::{Event, Product, State};
 use fencepost_trace::Trace;
@@ -28,7 +35,7 @@ pub(super) struct Replayed {
     pub origins: Vec<Option<usize>>,
     /// The first step that has another outcome, or cannot happen.
     pub difference: Option<Difference>,
-    /// Without one: the step that is most likely to explain another verdict.
+    /// The step that is most likely to explain another verdict, for use if there is no `difference`.
     pub minor_difference: Option<Difference>,
     /// Whether every step of the schedule had its turn, and its loop has closed.
     pub is_complete: bool,
@@ -93,12 +100,14 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
 }
 
 impl Replay<'_> {
-    /// Repeats the loop until a round ends in the state in which one began. Returns whether there is one, and
-    /// where it began. If there is none, the replay ends with the round that has the difference.
+    /// Repeats the loop, which starts at position `stem`, until a round ends in a state in which some round began. Returns whether that
+    /// happened, and the position in the replay at which that round began. If it does not happen, the replay ends with the round that
+    /// has the difference.
     fn repeat(&mut self, stem: usize) -> (bool, Option<usize>) {
         let product = self.run.trace.model.clone();
         let limit = self.run.len() + MAX_LOOP_STEPS;
         let mut node = product.initial();
+        // For each round so far: its position in the replay, and the state in which it began.
         let mut rounds: Vec<(usize, State)> = Vec::new();
         loop {
             let (from, to) = (rounds.last().map_or(0, |it| it.0), self.run.len());
@@ -187,7 +196,7 @@ impl Replay<'_> {
         let wanted = self.schedule.at(at);
         let actual = own.map_or(&[][..], |it| &it.facts);
         if facts::contradict(&wanted.facts, actual) {
-            // A request that is no longer refused has its cause in the end of a lease.
+            // If a request that the schedule rejects now has another outcome, the cause is the additional end of a lease, if any.
             let was_refused = facts::missing(&wanted.facts, actual)
                 .iter()
                 .any(Fact::is_refusal);
@@ -259,6 +268,7 @@ impl Replay<'_> {
         true
     }
 
+    /// Lets `time` pass, and takes the steps that become due in the meantime. Returns whether that is possible.
     fn pass_time(&mut self, at: usize, mut time: u64) -> bool {
         let wanted = self.schedule.at(at);
         if let Some(repetition) = self.run.repetition(&wanted.step.event) {
@@ -330,6 +340,7 @@ impl Replay<'_> {
         self.take(at, it, &[]);
     }
 
+    /// Appends a step to the replay. The step's facts other than the `expected` facts become surplus.
     fn take(&mut self, at: usize, it: Move, expected: &[Fact]) {
         let position = self.run.len();
         let kind = if it.actor == self.schedule.at(at).actor && it.step.event.duration() == 0 {

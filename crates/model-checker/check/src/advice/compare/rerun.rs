@@ -1,4 +1,10 @@
-//! [`Rerun`]: an execution of the other configuration under construction, with a limit on its work.
+//! A [`Rerun`] is an execution that is built step by step while a counterexample is replayed in another configuration of the model, for
+//! example with a fix. It lists and tries the possible next steps, and limits the total number of tries.
+//!
+//! An *event* is a step that the interpreter offers, and an *actor* is whoever takes it. A *fact* is a part of a step's outcome that
+//! both configurations can express, such as a rejected write. A replay must reproduce the *essential* facts. A step is *due* if it must
+//! happen before more time can pass. A *timed* program has real durations instead of ticks. In this file, a parameter called `model` is
+//! the step of the original counterexample that is to be imitated.
 
 use std::cell::Cell;
 
@@ -16,25 +22,26 @@ use super::actor::Actor;
 use super::facts::{self, Fact};
 use super::narration::narration;
 
-/// The steps that a replay may try.
+/// The most steps that one replay may try.
 const MAX_TRIES: usize = 30_000;
 
-/// The choices of one event that it tries.
+/// The most alternatives that are tried for one step of an actor.
 const MAX_CHOICES: usize = 256;
 
-/// A step with all that is compared. It knows only the state before it, so its cost does not grow with the trace.
+/// A step with everything by which steps are compared. It is computed from only the state before it, so its cost does not grow with the
+/// trace.
 #[derive(Clone, Debug)]
 pub(super) struct Move {
     pub step: Step,
     pub actor: Actor,
     pub facts: Vec<Fact>,
     pub summary: String,
-    /// How many clocks it sets to another rate than true time.
+    /// The number of clocks that this step makes run faster or slower than true time. Only the first step does that.
     drifting: usize,
 }
 
 impl Move {
-    /// `None` after a model error.
+    /// Executes the event in the state `before`. Returns `None` after a model error.
     pub(super) fn new(product: &Product, before: &Frame, event: &Event) -> Option<Move> {
         let start = Trace {
             model: product.clone(),
@@ -57,7 +64,7 @@ impl Move {
         })
     }
 
-    /// The smaller, the more it is like `model`.
+    /// Measures how much this step differs from `model`. Smaller is more alike, and the earlier parts of the tuple count most.
     fn distance(&self, model: &Move) -> impl Ord + use<> {
         let missing = facts::missing(&model.facts, &self.facts);
         (
@@ -72,7 +79,7 @@ impl Move {
 }
 
 pub(super) struct Rerun {
-    /// Without its times and leases.
+    /// The steps so far. The trace's times and leases are not filled in.
     pub trace: Trace,
     tries_left: Cell<usize>,
 }
@@ -117,14 +124,14 @@ impl Rerun {
         Actor::of(self.program(), self.state(), event)
     }
 
-    /// `None` after a model error, and when the limit is reached.
+    /// Computes the step of an event without taking it. Returns `None` after a model error, and when no tries are left.
     pub(super) fn try_event(&self, event: &Event) -> Option<Move> {
         self.tries_left.set(self.tries_left.get().checked_sub(1)?);
         Move::new(&self.trace.model, self.trace.before(self.len()), event)
     }
 
-    /// The step of this actor that is most like `model`. Without a model, one with the fewest faults and drifting
-    /// clocks.
+    /// Returns the next step of this actor that is most like `model`. Without `model`, it returns a step with the fewest faults and
+    /// drifting clocks.
     pub(super) fn best(&self, actor: &Actor, model: Option<&Move>) -> Option<Move> {
         let listed = self.enabled();
         let unlisted = exact_rates::unlisted(self.program(), listed.clone());
@@ -186,7 +193,7 @@ impl Rerun {
         is_round.then(|| self.try_event(event))?
     }
 
-    /// Who must take a step before time can pass. `None` if it can pass.
+    /// Returns the actor that must take a step before time can pass, or `None` if time can pass.
     pub(super) fn due(&self) -> Option<Actor> {
         let enabled = self.enabled();
         if enabled.iter().any(|it| it.duration() > 0) {
@@ -198,7 +205,7 @@ impl Rerun {
         Some(self.actor(ranked.min_by_key(|it| it.0)?.1))
     }
 
-    /// 0 for an event that is known to be due, 1 for one that may be, and `None` for the others.
+    /// Returns 0 for an event that is known to be due, 1 for an event that may be due, and `None` for any other event.
     fn urgency(&self, event: &Event) -> Option<u8> {
         let (program, state) = (self.program(), self.state());
         let is_deadline = |site| due_sites(program, state).contains(&site);

@@ -1,7 +1,11 @@
 //! Says in English where a replay first differs from the counterexample, as in "A's write at tick 12 is refused".
 //!
-//! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
-//! or says why the original step cannot happen.
+//! The *replay* follows the steps of the original counterexample (the *schedule*) in another configuration, for example with a fix. A
+//! step's *narration* is its text in the timeline. Its *facts* are the parts of its outcome that both configurations can express. The
+//! `expected` facts belong to the original step, and the `actual` facts to the replay.
+//!
+//! The text is part of a sentence. It names a newly rejected request if there is such a request. Otherwise it quotes the steps that
+//! differ, or says why the original step cannot happen.
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_schedule::without_outcome;
@@ -88,8 +92,10 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
     }
 }
 
-/// The difference between two steps with the same narration, in which acquiring implies `hold` and releasing `drop`.
+/// Describes the difference between two steps with the same narration. Such steps can differ because the narration of acquiring a lock
+/// implies `hold`, and the narration of releasing it implies `drop`.
 fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String {
+    // Each fact is paired with `true` if it happens only in the replay, and with `false` if it happens only in the original.
     let new = facts::missing(actual, expected)
         .into_iter()
         .map(|it| (it, true));
@@ -150,7 +156,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
     ))
 }
 
-/// " while B holds the lock", or nothing.
+/// Returns " while B holds the lock" if the model has one lock and another client holds it, and otherwise an empty string.
 fn other_holder(trace: &Trace, position: usize, client: ClientId) -> String {
     let program = trace.program();
     let holds = |it| program.locks.len() == 1 && has_quorum(trace, position, it, LockId(0));
@@ -161,7 +167,8 @@ fn other_holder(trace: &Trace, position: usize, client: ClientId) -> String {
     })
 }
 
-/// "A's lease has not ended", if that holds before this position although the schedule has this `ending`.
+/// Returns a text such as "A's lease has not ended", if the schedule has this `ending` but the lease, or the client's belief that it
+/// holds the lock, still exists before this position of the replay.
 fn lasting(trace: &Trace, position: usize, ending: &Fact) -> Option<String> {
     let (name, now) = (ending.client.as_ref()?, trace.before(position));
     let client = client_named(trace, name)?;

@@ -389,6 +389,7 @@ fn with_options(overrides: &[Override], options: &[Override]) -> Vec<Override> {
     let mut all = overrides.to_vec();
     all.retain(|own| options.iter().all(|option| option.key() != own.key()));
     all.extend_from_slice(options);
+    // `false` sorts first, so the order is `--storage`, `--fencing`, all other options, and the number of clients.
     all.order_by(|option| {
         let key = option.key();
         (key != STORAGE, key != FENCING, key == CLIENT_COUNT)

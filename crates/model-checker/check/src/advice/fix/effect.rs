@@ -1,4 +1,11 @@
-//! Compares the verdicts with and without a candidate: whether it is a fix, and what it costs.
+//! Compares the verdicts with and without a *candidate*, a proposed change of settings, to decide whether the candidate is a fix and
+//! what it costs.
+//!
+//! An *assessment* is the result for one property, such as holds, violated or unfinished. `before` has the assessments of the user's
+//! configuration, and `after` has the assessments with the candidate. A *harm* is a violation that damages data or repeats an effect. A
+//! *note* is a property that is reported but does not normally fail a check. The *price* of a fix is what gets worse with it. A
+//! violated property has *lapsed* if the candidate does not prove it, but makes it inapplicable or *vacuous*, which means that the
+//! situation that the property is about never arises.
 
 use fencepost_document::wording::counted;
 use fencepost_loader::Model;
@@ -25,12 +32,14 @@ impl Assessment {
 /// The results of one check.
 #[derive(Clone, Debug)]
 pub(super) struct Assessments {
-    /// Empty after a model error.
+    /// The assessment of each checked property. The map is empty after a model error.
     by_property: IndexMap<PropertyId, Assessment>,
     bounds: Vec<String>,
     /// The proofs that hold for one number of clients, although any number was asked for.
     only_for: Vec<(PropertyId, usize)>,
+    /// The properties whose violation fails the check.
     failing: Vec<PropertyId>,
+    /// Present if the data is proved safe whatever the lock does.
     pub(super) without_lock: Option<WithoutLock>,
 }
 
@@ -67,7 +76,7 @@ impl Assessments {
         }
     }
 
-    /// The results for these properties, if there is one for each.
+    /// Returns the results for only these properties, or `None` if any of them has no result.
     pub(super) fn only(&self, properties: &[PropertyId]) -> Option<Assessments> {
         let mut part = self.clone();
         part.by_property.retain(|id, _| properties.contains(id));
@@ -118,7 +127,8 @@ impl Assessments {
 }
 
 impl Effect {
-    /// Adds what keeps the user's command with the fix from passing, by the result of its deciding steps.
+    /// Adds whatever keeps the user's command from passing with the fix. `check` is the full result of that command, including the
+    /// checks that follow the verdicts, such as the table of a storage.
     pub(super) fn add_decision(&mut self, check: &Decided) {
         let with = |status| check.properties().filter(move |row| row.status == status);
         let denied = check.lone_refusal().filter(|_| check.has_denied_warnings());
@@ -166,8 +176,8 @@ impl<'a> Goal<'a> {
         })
     }
 
-    /// Whether a new violation of the property rules out a fix. A fix may cost progress. It may cost safety only if it
-    /// ends a harm, and never causes one.
+    /// Whether a new violation of the property rules out a fix. A fix may violate a progress property. It may violate a safety property
+    /// only if it removes a harm, and it may never cause a harm.
     pub(super) fn forbids(&self, id: PropertyId) -> bool {
         if self.model.storage.is_some() && self.model.is_note(id) {
             return false;
@@ -192,7 +202,8 @@ impl<'a> Goal<'a> {
         !self.needed().all(may_hold) || after.violated().any(|id| self.forbids(id) && is_new(id))
     }
 
-    /// `before` must have no [missing](Assessments::missing) result. `fixed` is the model of `after`.
+    /// Computes what the candidate proves, what remains and what gets worse. `before` must have no [missing](Assessments::missing)
+    /// result. `fixed` is the model of `after`.
     pub(super) fn effect(
         &self,
         before: &Assessments,

@@ -1,4 +1,9 @@
-//! [`Selection`]: checks the candidates in turn, and keeps the best fix.
+//! [`Selection`] checks the candidates for a fix in turn, and keeps the best fix.
+//!
+//! A *candidate* is the user's configuration (`own`) with some settings changed, and the `Assessor` runs its checks. A *rule* is a way
+//! in which the storage protects its data, such as checking fencing tokens. A *source* is a variant of the model that does not expect
+//! the violation, and so suggests changes. The *price* of a fix is the set of violations that it adds. A fix is *broken by a pause* if
+//! the violation returns once a client can pause.
 
 use std::sync::Arc;
 
@@ -24,14 +29,15 @@ pub(super) struct Selection {
 }
 
 impl Selection {
-    /// Whether there is no fix yet, or only one that a pause breaks.
+    /// Whether a better fix is still wanted: there is no fix yet, or a pause breaks the best fix.
     pub(super) fn is_open(&self) -> bool {
         self.best
             .as_ref()
             .is_none_or(CheckedFix::is_broken_by_pause)
     }
 
-    /// Tries the storage's rules, the nearest variants, and then single flags and choices.
+    /// Tries the storage's rules, the nearest variants, and then single flags and choices. `repair` has the options that repair the
+    /// lock itself, if the lock is broken.
     pub(super) fn search(
         &mut self,
         own: &Configuration,
@@ -43,7 +49,7 @@ impl Selection {
             value: Some(option.entry().node.value.written()),
         }));
         let mut rules = switches::rules(&own.check.plan);
-        // No other rule makes up for a broken lock either.
+        // If the lock is broken, only the first rule is tried, because no other rule makes up for a broken lock either.
         rules.truncate(if repair.is_empty() { rules.len() } else { 1 });
         self.try_changes(own, &[], rules.clone(), assessor);
         if !repair.is_empty()
@@ -73,7 +79,7 @@ impl Selection {
         }
     }
 
-    /// Tries each change by itself, on top of those that are `kept`.
+    /// Tries each of the `changes` by itself, on top of the `kept` changes.
     fn try_changes(
         &mut self,
         own: &Configuration,
@@ -92,6 +98,7 @@ impl Selection {
                 Trial::Unfinished(candidate) => _ = self.unchecked.get_or_insert(*candidate),
                 Trial::Refuted => {}
             }
+            // This rank means that no pause breaks the fix and no property fails with it, so no other candidate can rank better.
             if self
                 .best
                 .as_ref()
@@ -132,6 +139,7 @@ impl Selection {
         }
     }
 
+    /// Completes the checks of a fix, and keeps the fix if it ranks better than the best fix so far.
     fn offer(&mut self, own: &Configuration, mut fix: CheckedFix, assessor: &mut Assessor) {
         decide(own, &mut fix, assessor);
         fix.with_pause = fix
@@ -146,7 +154,8 @@ impl Selection {
     }
 }
 
-/// Runs the deciding steps of the user's command with a fix whose verdicts pass. Only a storage and `--deny-warnings` have any.
+/// For a fix whose verdicts pass, runs the further checks that decide the exit code of the user's command. There are such checks only
+/// with a storage or with `--deny-warnings`.
 fn decide(own: &Configuration, fix: &mut CheckedFix, assessor: &mut Assessor) {
     let (asked, effect) = (&own.check.as_asked().plan, &mut fix.effect);
     let has_steps = asked.has_storage_table() || asked.denies_warnings;
@@ -182,6 +191,7 @@ fn without_needless_settings(
     fix
 }
 
+/// Checks one candidate, and compares its verdicts with the verdicts of the user's configuration.
 fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor) -> Trial {
     let has_storage = candidate.plan.model.storage.is_some();
     if has_storage {
@@ -202,7 +212,7 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     if goal.is_refuted(&before, &after) {
         return Trial::Refuted;
     }
-    // The safety of such a rule is worth knowing even if the lock is too large for its progress.
+    // A rule that protects the data without the lock is worth reporting even if the lock is too large to check its progress.
     if after.without_lock.is_some() && goal.needed().all(|id| after.get(id) == Assessment::Holds) {
         let effect = goal.effect(&before, &after, &plan.model);
         return Trial::Fixes(Box::new(CheckedFix {

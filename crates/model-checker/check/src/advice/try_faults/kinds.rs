@@ -1,4 +1,9 @@
-//! The faults to try: their sizes, their settings, and which properties a design can keep under each.
+//! The faults that `--try-faults` adds to a model one at a time: their sizes, their settings, and which properties a design can be
+//! expected to keep under each fault.
+//!
+//! A *short-form* model only configures the built-in lock, and a long-form model has its own code. A model counts time in *ticks*,
+//! unless it has real durations (`program.timing`), which are in nanoseconds. `program.kinds` lists the types of clients, and has
+//! nothing to do with this file's `Kind` of fault.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::duration;
@@ -12,19 +17,21 @@ use crate::run::search::is_progress;
 
 /// A fault to add.
 pub(super) struct Fault {
-    /// With its size.
+    /// The name of the fault in the table, including its size, such as "1 crash of worker".
     pub name: String,
-    /// As `--set` takes them.
+    /// The settings that enable the fault, in the form that `--set` takes.
     pub settings: Vec<String>,
     pub kind: Kind,
 }
 
 #[derive(Clone)]
 pub(super) enum Kind {
+    /// A client's steps can take any time.
     Slowness,
     Pauses,
     Crash(Vec<Machine>),
     Restart(Vec<Machine>),
+    /// A request to the service or its response is lost. With `LossKind::Nothing`, a request is delivered twice instead.
     Message(ServiceId, LossKind),
     Delay(ServiceId),
     Partition,
@@ -44,7 +51,7 @@ fn fault(kind: Kind, name: String, settings: impl Into<Vec<String>>) -> Fault {
 /// The faults for a program, in the order of the table.
 pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
     let mut all = Vec::new();
-    // The short form has these keys for no type, and one rule for pauses.
+    // The short form does not have these keys for each type of client, and it has only one rule for pauses.
     if is_short_form {
         let pauses = ["adversary.pauses=any", "client.*.pausable=true"].map(String::from);
         all.push(fault(
@@ -54,7 +61,7 @@ pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
         ));
         all.push(fault(Kind::Pauses, "any pauses of clients".into(), pauses));
     }
-    // Copies with their own parameters are separate kinds of one name.
+    // Copies of a client that have their own parameters are separate types with the same name, so the names are deduplicated.
     for name in indexmap::IndexSet::<_>::from_iter(program.kinds.iter().map(|it| &it.name)) {
         if !is_short_form {
             all.push(fault(
@@ -121,6 +128,7 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
             [format!("network.{name}.{key}=1")],
         )
     });
+    // A duplicate needs a network with a delay, so add a delay of one step if the service has none.
     if program.network.delay(id).is_none() {
         let (words, value) = time(program, program.timing.as_ref().map_or(1, |it| it.step));
         duplicate.name += &format!(", delay {words}");
@@ -131,7 +139,8 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
     [request, answer, duplicate]
 }
 
-/// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
+/// Allows any delay of the service's messages. If the service sends notifications, which need a bound, the delay is instead up to twice
+/// the lease, so that it still outlasts a lease.
 fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
     let service = &program.services[id];
     let mut lines = service.codes().flat_map(|it| &program.codes[it].lines);
@@ -206,8 +215,8 @@ fn time(program: &Program, length: i64) -> (String, String) {
 }
 
 impl Kind {
-    /// Whether it gives each of several servers messages or a clock of its own, all the time.
-    /// A few times more states are then rarely enough.
+    /// Whether the fault permanently gives each of several servers its own messages or its own clock. The search is then so large that
+    /// a few times more states are rarely enough.
     pub(super) fn multiplies_servers(&self, program: &Program) -> bool {
         matches!(
             self,
@@ -215,7 +224,7 @@ impl Kind {
         ) && self.servers(program) > 1
     }
 
-    /// How much of this fault a program allows. A setting that does not raise it adds nothing.
+    /// Measures how much of this fault a program allows. A setting that does not increase this number adds nothing to the model.
     pub(super) fn extent(&self, program: &Program) -> i64 {
         let adversary = &program.adversary;
         let targets = |kind| program.affected_by(kind).count();
@@ -264,7 +273,7 @@ impl Kind {
         i64::try_from(count).unwrap_or(i64::MAX)
     }
 
-    /// The most servers of one service that it can affect. Each of them adds to the transitions of a state.
+    /// The most servers of one service that the fault can affect. Each affected server adds to the transitions of a state.
     pub(super) fn servers(&self, program: &Program) -> usize {
         let is_affected = |id| match self {
             Kind::Slowness | Kind::Pauses => false,
@@ -279,7 +288,7 @@ impl Kind {
         affected.map(|(_, it)| it.servers.into()).max().unwrap_or(1)
     }
 
-    /// Why a program that has the settings can still lack the fault.
+    /// Why the fault can be absent from a program even though the program has the fault's settings.
     pub(super) fn why_absent(&self) -> &'static str {
         match self {
             Kind::Drift | Kind::Jump => "nothing runs on a clock that could be wrong",
@@ -290,11 +299,12 @@ impl Kind {
 
     /// Whether the fault can violate the property in any design, by stalling something that the property waits for.
     pub(super) fn excuses(&self, id: PropertyId, program: &Program) -> bool {
+        // A response property says that one condition is eventually followed by another.
         let is_response = id
             .declaration(program)
             .is_some_and(|it| matches!(it.kind, PropertyKind::Response(_)));
         let needs_all = is_response || is_progress(id) || id.is_leak(program);
-        // The other clients can take over, but those of another type may never write.
+        // If a client stalls, the other clients can take over, but clients of another type may never write.
         let has_types = program
             .kinds
             .iter()
@@ -303,6 +313,7 @@ impl Kind {
         match self {
             Kind::Slowness | Kind::Delay(_) => is_response || id.is_liveness(program),
             Kind::Partition => needs_all,
+            // With three or more servers, a majority is left after one crash, so the crash excuses nothing.
             Kind::Crash(of) if matches!(of[..], [Machine::Server(..), ..]) => {
                 needs_all && of.len() < 3
             }

@@ -1,4 +1,11 @@
-//! `--try-faults`: checks a passing configuration again, with one more kind of fault at a time.
+//! `--try-faults` checks a passing configuration again, with one more kind of fault at a time, and builds a table with one row for each
+//! fault.
+//!
+//! The *base* is the check that has passed. Each fault gets a search for *safety* (nothing bad happens) and a search for *progress*
+//! (the work eventually gets done). A fault *excuses* a property if no design could keep that property under the fault, and the
+//! property is then not checked. The faults are tried in up to two *rounds*: the first has a small limit on states, and the second
+//! retries with more states if the limit has left safety undecided. A proof is *vacuous* if the situation that its property is about
+//! never arises.
 
 mod kinds;
 pub(crate) mod table;
@@ -26,8 +33,8 @@ use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::Conclusion;
 use kinds::{Fault, Kind};
 
-/// Tries the faults in one of a model's checks: the first that passes with the fewest violations.
-/// Returns the position of that check, and its table.
+/// Tries the faults in one of a model's checks: the first of the passing checks with the fewest violations. Returns the position of
+/// that check, and its table.
 pub fn try_faults(checks: &[&Decided], session: &mut Session) -> Option<(usize, FaultTable)> {
     let rank = |(_, check): &(usize, &&Decided)| {
         let violated = check
@@ -51,7 +58,8 @@ pub fn can_try_faults(check: &Decided) -> bool {
     why_not_passing(check).is_none()
 }
 
-/// An expected violation is no pass here: every fault would seem to cause it.
+/// Returns why faults cannot be tried in this check, or `None` if they can. An expected violation does not count as passing here,
+/// because every fault would seem to cause it.
 fn why_not_passing(check: &Decided) -> Option<String> {
     let status = PropertyResult::status_without_expectation;
     if check.worst_status_by(status) == Conclusion::Holds {
@@ -72,6 +80,7 @@ fn why_not_passing(check: &Decided) -> Option<String> {
     )
 }
 
+/// Assesses a property so that a search that a limit has stopped counts as undecided, and not as unfinished.
 fn assessment(row: &PropertyResult) -> Assessment {
     Assessment::of(row, false)
 }
@@ -107,7 +116,7 @@ struct Round<'a> {
 
 struct Tried {
     row: FaultRow,
-    /// Whether the limit on states has left its safety undecided.
+    /// Whether the limit on states has left safety under this fault undecided.
     needs_more_states: bool,
     /// The check of progress, which gets no more states in the second round.
     progress: Option<Searched>,
@@ -161,6 +170,7 @@ impl Round<'_> {
             properties.partition(|id| id.is_liveness(&program));
         let mut check = Searched::new(&plan, Vec::new());
         let (servers, first_round) = (fault.kind.servers(&program), limits::of_fault(self.base));
+        // Each affected server adds to the transitions of a state, so the first round divides its limit by their number.
         let weight = if self.states > first_round {
             1
         } else {
@@ -190,7 +200,7 @@ impl Round<'_> {
         let progress = match known_progress {
             _ if safety.iter().any(|part| part.error.is_some()) => None,
             Some(known) => Some(known.only(&progress)),
-            // Faster steps multiply the states of progress.
+            // The searches for progress also allow steps that take less than a tick, which multiplies their states.
             None => search(
                 progress,
                 first_round / servers,
@@ -311,6 +321,7 @@ fn has_messages(base: &Searched, kind: &Kind) -> bool {
     })
 }
 
+/// Turns the verdicts under a fault into its row of the table. A violation takes precedence over an undecided property.
 fn judge(base: &Searched, fault: &Fault, check: &Searched, excused: &[PropertyId]) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
     for row in check.properties_by_weight().filter(|row| row.is_required()) {
@@ -376,8 +387,8 @@ fn judge(base: &Searched, fault: &Fault, check: &Searched, excused: &[PropertyId
     }
 }
 
-/// Corrects a fault that the verdicts survive, if the deciding steps keep `check` from passing with it. Slowness and bounded
-/// delays last into each row of a storage's table.
+/// Corrects the row of a fault under which the verdicts pass, if the further checks of `check`, such as the table of a storage, keep it
+/// from passing. Slowness and bounded delays also apply in each row of a storage's table.
 fn add_decision(row: &mut FaultRow, check: &Decided) {
     let (outcome, note) = match check.conclusion_without_warnings() {
         Conclusion::Holds => return,
@@ -396,7 +407,7 @@ fn add_decision(row: &mut FaultRow, check: &Decided) {
     row.notes = vec![format!("{note} the faults of a row in the table below")];
 }
 
-/// The number in a limit on states includes those of earlier searches.
+/// Says why a search has stopped. A limit on states is not quoted, because its number includes the states of earlier searches.
 fn stopped(check: &Searched, kind: &Kind) -> String {
     match check.cut_off() {
         Some(Limit::States(_)) | None => match kind.servers(&check.plan.model.program) {
@@ -407,7 +418,8 @@ fn stopped(check: &Searched, kind: &Kind) -> String {
     }
 }
 
-/// A duplicate needs a delay, which can be the real cause.
+/// Whether the fault is a duplicate, but the counterexample has no duplicate. The fault also adds a delay, which is then the real
+/// cause.
 fn lacks_duplicate(kind: &Kind, row: &PropertyResult) -> bool {
     matches!(kind, Kind::Message(_, LossKind::Nothing))
         && row
@@ -415,7 +427,8 @@ fn lacks_duplicate(kind: &Kind, row: &PropertyResult) -> bool {
             .is_none_or(|it| it.faults().doubled_requests == 0)
 }
 
-/// What surviving leaves out or rests on, beyond the size of the fault and the bounds of the check itself.
+/// Returns the notes for a fault that the model survives: what was not checked, and what the result depends on, apart from the size of
+/// the fault and the bounds of the check itself.
 fn caveats(base: &Searched, kind: &Kind, check: &Searched, excused: &[PropertyId]) -> Vec<String> {
     let model = &check.plan.model;
     let mut notes = match excused {

@@ -1,4 +1,14 @@
-//! [`Cells`]: decides what one fault does to a lock and its storage.
+//! [`Cells`] decides what one fault does to a lock and its storage, for the table that `check --storage` prints.
+//!
+//! - The table has a *row* for each single fault. A *column* is the configuration as it is, or with a fix. A *cell* is the result for
+//!   one fault in one column.
+//! - A *harm* is what the storage must prevent: a lost update, or a repeated write.
+//! - The *rule* is how the storage protects the data, for example by checking fencing tokens. The *work* is what a client does with the
+//!   storage. If the *work alone*, without any lock, is safe under the rule, no row needs a search.
+//! - A cell is *advice* if it can no longer change the exit code. Such a cell gets less effort.
+//! - A *probe* is a search of a restricted model with fewer executions. It can find a harm quickly, but proves nothing.
+//! - A cell has a fixed limit on states. A search with `attempts = n` gets the n-th part of that limit, so a larger number means a
+//!   shorter search.
 
 use std::sync::Arc;
 
@@ -20,20 +30,20 @@ use crate::verdict::status::Conclusion;
 
 const NO_DELAY: &str = "storage-delay=0";
 
-/// One late request at a time shows most harms, in a fraction of the states. That proves nothing, because
-/// no write can then overtake the same client's last.
+/// One late request at a time shows most harms, in a fraction of the states. That proves nothing, because no write can then overtake
+/// the same client's previous write.
 const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
 
-/// A brief try gets the states of one among so many attempts.
+/// A brief probe gets the cell's limit on states divided by this number.
 const BRIEF_ATTEMPTS: usize = 8;
 
-/// Most harms need only so many clients.
+/// Most harms need only this many clients.
 const FEWEST_CLIENTS: usize = 2;
 
-/// As advice, a cell that is safe with the fewest clients gets the states of one among so many attempts for the others.
+/// If a cell is advice, and is safe with the fewest clients, the limit of its search with all clients is divided by this number.
 const ATTEMPTS_WITH_MORE_CLIENTS: usize = 4;
 
-/// As advice, a cell gets fewer states for a service with more servers than this, because each state then takes longer.
+/// If a cell is advice, it gets fewer states for a service with more servers than this, because each state then takes longer.
 const USUAL_SERVERS: usize = 4;
 
 /// What is known before the cells of a column are searched.
@@ -65,11 +75,13 @@ impl<'a> Cells<'a> {
         }
     }
 
+    /// The setting `only-fault=...` that selects this fault.
     fn only(&self) -> String {
         format!("{}={}", SingleFault::KEY, self.fault.word())
     }
 
-    /// `restrictions` apply to the fault itself, and so come after it.
+    /// Plans the check under this fault, with further `settings`. The `restrictions` apply to the fault itself, and so come after it.
+    /// Returns `None` if the model does not load.
     fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
         let file = self.base.file.as_deref()?;
         let with = |only: &[String]| {
@@ -88,7 +100,7 @@ impl<'a> Cells<'a> {
         (self.load(&[], &[])).is_some_and(|row| row.model.program == self.base.model.program)
     }
 
-    /// The plan of a row without a model of its own. Only its options are right.
+    /// The plan of a row whose model is not loaded. Only its options are right, and its model is still the model of the base.
     fn unloaded(&self) -> CheckPlan {
         let mut plan = self.base.clone();
         plan.overrides.retain(|own| own.key() != SingleFault::KEY);
@@ -135,6 +147,7 @@ impl<'a> Cells<'a> {
                 .ok()?;
             Some(CheckPlan { model, ..plan })
         };
+        // The work in the model for tokens is built so that a token that is used twice violates `duplicate-effect`.
         let repeat = PropertyId::from(Property::DuplicateEffect);
         let plan = cells
             .load(settings, &[NO_DELAY.to_owned()])
@@ -152,7 +165,8 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// Like [`check`]. It first looks for a harm with all servers in step, and then with the fewest clients, while the others stay idle.
+    /// Like [`check`], but runs two probes first: one in which all servers get each message at the same time, and one with the fewest
+    /// clients, while the other clients stay idle.
     fn check(&mut self, plan: &CheckPlan, harms: &[PropertyId], attempts: usize) -> Cell {
         let purpose = Purpose::Fault(self.only());
         if let Some(program) = with_servers_in_step(&plan.model.program) {
@@ -180,8 +194,8 @@ impl<'a> Cells<'a> {
         check(self.session, plan, harms, purpose, attempts)
     }
 
-    /// Whether the lock works, and else the first options with which it does. The `originals`, which undo
-    /// the user's options, come after the model's own repairs.
+    /// Checks whether the lock itself works, with fencing off. If it does not, also returns the first options with which it does. The
+    /// `originals`, which undo the user's options, are tried after the repairs that the model states.
     pub(crate) fn lock_and_repair(
         &mut self,
         originals: impl Iterator<Item = String>,
@@ -209,7 +223,8 @@ impl<'a> Cells<'a> {
         (own, options.flat_map(|set| Override::parse(set)).collect())
     }
 
-    /// The harms that are `proved` need no search. A harm that needs no fault is `known` for every row.
+    /// Decides the row of this fault. The harms in `proved` need no search. `known` is a harm that happens without any fault, and so
+    /// happens in every row.
     pub(crate) fn row(
         &mut self,
         settings: &[String],
@@ -241,7 +256,7 @@ impl<'a> Cells<'a> {
             Proof::Verdict
         };
         open.retain(|id| !self.column.needs_no_lock && !proved.contains(id));
-        // A search ends at its first harm, so an accepted one must not hide a required one.
+        // A search ends at its first harm, so the required harms are searched separately. An accepted harm could otherwise hide them.
         let (required, accepted): (Vec<_>, Vec<_>) =
             open.iter().partition(|id| plan.requires(**id));
         let mut cell = |harms: &[PropertyId]| match known {
@@ -279,7 +294,8 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// The parts of this fault show most of its harms in far fewer states. One that does replaces the plan.
+    /// Decides the cell of the fault `CutOff`. Its parts, tried one at a time, show most of its harms in far fewer states. The plan of
+    /// a part that shows a harm replaces `plan`.
     fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
         let mut has_large_part = false;
         for (_, fault) in SingleFault::PARTS_OF_CUT_OFF {
@@ -294,15 +310,16 @@ impl<'a> Cells<'a> {
             }
             has_large_part |= cell == Cell::Undecided;
         }
-        // The whole is then too large for a proof. With a token rule, its harm would have shown as a repeated token.
+        // If a part is undecided, the whole fault is too large for a proof. With a rule that checks tokens, a harm would have shown as
+        // a repeated token.
         if has_large_part && (self.column.is_advice || self.column.needs_only_tokens) {
             return Cell::Undecided;
         }
         self.check(plan, harms, 1)
     }
 
-    /// The worst harm goes first, because a search for all would end at a repeated write. Each probe has
-    /// only some of the executions, and the one with the plainest counterexample comes first.
+    /// Decides the cell of a late request. The worst harm is searched first, because a search for all harms would end at a repeated
+    /// write. Each probe has only some of the executions, and the probe with the simplest counterexample comes first.
     fn late_request(
         &mut self,
         plan: &mut CheckPlan,
@@ -316,6 +333,7 @@ impl<'a> Cells<'a> {
         // changes only the row's command, which the short report on a failed check does not print.
         let postpones_first =
             !shortest.is_empty() && self.column.is_advice && self.base.early_end.is_some();
+        // Each probe is a list of restrictions, and the number by which its limit on states is divided.
         let mut probes = [
             (one.clone(), BRIEF_ATTEMPTS),
             (Vec::from_iter(fixed_late_delay(plan)), BRIEF_ATTEMPTS),
@@ -343,7 +361,8 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// If only the shortest delays show a harm, their plan replaces this one.
+    /// Searches the whole model. If that is undecided, it tries again with the lock's delays fixed at their minimum. If that probe
+    /// shows a harm, its plan replaces `plan`.
     fn decide(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
         let shortest = shortest_delays(plan);
         let attempts = if shortest.is_empty() { 1 } else { 2 };
