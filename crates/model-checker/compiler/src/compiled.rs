@@ -1,6 +1,16 @@
-//! Implements the next-state interface (after LTSmin's PINS) by evaluating the IR.
+//! `Compiled` gives the search engines the successors of a state. It implements the `NextState` interface (modelled on LTSmin's PINS)
+//! by evaluating the compiler's intermediate representation (IR).
 //!
-//! Group `i` is command `i`. Apart from the findings, which only grow, a compiled program is immutable.
+//! - A state is a vector of small integers called *slots*. A *derived* slot is computed from other slots instead of being stored.
+//! - A *command* is a condition with the code that can run when it holds. The transitions of command `i` are *group* `i`.
+//! - A *tick* is the transition in which one unit of time passes. An *urgent* condition prevents the tick while it holds.
+//! - The *monitors* are the code that checks the properties.
+//! - Liveness is checked by looking for cycles that meet an *acceptance condition*. Such a condition refers to *facts*, which are bits
+//!   that describe a state, and to *marks*, which are bits that describe a transition.
+//! - *Weak fairness* excludes the cycles in which a thread could always take a step but never does.
+//! - A *speculation* is a guess of the compiler that makes the states smaller. If it turns out wrong, the search must restart.
+//!
+//! Apart from the findings, which only grow, a compiled program is immutable.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -24,12 +34,15 @@ use crate::{Coverage, Options, dead_slots, lower, symmetry, tick};
 pub struct Compiled {
     system: System,
     findings: Findings,
+    /// The sets of slots that a tick updates independently of each other.
     parts: Vec<TickPart>,
+    /// For each part, the indices of its updates in `System::tick`.
     part_updates: Vec<Vec<usize>>,
     urgent_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
     checks: Checks,
-    /// The status slot and the fact of each instance of a response without a deadline.
+    /// For each instance of a response property (one condition must eventually follow another) without a deadline: its status slot, and
+    /// the fact that is set while that slot is not 0.
     pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<ClientId>>,
     symmetric_services: Vec<ServiceId>,
@@ -37,8 +50,8 @@ pub struct Compiled {
     lists: Vec<Range<u16>>,
 }
 
-/// Like [`Compiled::new`], and resets the dead variables of services. The paths are those of the
-/// interpreter, but the states are fewer.
+/// Like [`Compiled::new`], but resets the variables of services whose values can no longer be read. The paths are the same as in the
+/// interpreter, but there are fewer states.
 ///
 /// # Errors
 /// As [`Compiled::new`].
@@ -94,7 +107,7 @@ impl Compiled {
         let first = system.monitor_slots.start;
         Compiled {
             findings: Findings::new(&system.program),
-            // Weak fairness names threads.
+            // Weak fairness refers to particular threads, so the clients are then not interchangeable.
             symmetric_clients: if !relaxed.is_empty() && weak_fairness(&system, 0).next().is_some()
             {
                 Vec::new()
@@ -115,6 +128,7 @@ impl Compiled {
             tick_reads,
             checks: Checks {
                 asked: system.asked,
+                // `violated` is the pair of a slot and the safety property of each of its bits.
                 safety: system.violated.clone().unwrap_or_default().1,
                 acceptance,
                 relaxed,
@@ -142,7 +156,7 @@ impl Compiled {
         &self.findings.coverage
     }
 
-    /// The properties whose subject has not occurred so far.
+    /// The properties whose *subject*, the situation that they are about, has not occurred so far. Their proofs would be vacuous.
     #[must_use]
     pub fn without_subject(&self) -> CheckSet {
         self.system.monitors.subjects().absent(self.like_clients())
@@ -153,8 +167,9 @@ impl Compiled {
         &self.findings.cutoffs
     }
 
-    /// Whether a counter below the maximum of its class was raised. If so, all results so far are invalid,
-    /// and the search must restart with [`Compiled::bounded`].
+    /// Whether a counter below the maximum of its class was incremented. Counters are stored as *ranks*, their positions among the
+    /// counters of their class, which cannot represent that. If so, all results so far are invalid, and the search must restart with
+    /// [`Compiled::bounded`].
     #[must_use]
     pub fn has_lagged(&self) -> bool {
         self.findings
@@ -173,8 +188,8 @@ impl Compiled {
         bounded
     }
 
-    /// Whether a promise has differed from its grant field. If so, all results so far are invalid, and the
-    /// search must restart without [`Options::derives_promises`].
+    /// Whether a *promise*, the monitors' record of a server's lease, has differed from the server's grant field from which it is
+    /// derived. If so, all results so far are invalid, and the search must restart without [`Options::derives_promises`].
     #[must_use]
     pub fn is_underived(&self) -> bool {
         self.findings.underived.load(Relaxed)
@@ -189,13 +204,14 @@ impl Compiled {
         )
     }
 
-    /// A query that fails counts as true. A guard evaluates the same condition and reports the error.
+    /// Evaluates a query. A query that fails counts as true, because a command's guard evaluates the same condition and reports the
+    /// error.
     fn holds(&self, query: &Query, state: &Slots) -> bool {
         Evaluator::with(&self.system, &self.findings, state, |it| it.holds(query)).unwrap_or(true)
     }
 
-    /// Visits the transitions of a group, or those of a part's body and first choices. Returns whether a fault-free one was
-    /// discarded.
+    /// Visits the transitions of a group. If the command has been split, `part` has the body of one part and the first choices that
+    /// this part fixes. Returns whether a transition without a fault was discarded.
     pub(crate) fn transitions(
         &self,
         index: usize,
@@ -230,8 +246,9 @@ fn is_paused(thread: &ThreadStatus, state: &Slots) -> bool {
     thread.pauses.iter().any(|it| state[usize::from(*it)] != 0)
 }
 
-/// For each thread with `pace = "any"`: the mark of its steps, and the fact and query that say it is idle.
-/// Slow handlers share one entry without a mark.
+/// Returns, for each thread with `pace = "any"`: the mark of its steps, the fact that says that it is idle, and the query that computes
+/// this fact. These facts use the bits after the facts of the monitors and of the responses. Slow handlers share one entry without a
+/// mark.
 fn weak_fairness(
     system: &System,
     response_facts: usize,
@@ -381,7 +398,7 @@ impl NextState for Compiled {
         if let Some((_, query)) = &system.idle_handlers {
             unite(&mut reads, &analysis.reads(query));
         }
-        // A derived slot is read through the slots that define it.
+        // A derived slot is read through the slots that define it: the slot in its key, and its source.
         for it in system.derived.iter().rev() {
             if reads.contains(&it.slot) {
                 reads.retain(|slot| *slot != it.slot);

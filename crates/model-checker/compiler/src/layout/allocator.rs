@@ -1,6 +1,11 @@
-//! The bump allocator of slots. It flattens variables, names their slots and declares timers.
+//! The bump allocator of slots. A compiled state is a vector of small integers, and a *slot* is one element of that vector. The
+//! allocator flattens each variable into consecutive slots according to its *shape*, names the slots and declares the timers.
 //!
-//! Every slot records its owner, which symmetry reduction needs in order to permute it.
+//! Every slot records its *owner*, such as a client or a server. Symmetry reduction needs the owner in order to move the slot when it
+//! swaps two identical clients or servers. A *domain* is the set of indices of a table, such as all clients. A counter is stored as its
+//! *rank*, its position among the counters that it can be compared with. The *monitors* are the code that checks the properties. A
+//! *timed* program has real durations instead of ticks. The flag `local` says that a variable is a local variable, whose records can be
+//! `none`.
 
 use std::sync::Arc;
 
@@ -37,7 +42,7 @@ pub(super) struct Allocator<'a> {
 }
 
 impl Allocator<'_> {
-    /// Saturates in a layout that [`Allocator::check_size`] rejects.
+    /// The index of the next free slot. It saturates in a layout that is too large, which [`Allocator::check_size`] rejects.
     pub(super) fn next_slot(&self) -> u16 {
         u16::try_from(self.layout.slots.len()).unwrap_or(u16::MAX)
     }
@@ -76,6 +81,7 @@ impl Allocator<'_> {
         }
     }
 
+    /// Makes the timers that are declared next run on this owner's clock.
     pub(super) fn use_clock(&mut self, owner: ClockOwner) {
         let clocks = &self.program.adversary.clocks;
         let clock = clocks.of(owner).filter(|it| !clocks.keeps_time(*it));
@@ -91,6 +97,8 @@ impl Allocator<'_> {
         owner: Owner,
         mut clears: Vec<u16>,
     ) -> u16 {
+        // `base` is the content of the slot when no time remains. The values below it encode the inactive states of the timer. Only
+        // the timers that a machine measures itself run on that machine's clock.
         let (base, clock) = match kind {
             TimerKind::Variable | TimerKind::Lease | TimerKind::Wait => (0, self.clock),
             TimerKind::Deadline => (1, self.clock),
@@ -127,8 +135,8 @@ impl Allocator<'_> {
         })
     }
 
-    /// The owner of one element of a table. If [`Owner`] cannot express a further client or server, the element stays
-    /// with the table's owner, and the members of the domain must keep their names.
+    /// The owner of one element of a table. If [`Owner`] cannot express a further client or server, the element stays with the table's
+    /// owner, and symmetry reduction must not swap the members of the domain.
     pub(super) fn indexed(&mut self, owner: Owner, domain: &Domain, index: u16) -> Owner {
         let member = || u8::try_from(index).expect("clients and servers have 8-bit ids");
         match (owner, domain) {
@@ -151,7 +159,7 @@ impl Allocator<'_> {
         }
     }
 
-    /// A node belongs to its client if it has only one.
+    /// The owner of a machine's slots. A node belongs to its client if exactly one client runs on it.
     pub(super) fn owner_of(&self, machine: Machine) -> Owner {
         match machine {
             Machine::Server(service, server) => Owner::Server(service, server),
@@ -287,7 +295,8 @@ impl Allocator<'_> {
                 owner,
                 Vec::new(),
             ),
-            // Freshly raised values are normalised before a state is stored.
+            // A counter exceeds its ranks only within a transition, and is normalised before the state is stored. So the slot needs no
+            // room for these increments.
             (_, SlotType::Rank(..)) => {
                 self.typed_slot(name, scalar.max() - MAX_RAISES, owner, scalar.meaning)
             }
@@ -317,6 +326,7 @@ impl Allocator<'_> {
         }
     }
 
+    /// Allocates the slots of the monitors, and a slot with one bit for each of the `safety` properties that a step can violate.
     pub(super) fn monitors(&mut self, monitors: &Monitors, safety: usize) {
         let first = self.next_slot();
         for mut slot in monitors.slots().iter().cloned() {

@@ -1,6 +1,11 @@
-//! Allocates the slots of nodes and clients: variables, threads, pending calls, mailboxes and beliefs.
+//! Allocates the slots of nodes and clients: variables, threads, pending calls, mailboxes and beliefs. A compiled state is a vector of
+//! small integers, and a *slot* is one element of that vector.
 //!
-//! A local gets slots only if it is live at some control location.
+//! - A *node* is a machine on which clients run.
+//! - A *control location* is a line at which code can stop between two steps. `code.rests` lists these lines.
+//! - A local variable gets slots only if it is *live* at some control location, which means that its value can still be read.
+//! - A *mailbox* holds one notification from a server to a client.
+//! - A *belief* is a client's assumption that it holds a lock. With `hold … while`, the belief ends when a timer runs out.
 
 use std::collections::BTreeMap;
 
@@ -77,6 +82,7 @@ impl Allocator<'_> {
             || program.can_be_stopped(thread);
         let entry = location_at(code, code.rests_first())
             .ok_or_else(|| format!("`{}` does not start at a control location", code.name))?;
+        // The value after the last control location means that the thread is stopped. The slot's range includes it only if needed.
         let stopped = to_u16(code.rests.len());
         self.use_clock(ClockOwner::Node(node));
         let location = self.slot(
@@ -115,6 +121,8 @@ impl Allocator<'_> {
         Ok(())
     }
 
+    /// Allocates, for each call that can block and for each server, the state of the blocked operation. A call to a service with a
+    /// network delay is skipped, because its state is stored in its message.
     fn waiting_calls(
         &mut self,
         thread: &str,
@@ -158,6 +166,7 @@ impl Allocator<'_> {
         Ok(calls)
     }
 
+    /// Allocates the values that an operation returns.
     pub(super) fn results(
         &mut self,
         name: &str,
@@ -197,6 +206,8 @@ impl Allocator<'_> {
         })
     }
 
+    /// For each lock that the client holds with `hold … while`, allocates the slots that say which timer currently limits a belief.
+    /// There is a slot for each thread that works under the lock, for the client, and for each thread that competes for the lock.
     fn beliefs(&mut self, client: ClientId, owner: Owner) -> Result<(), String> {
         let program = self.program;
         let mut by_lock = BTreeMap::<_, Vec<u16>>::new();
@@ -225,7 +236,7 @@ impl Allocator<'_> {
                 let code = program.threads[*it].code;
                 program.annotations.work.beliefs.contains_key(&(code, lock))
             });
-            // In the order in which the interpreter follows them.
+            // The beliefs are listed in the order in which the interpreter follows them.
             for of in workers
                 .map(Believer::Worker)
                 .chain([Believer::Client])

@@ -1,6 +1,15 @@
 //! The result of slot allocation, and the encodings of the slots that are not user variables. A compiled state is a vector of
 //! small integers, and a *slot* is one element of that vector.
 //!
+//! - A *control location* is a line at which code can stop between two steps.
+//! - A service without a delay is on the *instant network*, where a call needs no message. Otherwise each call is a message in a
+//!   *link*, a queue from one sender to one server.
+//! - A *budget* is the number of times that a fault can still happen.
+//! - A *snapshot* is a client's copy of a protected value. Only whether it is still current is stored, and not its content.
+//! - A *belief* is a client's assumption that it holds a lock.
+//! - Time passes in *ticks*, except in a *timed* program, which has real durations.
+//! - The *monitors* are the code that checks the properties.
+//!
 //! Unless noted, a `u16` here is a slot index. An `Option` is `None` where the program needs no such slot.
 
 use std::collections::BTreeMap;
@@ -23,7 +32,8 @@ use crate::ir::TimerDecl;
 pub(crate) struct Layout {
     pub(crate) slots: Vec<Slot>,
     pub(crate) initial: Vec<u16>,
-    /// Clients or servers that index a slot without being part of its owner. Symmetry reduction could not move it.
+    /// The domains of clients or servers that index a slot without being part of its owner. Symmetry reduction could not move that
+    /// slot, so it must not swap their members.
     pub(crate) unpermuted: Vec<Domain>,
     /// Variables, by service and server.
     pub(crate) servers: Vec<Vec<Vec<Storage>>>,
@@ -34,7 +44,7 @@ pub(crate) struct Layout {
     pub(crate) grants: Vec<GrantField>,
     pub(crate) actions: Vec<ActionSlots>,
     pub(crate) threads: TiVec<ThreadId, ThreadSlots>,
-    /// By client and notification.
+    /// The mailboxes, by client and notification.
     pub(crate) mailboxes: Vec<Vec<Option<Mailbox>>>,
     pub(crate) beliefs: Vec<Belief>,
     pub(crate) messages: Vec<MessageSlots>,
@@ -44,12 +54,12 @@ pub(crate) struct Layout {
     pub(crate) down: BTreeMap<Machine, u16>,
     pub(crate) partition: Option<PartitionSlots>,
     pub(crate) clocks: Vec<ClockSlots>,
-    /// The remaining budget of each rule.
+    /// The remaining budget of each rule for pauses. The next three fields do the same for losses, crashes and clock jumps.
     pub(crate) pause_budgets: Vec<Option<u16>>,
     pub(crate) loss_budgets: Vec<Option<u16>>,
     pub(crate) crash_budgets: Vec<Option<u16>>,
     pub(crate) jump_budgets: Vec<Option<u16>>,
-    /// By service and declared fault.
+    /// The remaining budgets of the model's own `fault` blocks, by service and fault.
     pub(crate) fault_budgets: TiVec<ServiceId, Vec<Option<u16>>>,
     /// 1 until the initial values have been chosen.
     pub(crate) uninitialised: Option<u16>,
@@ -69,6 +79,7 @@ pub(crate) struct Layout {
     /// The slot of each history variable of the selected user property.
     pub(crate) ghosts: BTreeMap<Ghost, u16>,
     pub(crate) monitors: Range<u16>,
+    /// The slot with one bit for each safety property that the last transition has violated.
     pub(crate) violated: Option<u16>,
     pub(super) limits: Limits,
 }
@@ -129,14 +140,15 @@ impl Storage {
     }
 }
 
-/// A lock's field at one server.
+/// The variable in which one server records to whom it has granted a lock.
 pub(crate) struct GrantField {
     pub(crate) lock: LockId,
     /// In a shared grant, the one client that this field can name.
     pub(crate) only_for: Option<ClientId>,
     pub(crate) server: ServerId,
-    /// The client plus 1, or 0.
+    /// The slot that holds the index of the client plus 1, or 0 if the lock is free.
     pub(crate) holder: u16,
+    /// The timer of the lease, if the grant can expire.
     pub(crate) lease: Option<u16>,
     /// Whether a crash can reset it.
     pub(crate) can_be_lost: bool,
@@ -163,7 +175,7 @@ pub(crate) struct ActionSlots {
     pub(crate) instance: Instance,
     /// The action's position among the service's actions.
     pub(crate) index: u8,
-    /// 0 if disabled, otherwise the remaining ticks plus 1.
+    /// The slot of the deadline, which holds 0 if the action is disabled, and otherwise the remaining ticks plus 1.
     pub(crate) deadline: Option<u16>,
 }
 
@@ -212,7 +224,7 @@ impl Continuation {
     }
 }
 
-/// The outcome of a call at one server.
+/// The outcome of a call at one server. `YES` and `NO` are its responses, and `SILENCE` means that there is no response.
 pub(crate) mod status {
     /// The server was not called.
     pub(crate) const NONE: u16 = 0;

@@ -1,7 +1,13 @@
-//! Maps the types and literals of a program to shapes and constants.
+//! Maps the types and literals of a program to shapes and constants. A compiled state is a vector of small integers called *slots*, and
+//! a *shape* says how a value of some type is encoded in consecutive slots.
 //!
-//! Counters and ids are normalised to ranks, so their range follows from the number of slots that hold them.
-//! Values created during a transition lie above that range.
+//! Counters and ids could grow without limit, so they are normalised after each transition. A counter is replaced by its *rank*, its
+//! position among the counters that it can be compared with (its *class*). If a class has several *keys*, the counters of each key are
+//! ranked separately. Ids are renumbered within their *pool*, the ids of one creator. The range of a counter or an id therefore follows
+//! from the number of slots that hold such values. Values created during a transition lie above that range.
+//!
+//! A *snapshot* is a copy or a version of a protected value. It stores whether it is still current, and not its content. A *timed*
+//! program has real durations instead of ticks.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -61,13 +67,14 @@ impl Shapes<'_> {
         ticks.saturating_add(self.program.adversary.clocks.set_back())
     }
 
-    /// The shape of a variable. Only a local's records can be `none`.
+    /// The shape of a variable. `local` says whether it is a local variable, because only a local's records can be `none`.
     pub(crate) fn of(&self, ty: &Type, local: bool) -> Shape {
         let count = |domain| u16::try_from(self.members(domain).len()).expect("domains are small");
         match ty {
             Type::Queue(member, capacity) => {
                 Shape::Queue(Arc::new(self.of(member, false)), (*capacity).into())
             }
+            // A set of up to 16 clients fits in one slot, with a bit for each client.
             Type::Set(member, capacity)
                 if **member == Type::Client && count(&Domain::Client) <= 16 =>
             {
@@ -100,6 +107,8 @@ impl Shapes<'_> {
     pub(crate) fn scalar(&self, ty: &Type) -> Option<Scalar> {
         use SlotType::Plain;
         let last = |domain| self.members(&domain).end - 1;
+        // `low` and `high` bound the values, `optional` says whether `none` is a value too, and `meaning` tells the search how to
+        // rename or normalise the slot. The number in a `SlotType` is the offset of the values in the slot.
         let (sort, low, high, optional, meaning) = match *ty {
             Type::YesNo => (Sort::YesNo, 0, 1, false, Plain),
             Type::Number {
@@ -243,7 +252,7 @@ pub(crate) fn lowest(domain: &Domain) -> i32 {
 /// is `none`.
 pub(crate) const FIRST_MARK: u8 = 2;
 
-/// The value of a snapshot that has just been replaced. A current one is 1.
+/// The value of a snapshot whose protected value has just been replaced. A current snapshot has the value 1.
 pub(crate) fn just_replaced(program: &Program) -> i32 {
     i32::from(program.annotations.requests.all_marks()) << FIRST_MARK
 }

@@ -1,7 +1,15 @@
-//! Lowers a service's internal actions and declared faults, with one command per server and binding.
+//! Translates (*lowers*) the code that a server runs without a request into guarded commands. There are three kinds of such code:
 //!
-//! A rule is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
-//! time Petri net, the deadline runs exactly while the condition holds. An `action` is never urgent.
+//! - A *rule* is a `when` block, which the server must run once its condition holds. Rules are called actions in the layout.
+//! - An *optional action* is an `action` block, which the server may run at any time or never.
+//! - A *declared fault* is a `fault` block, which may run as long as its *budget*, the allowed number of times, lasts.
+//!
+//! Each block gets one command for each *instance*: a server together with a *binding*, which gives a value to each parameter.
+//!
+//! A command is *urgent* if it must run before the next tick of time. A rule is urgent as soon as its condition holds or, with
+//! `within`, when its deadline expires. As in a time Petri net, the deadline runs exactly while the condition holds. The deadline's
+//! slot holds 0 while the condition is false, and otherwise the remaining ticks plus 1, so 1 means that the deadline has expired. An
+//! `action` is never urgent. A *timed* program has real durations instead of ticks.
 
 use fencepost_language::program::{
     ClientId, CodeId, Domain, Expr as Source, InternalAction, Machine,
@@ -85,10 +93,12 @@ impl<'a> Builder<'a> {
         layout.actions.iter().filter_map(define).collect()
     }
 
+    /// Declares the commands of the rules.
     pub(super) fn action_commands(&mut self) {
         let is_timed = self.is_timed();
         for action in &self.layout.actions {
             let (declared, instance) = (self.declaration(action), &action.instance);
+            // A rule may also run before its deadline, unless a message must be delivered first.
             let early = action.deadline.map_or(FALSE, |slot| {
                 self.get(slot)
                     .gt(1)
@@ -233,6 +243,7 @@ fn serve(act: u8, instance: &Instance) -> Event {
     }
 }
 
+/// The client to which the instance's first parameter of that type is bound, if any.
 fn bound_client(instance: &Instance) -> Option<ClientId> {
     let (_, client) = instance.binding.iter().find(|it| it.0 == Domain::Client)?;
     u8::try_from(*client).map(ClientId).ok()

@@ -1,7 +1,13 @@
-//! The IR builder: emits structured statements into the current procedure, and memoises procedures.
+//! The builder of the compiler's intermediate representation (IR). It emits structured statements into the current procedure, and
+//! generates each shared procedure only once.
 //!
-//! Branches on constants are resolved here, so code for absent features is never generated. An [`Expr`] is
-//! evaluated where it is used: one that must survive a write has to go through [`Builder::save`].
+//! The methods here do not run the model. They emit code that the search runs later, so `self.when(condition, ...)` emits an `if`. That
+//! code has three kinds of variables: *slots*, which make up the state, *locals* of one procedure, and *scratch* variables, which last
+//! for one transition. The *monitors* are the code that checks the properties. The generated code reports *observations* and *signals*
+//! to them. A *belief* is a client's assumption that it holds a lock.
+//!
+//! Branches on constants are resolved here, so code for absent features is never generated. An [`Expr`] is evaluated where it is used,
+//! so an expression whose value must survive a write has to go through [`Builder::save`].
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::OnceLock;
@@ -23,13 +29,13 @@ use crate::layout::Layout;
 /// Identifies a procedure that is generated once and shared.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Key {
-    /// Server code: where it resumes, and the encoding of each constant argument.
+    /// Server code, with who runs it, the line at which it resumes, and the encoding of each constant argument.
     Operation(CodeId, Actor, Option<Pc>, Vec<Option<i32>>),
     Step(ThreadId, Pc),
     Handler(ClientId, CodeId, Option<u8>),
     IsReady(ThreadId),
     Stop(ThreadId),
-    /// The thread that moved, or `None` for all of the client's.
+    /// Resets the variables that can no longer be read. It names the thread that has moved, or `None` for all threads of the client.
     ResetDead(ClientId, Option<ThreadId>),
     UpdateBeliefs,
     RemoveMessage(ThreadId),
@@ -85,7 +91,7 @@ pub(super) struct Builder<'a> {
     pub(super) layout: &'a Layout,
     pub(super) monitors: &'a Monitors,
     pub(super) options: Options,
-    /// For each service, how many servers each of its servers represents.
+    /// For each service, how many servers each of its servers represents, after servers that always agree have been merged.
     pub(super) weights: &'a [u8],
     /// For each service, the variables in which nothing is stored.
     pub(super) unread: Vec<Vec<Base>>,
@@ -105,9 +111,10 @@ pub(super) struct Output {
     pub(super) urgent: Vec<Urgent>,
     /// The commands that run a rule which is due.
     pub(super) due_rules: Vec<usize>,
-    /// The counters of each class that are raised, each after the key of its entry; `None` is a local.
+    /// The counters of each class that `raise` increments. Each pair is the key of the counter's entry and the counter's slot, which is
+    /// `None` for a local.
     pub(super) raised: BTreeMap<ClassId, BTreeSet<(u16, Option<u16>)>>,
-    /// The slots that are written other than by `raise`.
+    /// The slots of counters that are written other than by `raise`.
     pub(super) assigned: BTreeSet<u16>,
 }
 
@@ -149,7 +156,8 @@ impl Builder<'_> {
         self.when(condition, |b| b.fail(error));
     }
 
-    /// Guards a limit of the slot encoding. The search restarts with the interpreter, which has no such limit.
+    /// Discards the transition if the condition shows that a limit of the slot encoding is exceeded. The search then restarts with the
+    /// interpreter, which has no such limit.
     pub(super) fn defer_to_interpreter_if(&mut self, condition: Expr) {
         self.when(condition, |b| b.emit(Stmt::Discard(Some(Cutoff::LiveIds))));
     }
@@ -364,6 +372,7 @@ impl Builder<'_> {
         std::mem::replace(&mut self.frame, outer).link()
     }
 
+    /// Builds a condition that can be evaluated alone: the statements that `body` emits, and the expression that it returns.
     pub(super) fn query(&mut self, body: impl FnOnce(&mut Self) -> Expr) -> Query {
         let outer = std::mem::take(&mut self.frame);
         let value = body(self);
@@ -400,7 +409,8 @@ impl Builder<'_> {
         index
     }
 
-    /// Calls a shared procedure. One without statements is inlined; a recursive call has no results.
+    /// Emits a call of a shared procedure, and returns its results. A procedure without statements is inlined. A recursive call has no
+    /// results.
     pub(super) fn call(
         &mut self,
         key: &Key,

@@ -1,7 +1,13 @@
-//! Lowers message delivery on the delayed network, with one command for each entry of a link.
+//! Translates (*lowers*) the delivery of messages into guarded commands, for the services whose network has a delay.
 //!
-//! A message moves through the stages request, waiting at the server, reply and received. Messages arrive
-//! before any thread steps in a tick. Requests on one connection are FIFO unless the network reorders.
+//! A *link* is the queue of messages from one sender to one server. It has a fixed number of entries, and each entry gets one command.
+//! One entry holds a request and then its reply. Its *stage* says how far it is: the request is in flight, the operation waits at the
+//! server, the reply is in flight, or the reply is received. Its *role* says whether a thread awaits the reply, and whether it is a
+//! duplicate. An operation's *status* is its outcome, and its *continuation* is its state while it waits.
+//!
+//! A delivery is *due*, or *urgent*, if it must happen before the next tick of time. Messages arrive before any thread steps in a tick.
+//! Requests on one connection arrive in the order sent, unless the network reorders them. A *timed* program has real durations instead
+//! of ticks.
 
 use fencepost_language::program::{Instruction, LossKind, Machine};
 use fencepost_semantics::interpreter::observation::Observation;
@@ -32,6 +38,7 @@ impl Builder<'_> {
             |b| b.deliver_or_ignore(message),
         );
         const { assert!(stage::FREE == 0) };
+        // These two fields let the search skip the command without evaluating its guard, in the stages that have nothing to deliver.
         command.nonzero = Some(message.stage);
         command.disabling = &[stage::FREE, stage::LOST, stage::NO, stage::YES];
         let can_wait = message.operations.values().any(|it| !it.waiting.is_empty());
@@ -76,7 +83,7 @@ impl Builder<'_> {
         })))
     }
 
-    /// Whether a reply can come after the end of its call.
+    /// Whether this is a reply that can arrive after its call has ended, so that the caller ignores it.
     fn can_ignore(&mut self, message: &MessageSlots) -> Expr {
         let link = self.link_of(message);
         let can_come_later = self
@@ -94,6 +101,7 @@ impl Builder<'_> {
         self.when(can_ignore, |b| {
             let can_deliver = b.can_deliver(message, false);
             let must_ignore = b.save(&can_deliver.not());
+            // If the reply can also be delivered now, there are two choices: 0 delivers it, and 1 ignores it.
             let choice = b.choose(must_ignore.if_else(1, 2));
             b.assign(ignores, must_ignore.or(choice.is(1)));
         });
@@ -115,6 +123,7 @@ impl Builder<'_> {
             .messages_on(message.link)
             .iter()
             .take_while(|it| it.id < message.id);
+        // The `LAST` request of a closed connection can be overtaken, so only the requests after it count.
         is_original(message).and(earlier.fold(FALSE, |queued, it| {
             self.has_role(it, role::LAST)
                 .not()
@@ -123,6 +132,7 @@ impl Builder<'_> {
     }
 
     fn deliver(&mut self, message: &MessageSlots) {
+        // This request leaves the queue between two servers, so every sequence number of that queue moves up by one.
         self.when(self.is_zero(message.sequence).not(), |b| {
             for slot in b.layout.sequence_slots(message.link) {
                 b.set(slot, b.get(slot).minus(1).max(0));
@@ -133,6 +143,7 @@ impl Builder<'_> {
         let connected = self.are_connected(self.program.origin(link.from), server);
         let (current, outcome) = (self.get(message.stage), self.variable(status::SILENCE));
         let operations: Vec<_> = message.operations.iter().collect();
+        // The operations have consecutive ranges of stages, so the first range that ends after the current stage is the message's.
         let belongs: Vec<_> = operations
             .iter()
             .map(|(_, state)| current.lt(state.waiting.end))
@@ -180,6 +191,8 @@ impl Builder<'_> {
         self.update_urgency(message.link);
     }
 
+    /// Emits the choice to apply the fault `what` to the message, if `at_risk` holds, and returns whether the fault happens. The fault
+    /// `LossKind::Nothing` duplicates the request instead of losing it.
     fn lose_message(
         &mut self,
         message: &MessageSlots,
