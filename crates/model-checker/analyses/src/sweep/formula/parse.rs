@@ -1,5 +1,5 @@
-//! A recursive-descent parser, built on `winnow`, for the formulas that predict where a sweep finds violations, such as `pause >=
-//! max(12, ttl)`.
+//! A recursive-descent parser, built on `winnow`, for the formulas that predict where a sweep finds violations, such as
+//! `pause >= max(12, ttl)`.
 //!
 //! From the loosest to the tightest binding, the operators are `or`, `and`, `not`, comparisons, `+` and `-`, `*` and `/`, and unary
 //! minus. Each level has one function. Every expression keeps its *span*, its range of bytes in the text, for error messages.
