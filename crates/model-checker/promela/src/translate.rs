@@ -1,9 +1,15 @@
-//! Translates the IR's statements and procedures to Promela statements.
+//! Translates the statements and procedures of the compiled model (the IR) to Promela, the language of the model checker SPIN.
 //!
-//! Promela has no calls. A procedure is either inlined or becomes a subroutine, which is entered by `goto` and
+//! Promela does not have procedure calls. A procedure is either inlined or becomes a *subroutine*, which is entered by `goto` and
 //! returns by branching on its call site. There is one copy of a subroutine for each call depth.
 //!
-//! Invariant: only a bound or inconsistent choices discard a transition. Every other cutoff fails an assertion.
+//! - A *frame* is the Promela array that holds a procedure's local variables. Procedures at the same call depth share a frame.
+//! - A *label* is the target of a `goto`. Labels are numbers here.
+//! - A *cutoff* is a reason why a transition cannot be followed, such as a counter that exceeds its bound. A *discarded* transition
+//!   is left out of the search.
+//!
+//! Invariant: a transition is discarded only if it exceeds a bound or its choices are inconsistent. Every other cutoff fails an
+//! assertion.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,6 +27,7 @@ const MAX_DEPTH: usize = 16;
 /// The label at the end of every transition.
 pub(crate) const EPILOGUE: usize = 0;
 
+/// Translates the code of one model, and collects the frames and subroutines that the generated code needs.
 pub(crate) struct Translator<'a> {
     system: &'a System,
     monitors: &'a Monitors<'a>,
@@ -28,26 +35,29 @@ pub(crate) struct Translator<'a> {
     pub(crate) expressions: Expressions<'a>,
     /// The length of each array of locals.
     pub(crate) frames: BTreeMap<Frame, usize>,
-    /// By procedure and call depth.
+    /// The subroutines generated so far. The key is the index of the procedure and the call depth.
     subroutines: BTreeMap<(usize, usize), Subroutine>,
     last_label: usize,
     /// Whether any transition can be discarded.
     pub(crate) discards: bool,
 }
 
+/// The copy of a procedure for one call depth.
 struct Subroutine {
+    /// The label to which a call jumps.
     entry: usize,
     body: Block,
     /// The labels after its call sites.
     returns: Vec<usize>,
 }
 
-/// Where a statement is.
+/// The position of a statement in its procedure, which determines the statement's local variables and jump targets.
 #[derive(Clone, Copy, Default)]
 struct Scope {
     frame: Frame,
     /// The label of the procedure's block 0. The labels of the other blocks follow it.
     first_label: usize,
+    /// The index of the IR block that contains the statement.
     block: usize,
     /// The label at which a discarded transition continues.
     abort: usize,
@@ -85,8 +95,8 @@ impl<'a> Translator<'a> {
             .precomputed(temp, |temp| [block, vec![set(temp, value)]].concat())
     }
 
-    /// The body of a command, or one update of the tick. An error in an update fails at once, where the checker
-    /// reports it in the next state.
+    /// Translates the body of a command, or one of the updates that advance time by a tick. An error in an update fails immediately,
+    /// whereas Fencepost's own search reports it in the next state.
     pub(crate) fn action(&mut self, procedure: &Procedure) -> Block {
         let frame = Frame {
             depth: 0,
@@ -99,7 +109,8 @@ impl<'a> Translator<'a> {
         block
     }
 
-    /// The subroutines that the code so far calls. Control does not fall through them.
+    /// Returns the code of the subroutines that have been called so far. Each ends with a jump back to its call site, so control
+    /// never falls through to the next subroutine.
     pub(crate) fn take_subroutines(&mut self) -> Block {
         let mut block = Vec::new();
         for ((_, depth), subroutine) in std::mem::take(&mut self.subroutines) {
@@ -123,7 +134,7 @@ impl<'a> Translator<'a> {
         self.last_label + 1 - count
     }
 
-    /// Initialises the locals of a frame.
+    /// Initialises a frame with `locals` variables. The first variables get the arguments, and the others get 0.
     fn enter(&mut self, frame: Frame, locals: usize, args: Vec<String>) -> Block {
         if locals > 0 {
             let length = self.frames.entry(frame).or_default();
@@ -133,6 +144,7 @@ impl<'a> Translator<'a> {
             .zip(&args)
             .map(|(at, arg)| set(frame.local(at), arg))
             .collect();
+        // Fewer than eight variables are cleared one by one, and more are cleared in a loop. Both forms have the same effect.
         match locals - args.len() {
             ..8 => block.extend((args.len()..locals).map(|at| set(frame.local(at), 0))),
             _ => block.extend(for_range(
@@ -144,6 +156,8 @@ impl<'a> Translator<'a> {
         block
     }
 
+    /// Translates the blocks of a procedure in order. A block that does not end with a jump leaves the procedure, and a discarded
+    /// transition jumps to the label `abort`.
     fn body(&mut self, procedure: &Procedure, frame: Frame, abort: usize) -> Block {
         let first_label = self.labels(procedure.blocks.len() + 1);
         let exit = first_label + procedure.blocks.len();
@@ -168,6 +182,7 @@ impl<'a> Translator<'a> {
         out
     }
 
+    /// Translates a list of statements, leaving out the statements that an earlier jump makes unreachable.
     fn block(&mut self, block: &[ir::Stmt], scope: Scope) -> Block {
         let mut out = Vec::new();
         for stmt in block {
@@ -185,6 +200,7 @@ impl<'a> Translator<'a> {
                 vec![set(expr(&Expr::Var(*variable)), expr(value))]
             }
             ir::Stmt::SetTimer(timer, value) => {
+                // A timer is stored as the remaining time plus the constant `base`.
                 let value = match (value, timer.base) {
                     (_, 0) => expr(value),
                     (Expr::Const(value), base) => (value + i32::from(base)).to_string(),
@@ -218,6 +234,7 @@ impl<'a> Translator<'a> {
             ir::Stmt::Goto(block) if *block > scope.block => {
                 vec![Stmt::Goto(scope.first_label + block)]
             }
+            // A backward jump can form an endless loop, so these jumps are counted and limited.
             ir::Stmt::Goto(block) => {
                 let jumps = self.expressions.temp(Temp::BackwardJumps);
                 vec![
@@ -229,12 +246,14 @@ impl<'a> Translator<'a> {
                     Stmt::Goto(scope.first_label + block),
                 ]
             }
+            // A small, constant number of alternatives is listed. Any other number uses the loop below.
             ir::Stmt::Choose(variable, Expr::Const(count @ ..=8)) => {
                 let variable = expr(&Expr::Var(*variable));
                 vec![Stmt::Choice(
                     (0..*count).map(|it| vec![set(&variable, it)]).collect(),
                 )]
             }
+            // The variable gets the index of any condition that holds, or the number of conditions if none holds.
             ir::Stmt::Pick(variable, conditions) => {
                 let variable = expr(&Expr::Var(*variable));
                 let mut guards: Vec<_> = conditions
@@ -251,6 +270,7 @@ impl<'a> Translator<'a> {
                     guards.into_iter().enumerate().map(option).collect(),
                 )]
             }
+            // The variable counts down from `count - 1`, and the countdown can stop at any value.
             ir::Stmt::Choose(variable, count) => {
                 let (variable, count) = (expr(&Expr::Var(*variable)), expr(count));
                 let again = self.labels(1);
@@ -293,6 +313,7 @@ impl<'a> Translator<'a> {
             ir::Stmt::Lag(_) => {
                 unknown("a counter cannot be stored as a rank; export with --bound-counters")
             }
+            // These statements only count faults and record code coverage, which the export does not need.
             ir::Stmt::CountFault | ir::Stmt::Line(..) | ir::Stmt::Side(..) => Vec::new(),
         }
     }
@@ -306,6 +327,8 @@ impl<'a> Translator<'a> {
         ]
     }
 
+    /// Translates a call of the procedure with index `id`. `results` is the range of the caller's locals that get the returned
+    /// values.
     fn call(
         &mut self,
         id: usize,
@@ -354,6 +377,7 @@ impl<'a> Translator<'a> {
     }
 }
 
+/// Whether execution can reach the end of the block, and so continue with the statement after it.
 fn falls_through(block: &[Stmt]) -> bool {
     match block.last() {
         Some(Stmt::Goto(_)) => false,

@@ -1,4 +1,12 @@
 //! The tick loop that turns a [`Plan`] into a path of the model, or stops at the first [`Obstacle`].
+//!
+//! A plan is a parsed schedule, which says when each client arrives, steps and pauses. A *path* is a list of the model's events, and
+//! an event is *enabled* if the model allows it in the current state. A *tick* is the model's unit of time. A *timed* model has real
+//! durations instead, and `timed.rs` has its loop.
+//!
+//! In each tick, the plan gives each client an `Intent`: to be absent, to be paused, to take its next step (`Act`), or to take a step
+//! that the schedule names (`Take`). A `Gap` is a tick for which a list of steps has no entry, so that a client in the middle of its
+//! program is paused. A *round* is one run of a client's program. A `spot` is the part of the schedule that an error points to.
 
 use std::cell::OnceCell;
 
@@ -11,7 +19,8 @@ use crate::executor::Executor;
 use crate::obstacle::{Obstacle, Reason, SchedulePart};
 use crate::plan::{ClientSchedule, Intent, Plan};
 
-/// Exceeds the longest lease, latest arrival and longest pause that can be specified, combined.
+/// A run that has not ended by this tick is an error. The limit exceeds the sum of the longest lease, the latest arrival and the
+/// longest pause that can be specified.
 const MAX_TICKS: u64 = 50_000;
 
 /// Executes the plan and returns its events, each enabled in its state.
@@ -51,6 +60,7 @@ pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
 }
 
 impl Executor<'_> {
+    /// Runs a model that counts ticks, until the schedule is over.
     fn run(&mut self) -> Result<(), Obstacle> {
         loop {
             self.begin_tick();
@@ -88,6 +98,7 @@ impl Executor<'_> {
         })
     }
 
+    /// Ends the client's pause if the plan lets the client step in this tick.
     pub(super) fn wake(&mut self, client: ClientId) {
         let is_awake = matches!(self.intent(client), Intent::Act | Intent::Take(..));
         let resume = Event::Resume(self.pause_target(client));
@@ -96,6 +107,7 @@ impl Executor<'_> {
         }
     }
 
+    /// Does what the plan prescribes for the client in this tick.
     pub(super) fn turn(&mut self, client: ClientId) -> Result<(), Obstacle> {
         let is_away = matches!(
             self.status(client),
@@ -140,6 +152,7 @@ impl Executor<'_> {
         Err(self.obstacle(client, SchedulePart::Client, reason))
     }
 
+    /// Makes sure that the client does not step in this tick, by starting a pause if necessary.
     fn keep_paused(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         let pause = Event::Pause(self.pause_target(client));
         if self.is_paused(client) {
@@ -174,6 +187,7 @@ impl Executor<'_> {
         }
     }
 
+    /// The reason why the client cannot be paused now.
     pub(super) fn no_pause(&self, client: ClientId) -> Reason {
         match self.status(client) {
             ThreadStatus::Away | ThreadStatus::Coming(_)
@@ -204,6 +218,7 @@ impl Executor<'_> {
         }
     }
 
+    /// Lets a client that is inside a call continue if it can, although the schedule does not have a step for this tick.
     pub(super) fn continue_after_reply(&mut self, client: ClientId) {
         if let Some(act) = self.acts_of(client).into_iter().next() {
             self.fire(act);
@@ -225,6 +240,7 @@ impl Executor<'_> {
         self.status(client) == ThreadStatus::Done && self.rounds_done[usize::from(client)] == 0
     }
 
+    /// The time that the client still has to wait before its next step.
     fn waits(&self, client: ClientId) -> Ticks {
         let own = &self.node.state.threads[self.thread_of(client)];
         match self.status(client) {
@@ -233,6 +249,7 @@ impl Executor<'_> {
         }
     }
 
+    /// The reason why the client cannot take a step now.
     pub(super) fn no_act(&self, client: ClientId) -> Reason {
         match self.status(client) {
             ThreadStatus::Coming(ticks) => Reason::ArrivesLater(self.end_of(ticks)),
@@ -254,6 +271,7 @@ impl Executor<'_> {
             }
     }
 
+    /// Fails if the scheduled step at `position` is not the client's next step.
     fn is_next(&self, client: ClientId, position: usize) -> Result<(), Obstacle> {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return Ok(());
@@ -262,12 +280,13 @@ impl Executor<'_> {
         let next = match self.status(client) {
             ThreadStatus::Next(label) => label,
             ThreadStatus::Away => self.label_after_arrival(client),
-            // It cannot act at all, whichever step it is.
+            // The client cannot take any step, so there is nothing to compare. `act` reports the reason.
             ThreadStatus::Coming(_) | ThreadStatus::Done => return Ok(()),
         };
         if next == step {
             return Ok(());
         }
+        // A label is one word. Text with a space is a description from a timeline, such as "sends save".
         let reason = if step.contains(' ') {
             let others = self.next_step_descriptions(client).into_boxed_slice();
             if others.is_empty() {
@@ -295,6 +314,7 @@ impl Executor<'_> {
             .map_or(SchedulePart::Client, SchedulePart::Step)
     }
 
+    /// Whether all clients have finished, all scheduled events have happened, and no message is in flight.
     pub(super) fn is_over(&self) -> bool {
         let mut clients = self.model.client_ids();
         clients.all(|client| self.has_finished(client))

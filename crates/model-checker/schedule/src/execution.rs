@@ -1,4 +1,10 @@
 //! An executed schedule, with queries on its violations, grants, reads and writes.
+//!
+//! A *monitor* watches the events of an execution and reports when a property is violated. A `Product` is a model together with its
+//! monitors. A *grant* is one period in which the lock service has given the lock to a client.
+//!
+//! A saved counterexample can end in a *loop*, which is a list of events that repeats forever and begins at the index `loop_from`.
+//! Only a loop can violate a liveness property, which requires that something eventually happens.
 
 use std::sync::Arc;
 
@@ -33,7 +39,7 @@ impl Execution {
         Execution::of_events(model, &events, None)
     }
 
-    /// Monitors enabled events. With a loop, that includes the liveness properties.
+    /// Runs the monitors over events that are known to be enabled. With a loop, the liveness properties are monitored too.
     pub(super) fn of_events(
         model: Model,
         events: &[Event],
@@ -42,6 +48,8 @@ impl Execution {
         let asked = applicable(&model, Property::ALL, loop_from.is_some());
         let others = with_other_properties(&model, loop_from.is_some());
         let mut execution = Execution::replay(model, asked, others, events, loop_from)?;
+        // By default, `unlocked-write` fails a run only for a blind write without a grant. The `strict` model reports only such
+        // writes. If it has a violation too, the property becomes required.
         let unlocked = Property::UnlockedWrite;
         if execution.violations().contains(unlocked)
             && let Some(strict) = execution.model.forbidding_writes_without_grant()
@@ -78,6 +86,8 @@ impl Execution {
         Execution::replay(model, asked, Vec::new(), &events, None)
     }
 
+    /// Replays the events in `model` with the monitors of `asked`, and in each of the `others` with the monitor of its selected
+    /// property.
     fn replay(
         model: Model,
         asked: CheckSet,
@@ -90,7 +100,7 @@ impl Execution {
             .map(|other| (CheckSet::selected_in(&other.program), other));
         let monitored = Vec::from_iter([(asked, model.clone())].into_iter().chain(others));
         let products = Vec::from_iter(monitored.iter().map(|(asked, model)| {
-            // A search may forget grants, because it can start again if one was needed.
+            // A search may forget ended grants, because it can start again if it turns out to need a grant. This replay keeps them.
             let kept = model.program.with_kept_grants().map(Arc::new);
             Product::new(kept.as_ref().unwrap_or(&model.program), *asked)
         }));
@@ -114,7 +124,7 @@ impl Execution {
         })
     }
 
-    /// The violated properties that the model's fencing rule guarantees. [`Execution::passed`] also covers user
+    /// The violated properties that the model requires, and that therefore fail the run. [`Execution::passed`] also covers user
     /// properties.
     #[must_use]
     pub fn deciding_violations(&self) -> CheckSet {
@@ -124,7 +134,7 @@ impl Execution {
         })
     }
 
-    /// The properties that the run violated, notes included.
+    /// The properties that the run violated, including the properties that are not required.
     #[must_use]
     pub fn violations(&self) -> CheckSet {
         let steps = self.trace.steps.iter();
@@ -177,7 +187,7 @@ impl Execution {
         self.trace.show(value.map_or(&[][..], |value| value))
     }
 
-    /// The tick of the first observation of this kind; `None` if there was none.
+    /// The tick of the first observation that `wanted` accepts, or `None` if there was no such observation.
     #[must_use]
     pub fn first(&self, wanted: impl Fn(&Observation) -> bool) -> Option<u64> {
         let mut steps = self.trace.steps.iter();
@@ -232,7 +242,7 @@ impl Execution {
         self.writes(client).first().copied()
     }
 
-    /// Ticks from the client's first request to its first grant, or to the end of the run without one.
+    /// The ticks from the client's first request to its first grant, or to the end of the run if it never got the lock.
     #[must_use]
     pub fn waited(&self, client: ClientId) -> Option<u64> {
         let asked = self.asked_at(client)?;
@@ -296,7 +306,8 @@ impl Execution {
     }
 }
 
-/// The model with each property selected that needs a monitor of its own. Only a loop can violate a liveness property.
+/// Returns one copy of the model for each property that needs a monitor of its own, with that property selected. Only a loop can
+/// violate a liveness property, so those properties are left out without a loop.
 fn with_other_properties(model: &Model, has_loop: bool) -> Vec<Model> {
     let program = &model.program;
     let leaks = Some(PropertyId::LEAKED_LOCK)

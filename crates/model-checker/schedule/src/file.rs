@@ -1,4 +1,14 @@
 //! Loads a schedule from TOML, validates it against its model and builds its [`Plan`].
+//!
+//! A *schedule* prescribes the order of the steps and faults in one execution, which `fencepost run` executes. It has one of three
+//! forms:
+//!
+//! - It says when each client arrives, steps and pauses, and lists other events under `happens`. This form becomes a plan, whose
+//!   `courses` are the schedules of the clients.
+//! - It lists every event in a `path` and a `loop`, as a saved counterexample does (see `path.rs`).
+//! - It lists the steps of jobs, if its model has jobs (see `jobs/`).
+//!
+//! An *override* is a setting that changes the model, as `--set` does.
 
 use std::path::Path;
 
@@ -32,7 +42,9 @@ pub struct ScheduleFile {
     /// The model it runs in.
     pub model: ModelFile,
     variant: Option<String>,
+    /// The entries of the file's `set` table, which change the model.
     set: Vec<Entry>,
+    /// The whole file. Its steps are parsed again for each model, because overrides can change the model.
     document: Node,
 }
 
@@ -98,6 +110,7 @@ impl ScheduleFile {
             set: set.clone(),
             document: document.clone(),
         };
+        // The steps are parsed once now, only to report their errors.
         let valid = if file.model.has_jobs() {
             file.job_set(&[])
                 .and_then(|_| jobs::entries(&fields).map(drop))
@@ -160,7 +173,8 @@ impl ScheduleFile {
     /// Builds the plan for a model from [`ScheduleFile::in_model`].
     ///
     /// # Errors
-    /// All static errors. Only execution shows whether the model allows the plan. A schedule with a `path` has none.
+    /// All errors that can be found without running the plan. Only execution shows whether the model allows the plan. A schedule with
+    /// a `path` does not have a plan.
     pub fn plan(&self, model: &Model) -> Result<Plan, Vec<SpecError>> {
         Ok(self.plan_with_locations(model)?.0)
     }
@@ -172,10 +186,13 @@ impl ScheduleFile {
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
         self.run_in(model.clone()).or_else(|errors| {
+            // If a built-in model has gained a choice since a path was saved, the path's entries have other numbers. So the path is
+            // also tried with each setting that removes such a choice.
             let earlier = migration::without_added_choices(&self.model)
                 .filter(|_| self.has_path())
                 .filter_map(|setting| self.in_model(&[&[setting], overrides].concat()).ok());
-            // A full link disables events, so the schedule may only lack room for its messages.
+            // A connection that is full of messages disables events, so the schedule may only need larger connections. The first of
+            // these models is the model that has just failed.
             let larger = model.with_growing_links().skip(1);
             larger
                 .chain(earlier)
@@ -211,6 +228,7 @@ impl ScheduleFile {
         let Some(fields) = fields(&self.document, &mut errors) else {
             return Err(errors.sorted());
         };
+        // The earliest time that `until` accepts is 1.
         let until = fields
             .optional("until")
             .map(|field| time::read(&field, 1, &model.program));
@@ -237,6 +255,7 @@ impl ScheduleFile {
                 }
             }
         }
+        // A schedule must have `client`, or `happens` if the model does not have clients.
         let written = if model.program.clients.is_empty() {
             errors
                 .take(fields.required("happens"))
@@ -254,7 +273,7 @@ impl ScheduleFile {
         errors.unless(|| (plan, locations))
     }
 
-    /// Whether it lists every event, as a saved counterexample does.
+    /// Whether the schedule lists every event, as a saved counterexample does.
     #[must_use]
     pub fn has_path(&self) -> bool {
         ["path", "loop"]
@@ -324,7 +343,7 @@ fn check_required_clients(
     )
 }
 
-/// The clients that go first, then the others in the order of the model.
+/// The order in which the clients act within a tick: the clients that `first` names, and then the others in the order of the model.
 fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<ClientId> {
     let nodes = field.map(|field| (&field.path, field.list("names of clients")));
     let mut order: Vec<ClientId> = Vec::new();

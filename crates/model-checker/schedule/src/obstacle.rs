@@ -1,4 +1,8 @@
-//! Errors of schedule execution: why the model rejects a step, with messages and suggested fixes.
+//! The errors of running a schedule: why the model rejects a step, with messages and suggested fixes.
+//!
+//! A *schedule* prescribes when each client arrives, steps and pauses. It must be a *path* of its model, which means that the model
+//! allows (*enables*) each event in the state in which it occurs. A *round* is one run of a client's program. Times are counted
+//! in *ticks*, or in nanoseconds in a *timed* model, which has real durations.
 
 use std::fmt;
 
@@ -15,12 +19,12 @@ use fencepost_trace::{Trace, describe_event, time};
 pub struct Obstacle {
     /// The client concerned, or 0 if there is none.
     pub client: ClientId,
-    /// The tick at which execution failed.
+    /// The tick at which execution failed. In a timed model, the unit is nanoseconds.
     pub tick: u64,
     /// The offending part of the schedule.
     pub spot: SchedulePart,
     pub(super) reason: Reason,
-    /// The client's last step.
+    /// A description of the client's last step.
     pub(super) last: Option<String>,
     pub(super) is_timed: bool,
 }
@@ -40,6 +44,7 @@ pub enum SchedulePart {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
+    /// The schedule names the step `step`, but the client's next step is `next`.
     NotNext {
         step: String,
         next: String,
@@ -50,9 +55,11 @@ pub(super) enum Reason {
         next: String,
         others: Box<[String]>,
     },
+    /// The model lets the client arrive only at this time.
     ArrivesLater(u64),
     /// The client has already arrived, so it must act or be paused.
     HasArrived,
+    /// The model starts the client's next round immediately, but the schedule leaves the client idle.
     BeginsAgain,
     RoundsAreOver,
     PausedBeforeArrival,
@@ -61,21 +68,26 @@ pub(super) enum Reason {
     NoPausesLeft,
     /// The model ends the pause before the schedule does.
     TooLong,
+    /// The run does not finish.
     NoEnd,
-    /// A timed run has reached this limit.
+    /// A timed run has reached this limit on the number of its events.
     TooManySteps(usize),
+    /// The client waits for a response.
     Waits,
     WaitsUntil(u64),
+    /// The client has crashed.
     IsDown,
-    /// The event is not enabled; `others` are.
+    /// The event `what` is not enabled. `others` has the events that are enabled.
     NotEnabled {
         what: String,
         others: Vec<String>,
     },
+    /// The model itself has a run-time error, with this message.
     Model(String),
 }
 
 impl Obstacle {
+    /// The obstacle for a run-time error of the model. Its time comes from replaying all events but the last.
     pub(super) fn of_model(model: &Model, events: &[Event], error: &ModelError) -> Obstacle {
         let earlier = &events[..events.len().saturating_sub(1)];
         let time = |trace: Trace| match model.program.timing {
@@ -163,6 +175,7 @@ impl Obstacle {
         }
     }
 
+    /// The text that a diagnostic shows beside the offending part of the schedule.
     pub(super) fn label(&self, model: &Model) -> String {
         match (&self.reason, self.spot) {
             (Reason::NotNext { next, .. } | Reason::DescriptionMismatch { next, .. }, _) => {
@@ -241,9 +254,10 @@ impl Obstacle {
     }
 }
 
+/// An error lists at most this many enabled events.
 const MAX_ALTERNATIVES: usize = 6;
 
-/// Alternatives are never abbreviated, so that they can be pasted into the schedule.
+/// Lists the first alternatives. They are never abbreviated, so that they can be pasted into the schedule.
 fn first_of(others: &[String]) -> String {
     let first = others.iter().take(MAX_ALTERNATIVES);
     let first: Vec<String> = first.map(|other| format!("`{other}`")).collect();

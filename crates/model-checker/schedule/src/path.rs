@@ -1,6 +1,11 @@
 //! A schedule that lists every event in order: its `path`, and the `loop` that repeats after it.
 //!
-//! An entry names an event without its outcome, so that the same path can run in a repaired model.
+//! Such a schedule is usually a saved counterexample. The code calls the `path` its *stem*, and the `loop` its *cycle*. Each entry is
+//! a time and the name of an event, such as `"0 A runs acquire"`. An entry names an event without its outcome, so that the same path
+//! can run in a repaired model.
+//!
+//! An event is *enabled* if the model allows it in the current state. A *busy loop* is code that a thread repeats while it waits,
+//! such as polling for a lock, and a *round* is one repetition. In *lockstep*, each thread takes one step per tick.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +29,7 @@ pub(super) const TIME_PASSES: &str = "time passes";
 /// The entry that repeats the last round of busy loops until its time.
 pub(super) const ROUND_REPEATS: &str = "the last round has repeated";
 
-/// The keys of a schedule by clients.
+/// The keys of a schedule that is written client by client. They cannot be combined with a `path` or a `loop`.
 pub(super) const EXCLUDED: [&str; 4] = ["client", "first", "happens", "until"];
 
 /// An error lists at most this many enabled events.
@@ -41,7 +46,7 @@ pub(super) struct EventPath {
     cycle: Vec<Entry>,
     /// Whether a step can take less than a tick.
     has_fast_steps: bool,
-    /// The list that ends it.
+    /// The location of the last list, for errors about the whole path.
     place: Location,
 }
 
@@ -138,7 +143,7 @@ pub(super) struct Walk {
     product: Product,
     node: ProductState,
     now: u64,
-    /// The ticks until an entry's time are one delay here.
+    /// The events so far. All the ticks until an entry's time are stored as one delay.
     events: Vec<Event>,
 }
 
@@ -155,6 +160,7 @@ impl Walk {
 
     /// The enabled events that take no time, with their names. Equal names are numbered: `A runs ask #2`.
     pub(super) fn choices(&self) -> impl Iterator<Item = (Event, String)> {
+        // The interpreter leaves some enabled events out of its list, and a saved path may name them too.
         let listed = self.product.events(&self.node);
         let unlisted = exact_rates::unlisted(&self.product.world.program, listed.clone());
         self.named(listed.into_iter().chain(unlisted))
@@ -181,6 +187,7 @@ impl Walk {
     fn name(&self, event: &Event) -> String {
         let program = &self.product.world.program;
         if let Event::Act { thread, .. } = *event {
+            // A thread's `rests` are the places in its code at which it can stop between two steps.
             let pc = self.node.state.threads[thread].pc;
             let point = program
                 .thread_code(thread)
@@ -189,7 +196,7 @@ impl Walk {
                 .find(|it| it.pc == pc);
             let label = point.and_then(|it| it.label.as_deref()).unwrap_or_default();
             let name = format!("{} runs {label}", program.thread_name(thread));
-            // With a name of its own, this choice leaves the numbers in stored paths as they are.
+            // This choice has its own name, so that it does not change the numbers (`#2`) in stored paths.
             let after = self.product.step(&self.node, event);
             let waits = after.is_ok_and(|node| awaits_lost_call(program, &node.state, thread));
             return name.trim().to_owned() + if waits { " and awaits a lost call" } else { "" };
@@ -201,7 +208,7 @@ impl Walk {
         }
     }
 
-    /// Returns the message of a model error.
+    /// Executes an event. On a run-time error of the model, returns the error's message.
     pub(super) fn fire(&mut self, event: &Event) -> Result<(), String> {
         let step = self
             .product
@@ -214,6 +221,7 @@ impl Walk {
         Ok(())
     }
 
+    /// Lets time pass until the entry's time, and then executes the entry's event.
     fn follow(&mut self, entry: &Entry) -> Result<(), SpecError> {
         let program = &*std::sync::Arc::clone(&self.product.world.program);
         let failure = |title| SpecError::at(&entry.place, title, "in this event");
@@ -266,6 +274,7 @@ impl Walk {
         self.fire(&event).map_err(failure)
     }
 
+    /// The error for an entry that the model does not allow. It lists the events that are enabled instead.
     fn obstacle(&self, entry: &Entry, message: String) -> SpecError {
         let events = self.product.events(&self.node).into_iter();
         let mut names: Vec<_> = self.named(events).map(|it| it.1).collect();

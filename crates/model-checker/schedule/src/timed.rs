@@ -1,7 +1,14 @@
-//! Executes a plan in continuous time, as a discrete-event simulation.
+//! Executes a plan (a parsed schedule) in a model with real durations, as a discrete-event simulation.
 //!
-//! At each instant, planned events come first, then those that happen as early as possible or that a deadline forces,
-//! then the clients' steps. Time then advances to the next instant of the plan or of a timer.
+//! At each instant, the planned events come first. Next come the events that happen as early as possible or that a deadline forces,
+//! and then the clients' steps. Time then advances to the next instant of the plan or of a timer.
+//!
+//! - `self.tick` is the current time in nanoseconds, and `step` is the model's `time.step`, the longest time that a ready thread
+//!   takes for its next step.
+//! - A timer's `Site` says what the timer measures. A timer is *due* when it has reached its deadline, so that time cannot pass
+//!   before its event.
+//! - A client's `Intent` is what the plan prescribes for it now: to be absent, to be paused, to take its next step (`Act`), or to
+//!   take a *written* step, which the schedule names (`Take`). A `Gap` is a time between written steps.
 
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
@@ -12,11 +19,11 @@ use crate::executor::Executor;
 use crate::obstacle::{Obstacle, Reason, SchedulePart};
 use crate::plan::{ClientSchedule, Intent};
 
-/// With a step of 10 ms, a client that is always busy takes 120,000 in ten minutes.
+/// The limit on the events of a run. With a step of 10 ms, a client that is always busy takes 120,000 in ten minutes.
 const MAX_STEPS: usize = 500_000;
 
 impl Executor<'_> {
-    /// Stops at a model error, which the replay reports.
+    /// Runs the plan. It stops without an error at a run-time error of the model, which the later replay reports.
     pub(super) fn run_timed(&mut self, step: u64) -> Result<(), Obstacle> {
         while !self.has_failed && self.plan.until != Some(self.tick) {
             if self.events.len() >= MAX_STEPS {
@@ -44,13 +51,14 @@ impl Executor<'_> {
         Ok(())
     }
 
-    /// Returns whether anything was left to do at this instant.
+    /// Executes the next event of this instant. Returns false if nothing was left to do.
     fn fire_next(&mut self, step: u64) -> Result<bool, Obstacle> {
         if self.fire_scheduled_event() {
             return Ok(true);
         }
         let enabled = self.enabled();
         let early = match enabled.first() {
+            // The first event chooses the initial state. Prefer the state with accurate clocks.
             Some(Event::Begin { .. }) => self.true_time(&enabled),
             _ => self
                 .planned_pause(&enabled)
@@ -73,7 +81,8 @@ impl Executor<'_> {
         Ok(false)
     }
 
-    /// The pause of a blocked client only becomes enabled when the client is ready.
+    /// A pause that the plan prescribes and that can begin now. The pause of a blocked client becomes enabled only when the client is
+    /// ready.
     fn planned_pause(&self, enabled: &[Event]) -> Option<Event> {
         let clients = self
             .plan
@@ -85,11 +94,12 @@ impl Executor<'_> {
             .find(|it| enabled.contains(it))
     }
 
-    /// The client whose schedule governs the thread, if that is its first.
+    /// The thread's client, if the thread is the client's first thread. Only that thread follows the client's schedule.
     fn planned_client(&self, thread: ThreadId) -> Option<ClientId> {
         Some(self.model.program.client_of(thread)).filter(|it| self.thread_of(*it) == thread)
     }
 
+    /// Whether at least the time `step` has passed since the thread's last step.
     fn may_step(&self, thread: ThreadId, step: u64) -> bool {
         self.stepped_at[usize::from(thread)].is_none_or(|last| last + step <= self.tick)
     }
@@ -114,7 +124,8 @@ impl Executor<'_> {
         }
     }
 
-    /// Whether a delivery must wait for an entry of `happens`.
+    /// Whether a delivery must wait for an entry of `happens`: the schedule lists it for later, it discards a reply, or it is a
+    /// fault.
     fn is_held_back(&self, event: &Event) -> bool {
         self.is_scheduled_later(event)
             || self.node.state.ignores_reply(&self.model.program, event)
@@ -124,11 +135,12 @@ impl Executor<'_> {
                 .is_ok_and(|it| it.faults > 0)
     }
 
+    /// Whether the client has already taken the step that is written for this instant, that is, less than a nanosecond ago.
     fn has_taken_written_step(&self, client: ClientId) -> bool {
         matches!(self.intent(client), Intent::Take(_)) && !self.may_step(self.thread_of(client), 1)
     }
 
-    /// An event outside the clients without which time cannot pass.
+    /// An event that is not a client's step, and without which time cannot pass.
     fn forced(&self, enabled: &[Event]) -> Option<Event> {
         let (program, state) = (&self.model.program, &self.node.state);
         let due = due_sites(program, state).len();
@@ -137,6 +149,7 @@ impl Executor<'_> {
                 || matches!(it, Event::Deliver { .. } | Event::Heal)
                 || matches!(it.as_time(), Some(TimeEvent::Expiry(_)))
         });
+        // The second result of `untimed_events` says whether time may pass.
         let is_urgent = !self.product.untimed_events(&self.node).1;
         let meets_deadline = |event: &Event| {
             due > 0

@@ -1,4 +1,8 @@
-//! The closing block about several checks: the variants of a model, or several models.
+//! Builds the closing block (the result at the end of a report) for several checks: the variants of a model, or several models.
+//!
+//! A *variant* is a named set of settings in a model file, together with the verdicts that are expected for it. A variant passes if
+//! its verdicts are as expected, even if they are violations. Any other *configuration* passes if its required properties hold. A
+//! `Tally` is the outcome of one check, in a form that models and jobs share. A `row` is the result for one property.
 
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, Status, can_try_faults, harm_first,
@@ -17,7 +21,7 @@ use crate::tables::property_table::brief_violation;
 use crate::tables::{variant_list, variant_table};
 use crate::{Results, job, storage};
 
-/// The closing summary of a check. It is empty for a single configuration, whose report has its own.
+/// Renders the closing summary. It is empty for a single configuration, whose report has its own closing block.
 #[must_use]
 pub fn summary(results: Results<'_>, options: &ReportOptions, verbose: bool) -> String {
     let gap = if tallies(results).last().is_some_and(|last| !last.is_variant) {
@@ -31,7 +35,7 @@ pub fn summary(results: Results<'_>, options: &ReportOptions, verbose: bool) -> 
         .unwrap_or_default()
 }
 
-/// The jobs come first, as in the text report.
+/// Returns the outcome of each check. The jobs come first, as in the text report.
 fn tallies(results: Results<'_>) -> Vec<Tally<'_>> {
     let models = results.models.iter().map(|check| Tally {
         origin: &check.plan.origin,
@@ -50,7 +54,7 @@ fn tallies(results: Results<'_>) -> Vec<Tally<'_>> {
         .collect()
 }
 
-/// `None` for a single configuration.
+/// Builds the closing block, or returns `None` for a single configuration that is not a variant.
 pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool) -> Option<Block> {
     let (checks, all) = (results.models, tallies(results));
     let (expected, others): (Vec<_>, Vec<_>) = all.iter().partition(|tally| tally.is_variant);
@@ -66,6 +70,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
         && checks
             .iter()
             .all(|check| check.advice.fault_table.is_none());
+    // This is the word "faults" or "pauses" if every model has passed without any, and no table of tried faults says more.
     let untried = crate::closing::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
     let mut violations = of_data(&variants, is_one_model && verbose);
     violations.extend(job::summary::expected_violations(results.jobs));
@@ -78,7 +83,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
         .chain(violations)
         .chain(untried.map(|faults| format!("No {faults} were tried.")));
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
-    // `PASSED` would read as "safe".
+    // The label `PASSED` would read as "safe", although the expected violations can happen.
     if has_violations && conclusion == Conclusion::Holds {
         block.label = "AS EXPECTED";
     }
@@ -86,6 +91,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
         .iter()
         .map(|tally| tally.tone)
         .fold(block.tone, Ord::max);
+    // If exactly one check does not pass, the block also explains the cause of its violation.
     let is_alone = all
         .iter()
         .filter(|tally| tally.conclusion != Conclusion::Holds)
@@ -104,7 +110,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
     );
     block.add(Field::Warning, warning::in_brief(results));
     block.next = job::summary::commands(results.jobs, &options.invocation);
-    // With several models, only an HTML report has asked for fixes.
+    // With several models, fixes have been searched for only if an HTML report needs them, so the block leaves them out.
     if is_one_model && (verbose || !begins_with_fix(&variants)) {
         block.add(Field::Fix, fixes(&variants));
     }
@@ -127,6 +133,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
             ["--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned()],
         );
     }
+    // For a violation that the model file does not expect yet, suggest the command that saves it as an expectation.
     let unrecorded = variants
         .iter()
         .filter(|check| !check.plan.is_beside_variants())
@@ -146,6 +153,7 @@ pub(crate) fn block(results: Results<'_>, options: &ReportOptions, verbose: bool
     Some(block)
 }
 
+/// Returns the sentence that counts the passing configurations, such as "2 of 3 configurations passed."
 fn of_configurations(checks: &[&Tally<'_>]) -> Option<String> {
     let passed = checks
         .iter()
@@ -159,6 +167,7 @@ fn of_configurations(checks: &[&Tally<'_>]) -> Option<String> {
     })
 }
 
+/// Returns the sentences that say how many verdicts of the variants are as expected.
 fn of_expectations(variants: &[&Tally<'_>]) -> Vec<String> {
     let (errors, variants): (Vec<&Tally<'_>>, Vec<_>) = variants
         .iter()
@@ -194,7 +203,8 @@ fn of_expectations(variants: &[&Tally<'_>]) -> Vec<String> {
     sentences
 }
 
-/// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
+/// Returns sentences such as "Lost updates can happen in 2 variants: unfenced, fenced." Each variant is counted once, under its worst
+/// violation.
 fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     let by_harm =
         variant_table::grouped(variants, |it| Some(harm::unwanted(it).next()?.1.to_owned()));
@@ -225,7 +235,7 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     sentences
 }
 
-/// Where a check that does not pass is, and which properties decide that.
+/// Names a check that does not pass, and says why. With `has_cause`, the text also explains how the violation comes about.
 fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
     let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
     let what = match conclusion {
@@ -245,7 +255,7 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
     Some(format!("{}: {what}", check.plan.configuration_name()))
 }
 
-/// The weightiest verdict that fails a check, what it means or how it comes about, and the names of the others.
+/// Describes the most serious verdict that fails a check, with its meaning or its cause, and names the other failing properties.
 fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
     let mut rows = Vec::from_iter(
         check
@@ -269,6 +279,7 @@ fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
     Some(text)
 }
 
+/// Lists the fixes, each with the names of the variants that it repairs, and then the variants for which no fix was found.
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {
     let groups = variant_table::grouped(variants, fix::in_brief);
     let mut items = Vec::from_iter(
@@ -290,6 +301,8 @@ fn fixes(variants: &[&CheckResult]) -> Vec<String> {
     items
 }
 
+/// The property that the reader should look at first. The worst conclusion comes first, then damage to the data before the violations
+/// that lead to it, and then required properties before the others.
 fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
     let rows = checks.iter().flat_map(|check| check.properties());
     rows.filter(|it| {

@@ -1,4 +1,8 @@
 //! The counterexample section of the text report: cause, timeline and commands to reproduce it.
+//!
+//! A `row` is the result for one property. A counterexample is *drawn* if the report shows its timeline, which is a table of its
+//! steps. The *closing block* is the result at the end of the report, with fields such as `Cause` and `Fix`. A *goal* is a property
+//! that asks whether a situation can be reached, so it has an example instead of a counterexample.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
@@ -14,7 +18,7 @@ use crate::counterexample::explanation::{around, excerpt, notes};
 use crate::hints::advice;
 use crate::options::ReportOptions;
 
-/// The timeline and its notes, for a CI report.
+/// Returns the timeline and its notes, for a CI report.
 pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
     let drawing = drawing(row, &trace, timeline::Style::default(), false);
@@ -28,7 +32,8 @@ pub(crate) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
         .find(|row| is_drawn(row) && row.verdict.counterexample().is_some())
 }
 
-/// Whether the report on one configuration has a timeline without `--verbose`.
+/// Whether the report on one configuration has a timeline without `--verbose`. That is so if a property fails the check (rather than
+/// a row of a storage's table of faults), or if the user has passed `--property` or `--compare`.
 pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
     let plan = &check.plan;
     let fails = check.conclusion() == Conclusion::Fails && check.deciding_row().is_none();
@@ -38,14 +43,15 @@ pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
 /// How much a report says about its counterexamples.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Detail {
-    /// A closing block has the first cause, and the command for another counterexample.
+    /// A closing block follows. It has the cause of the first counterexample, and the command for another counterexample.
     BeforeBlock,
     /// Like `BeforeBlock`, but the table of a storage follows, so the first timeline stands alone.
     BeforeTable,
+    /// No closing block follows, so this section has the cause, and a command for each counterexample that is not drawn.
     Standalone,
-    /// All counterexamples. A closing block has the first cause.
+    /// All counterexamples are shown. A closing block has the cause of the first.
     Verbose,
-    /// All counterexamples of a variant, which has no closing block.
+    /// All counterexamples of a variant are shown. A variant does not have a closing block.
     VerboseStandalone,
 }
 
@@ -55,10 +61,10 @@ impl Detail {
     }
 }
 
-/// The counterexamples and examples of the selected rows, the weightiest first.
+/// Renders the counterexamples and examples of the selected properties, the most serious first.
 ///
-/// One is shown in full, or all that were selected by name, and each other one is a command. With `--verbose`, only
-/// goals and the properties that are not required go without a timeline.
+/// The first counterexample is shown in full, and the others are offered as commands. If the user has named the properties, all are
+/// shown in full. With `--verbose`, only goals and the properties that are not required do not get a timeline.
 pub(crate) fn findings(
     check: &CheckResult,
     is_selected: impl Fn(&PropertyResult) -> bool,
@@ -100,13 +106,13 @@ pub(crate) fn findings(
     text + &aligned(&commands) + &above_block
 }
 
-/// The Explorer's command and link for the first counterexample, or nothing.
+/// Returns the Explorer's command and link for the first counterexample, or an empty string if there is no counterexample.
 pub(crate) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> String {
     let case = first_drawn(check).and_then(|row| Replayed::of(check, row));
     case.map_or_else(String::new, |it| aligned(&ways_to_see(&it, options, false)))
 }
 
-/// Labelled commands and links.
+/// Returns the commands and links that show a counterexample again, each as a label and a text.
 fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
     let (row, invocation) = (case.row, &options.invocation);
     let again = invocation.recheck(&row.plan, row.id);
@@ -115,7 +121,8 @@ fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(
         .properties()
         .any(PropertyResult::needs_fast_steps)
     {
-        // The paths of the two paces may number their messages differently.
+        // A path in which each thread takes one step per tick and a path with faster steps may number their messages differently, so
+        // the command names only this property.
         invocation.command("explore", &row.plan, &[row.id])
     } else {
         invocation.repeat("explore", &row.plan, &row.search.query.properties)
@@ -133,7 +140,7 @@ fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(
         .collect()
 }
 
-/// A paragraph of two columns, or nothing.
+/// Renders labels and texts as two columns. Without any lines, the result is empty.
 fn aligned(lines: &[(String, String)]) -> String {
     let Some(width) = lines.iter().map(|(label, _)| label.len()).max() else {
         return String::new();
@@ -144,10 +151,12 @@ fn aligned(lines: &[(String, String)]) -> String {
     format!("\n{}", lines.collect::<String>())
 }
 
+/// Whether the property can get a timeline. A property that is not required, or has the desired verdict, must have been named.
 fn is_drawn(row: &PropertyResult) -> bool {
     !matches!(row.status, Status::Note | Status::Good) || row.plan.asked_by_name
 }
 
+/// Describes a counterexample without its timeline, and gives the command that shows the timeline.
 fn note(case: &Replayed, options: &ReportOptions) -> String {
     let row = case.row;
     let title = format!(
@@ -165,6 +174,7 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
     )
 }
 
+/// Renders one counterexample with its timeline. The parts that a following block or table has are left out.
 fn counterexample(
     case: &Replayed,
     options: &ReportOptions,
@@ -180,6 +190,7 @@ fn counterexample(
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
 
+    // The drawing consists of the timeline, an empty line and the list of leases.
     let without_leases = || {
         let (timeline, _leases) = drawing
             .split_once("\n\n")
@@ -206,7 +217,8 @@ fn counterexample(
     format!("\n{heading}\n{narrative}{}", advice_on(row))
 }
 
-/// "the shortest counterexample to lost-update: 1 pause, 20 steps".
+/// Returns a title such as "the shortest counterexample to lost-update: 1 pause, 20 steps". It claims only what the search
+/// guarantees.
 pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
     let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
@@ -218,7 +230,8 @@ pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
                 format!("a counterexample to {name}, perhaps not with the fewest faults")
             }
         }
-        // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
+        // For a counterexample that ends in an endless loop, the search minimises the faults and steps before the loop. Another
+        // counterexample may have a shorter loop.
         _ if is_cheapest && trace.loop_from.is_some() => {
             format!("the counterexample to {name} that reaches its loop soonest")
         }
@@ -238,7 +251,8 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
     }
 }
 
-/// "1 pause, 20 steps". The timeline of a storage has few of the steps, so they are not counted.
+/// Returns the faults and the length of a counterexample, such as "1 pause, 20 steps". The timeline of a storage check shows only a
+/// few of the steps, so the steps are not counted there.
 fn cost(trace: &Trace) -> String {
     let steps = counted(trace.steps.len(), "step");
     let store = trace.program().storage;

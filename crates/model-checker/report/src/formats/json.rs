@@ -1,4 +1,15 @@
 //! The JSON report of `check`, specified in `docs/report.schema.json`. Field names are part of the format.
+//!
+//! The report has one *run* for each configuration of a model or of jobs that was checked. Each type whose name ends in `View` is the
+//! JSON form of a result. The schema describes all fields. These names are unusual:
+//!
+//! - `world` is a one-line description of the model, and `mistake` is a run-time error of the model.
+//! - `omissions` are the errors of an incomplete model, which is searched but cannot pass.
+//! - `standing` says how a verdict affects the result of the check.
+//! - `promise` says what a proof of the property means, and `violation` says what a counterexample means.
+//! - `hollow` says why a proof is vacuous, that is, why the situation that the property is about never occurs.
+//!
+//! In the code, a `row` is the result for one property, and *advice* is the fix and the comparison that follow the verdicts.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +30,7 @@ use crate::scope::{clients, coverage};
 use crate::tables::fault_table::Table;
 use crate::{Invocation, Replayed, Results, job};
 
-/// The format version. It increases when a field changes meaning or is removed, not when one is added.
+/// The format version. It increases when a field changes meaning or is removed, but not when a field is added.
 pub const FORMAT: u32 = 1;
 
 /// Renders the report as indented JSON with a trailing newline.
@@ -33,6 +44,7 @@ pub fn report(results: Results<'_>, invocation: &Invocation) -> Result<String, s
             .iter()
             .map(|check| Run::Model(Box::new(run_view(check, invocation)))),
     );
+    // Each check of jobs is inserted among the models at the position that its plan records.
     for check in results.jobs.iter().rev() {
         runs.insert(
             check.plan.position.min(runs.len()),
@@ -227,6 +239,7 @@ fn fix_view(fix: &CheckedFix) -> FixView<'_> {
         hypothetical: fix.candidate.is_hypothetical,
         proves: names(&effect.proved),
         bounds: &effect.bounds,
+        // Each item is a property and its verdict with the fix.
         worse: effect.worse.iter().map(|it| it.0.name()).collect(),
         not_fixed: names(&effect.remaining),
         no_longer_checked: names(&effect.lapsed),
@@ -303,6 +316,7 @@ fn counterexample_view<'a>(
     has_advice: bool,
     invocation: &Invocation,
 ) -> CounterexampleView<'a> {
+    // The first link leads to the timeline page, and the second to stateright's Explorer.
     let [explorer, _] = address::links(invocation.explorer, case.check, case.row, case.found);
     CounterexampleView {
         explanation: case.explanation(),

@@ -1,4 +1,10 @@
 //! The reports of `fencepost run`: timeline, verdicts and explanations for one schedule.
+//!
+//! A *schedule* is a file that prescribes the order of the steps and faults in one execution of a model. An *override* is a setting
+//! that changes the model, as `--set` does. A *deciding* violation is a violation of a required property, which fails the run.
+//!
+//! An `Execution` monitors the built-in properties. Its `others` are replays of the same steps, for the properties that need a
+//! monitor of their own.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -18,7 +24,7 @@ use crate::hints::advice::advice;
 use crate::options::ReportOptions;
 use crate::tables::property_table::verdict_columns;
 
-/// The `check` command for the configuration in which the schedule ran.
+/// Returns the `check` command that searches all schedules of the configuration in which this schedule ran.
 ///
 /// # Errors
 /// Never for a schedule that has been parsed.
@@ -102,6 +108,7 @@ pub fn json(
     document(file, &properties, exit_code)
 }
 
+/// Wraps the verdicts in the top-level object of the JSON report.
 pub(crate) fn document(
     file: &ScheduleFile,
     properties: &[serde_json::Value],
@@ -120,7 +127,7 @@ pub(crate) fn document(
 pub(crate) const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
                       nothing about other schedules. To explore them all:";
 
-/// Without any override, `check` would run all variants.
+/// Adds the model's fencing rule as an override. Without any override, `check` would run all variants of the model.
 fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {
     let key = "resource.fencing";
     if let Some(fencing) = execution.model.fencing()
@@ -168,6 +175,7 @@ fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
         .collect()
 }
 
+/// Renders the line for one property, with the time of its first violation if there is one.
 fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) -> String {
     let paint = options.paint();
     let info = execution.info(property);
@@ -196,7 +204,7 @@ fn verdict(execution: &Execution, property: CheckId, options: &ReportOptions) ->
     verdict_columns(info.name(), &word, style, &info.meaning(true))
 }
 
-/// One explanation per tick in which a property is first violated.
+/// Renders one explanation for each tick in which a property is first violated.
 fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> String {
     let mut by_tick: BTreeMap<u64, Vec<CheckId>> = BTreeMap::new();
     for property in execution.violations().iter() {
@@ -210,6 +218,7 @@ fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> S
     explanations.collect()
 }
 
+/// Explains the violations that first occur in the same tick. The title names all of them, and the text describes the first.
 fn story(
     execution: &Execution,
     file: &str,

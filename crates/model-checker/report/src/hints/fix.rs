@@ -1,4 +1,11 @@
-//! Words the advice of a check: its checked fix, or else the commands that may lead to one.
+//! Puts the advice of a check into words: its checked fix, or else the commands that may lead to a fix.
+//!
+//! A *candidate* is a change of the model's settings that may remove a violation. It becomes a *checked fix* once a search of the
+//! changed model has proved a property that was violated. The fix's *price* is the list of properties whose verdicts get worse.
+//! A *hypothetical* fix is a change that no release of the real system has.
+//!
+//! A *rule* is the way in which the store tests a write, as `--fencing` selects it. The *table* belongs to a check with `--storage`,
+//! and has one row for each single fault.
 
 use fencepost_check::verdict::verdict_words;
 use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
@@ -15,7 +22,7 @@ use crate::hints::repair;
 use crate::invocation::Invocation;
 use crate::tables::property_table::brief_violation;
 
-/// The checked fix of all violations of the check, or of `only` one.
+/// Returns the sentences about the checked fix. With `only`, they are returned only if the fix removes that property's violation.
 pub(crate) fn sentences(check: &CheckResult, only: Option<PropertyId>) -> Vec<String> {
     let advice = &check.advice.fix;
     let applies = |fix: &&CheckedFix| {
@@ -27,7 +34,7 @@ pub(crate) fn sentences(check: &CheckResult, only: Option<PropertyId>) -> Vec<St
     let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
     let mut sentences = vec![format!("{action}: {checked}")];
     sentences.extend(instructions(check, &fix.candidate));
-    // A refused write is mended along with the progress that it prevents.
+    // `false-rejection` is named last, because a rejected write is fixed together with the progress that it prevents.
     let failing = fix.effect.failing.iter().copied();
     let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
     sentences.extend(first.map(|id| format!("{id} still fails the check.")));
@@ -51,8 +58,9 @@ pub(crate) fn unfinished(check: &CheckResult, only: Option<PropertyId>) -> Optio
     ))
 }
 
-/// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote,
-/// and a rule of the storage has been checked by its table.
+/// The best candidate whose check did not finish. There are two exceptions. Another variant's settings are not suggested against a
+/// split vote, in which competing clients each get only some of the servers. A storage rule is not suggested if the table has already
+/// checked it.
 fn unchecked(check: &CheckResult) -> Option<&Candidate> {
     let advice = &check.advice.fix;
     let is_split = || explanation::is_split_vote(&check.properties[&advice.violated[0]]);
@@ -83,14 +91,14 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
     candidate.changes.iter().filter_map(instruction).collect()
 }
 
-/// Whether a search for a fix has found none. An accepted or harmless violation needs none.
+/// Whether the search for a fix has found nothing. An accepted or harmless violation does not need a fix.
 pub(crate) fn is_missing(check: &CheckResult) -> bool {
     let advice = &check.advice.fix;
     advice.checked.is_none()
         && (check.properties()).any(|row| advice.violated.contains(&row.id) && !row.is_accepted())
 }
 
-/// For a defect without a checked fix: why there is none, and the usual repair.
+/// If a violation does not have a checked fix, returns the reason and the usual repair.
 pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
     let (advice, plan) = (&check.advice.fix, &check.plan);
     if !is_missing(check) {
@@ -117,7 +125,7 @@ pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
     [none].into_iter().chain(usual_repair(check)).collect()
 }
 
-/// For the worst violation that the advice is about, if its counterexample shows what the design lacks.
+/// Returns the usual repair for the worst violation that the advice is about, if the counterexample shows what the design is missing.
 pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
     let violated = &check.advice.fix.violated;
     let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
@@ -126,7 +134,7 @@ pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
     (!repair.is_empty()).then(|| format!("The usual repair for {} (not checked): {repair}", row.id))
 }
 
-/// The commands that may lead to a fix of all violations of the check, or of one.
+/// The commands that may lead to a fix of all violations of the check, or of the violation of the property `only`.
 pub(crate) fn commands(
     check: &CheckResult,
     only: Option<PropertyId>,
@@ -144,7 +152,7 @@ pub(crate) fn commands(
     }
     if let Some(key) = &advice.margin_key {
         let row = &check.properties[&advice.violated[0]];
-        // A deadlock outlasts a lease of any length.
+        // `margin` would try other durations, but a deadlock outlasts a lease of any length.
         if !explanation::symptoms(row).contains(&Symptom::Deadlock) {
             commands.push(invocation.margin(&row.plan, key, &advice.violated));
         }
@@ -152,7 +160,7 @@ pub(crate) fn commands(
     commands
 }
 
-/// "`--fencing reads` prevents that (checked)", for the tolerated violations of a pass.
+/// Returns a phrase such as "`--fencing reads` prevents that (checked)", for the tolerated violations of a check that passes.
 pub(crate) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Option<String> {
     let fix = check.advice.fix.checked.as_ref()?;
     let (candidate, effect) = (&fix.candidate, &fix.effect);
@@ -181,12 +189,12 @@ fn how(fix: &CheckedFix) -> &'static str {
     }
 }
 
-/// The fix of a variant, for a list of several.
+/// Describes the fix of one variant briefly, for a list of several variants.
 pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
     Some(checked(check.advice.fix.checked.as_ref()?, None))
 }
 
-/// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".
+/// Phrases a candidate as an instruction, such as "Check tokens on reads and writes" or "Turn on fenced, and set ttl to 8".
 fn action(candidate: &Candidate) -> String {
     if candidate.options.is_empty() {
         let keys = candidate.changes.iter().map(|it| it.key.clone());
@@ -197,7 +205,7 @@ fn action(candidate: &Candidate) -> String {
     }
     let phrase = |Change { key, value }: &Change| {
         let value = value.as_deref().unwrap_or_default().trim_matches('"');
-        // A parameter of the model's own means whatever its code says.
+        // Only `fencing` has known values. A parameter that the model defines itself means whatever the model's code says.
         let is_rule = key.ends_with(".fencing");
         let rule = Fencing::named(value).filter(|_| is_rule);
         match (rule, value) {
@@ -227,8 +235,8 @@ fn rule_in_words(rule: Fencing) -> &'static str {
     }
 }
 
-/// "`--fencing reads` (checked). With it, no update is lost. It breaks no other property." With `explained`, the check that it fixes,
-/// it also explains violations and bounds.
+/// Returns a text such as "`--fencing reads` (checked). With it, no update is lost. It breaks no other property." If `explained`
+/// gives the check that is being fixed, the text also explains the new violations and the bounds.
 ///
 /// The price comes first, because a long field is cut at its end.
 fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
@@ -271,7 +279,8 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     text
 }
 
-/// "it violates stuck-lock and work-done; token-order no longer applies".
+/// Lists what the fix makes worse, as in "it violates stuck-lock and work-done; token-order no longer applies". With `explains`, each
+/// violated property is followed by its meaning.
 fn price(fix: &CheckedFix, explains: bool) -> String {
     let program = &fix.candidate.plan.model.program;
     let (mut violated, mut losses) = (Vec::new(), Vec::new());

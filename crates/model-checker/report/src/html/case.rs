@@ -1,4 +1,8 @@
 //! The HTML section for one counterexample: explanation, drawing, steps, and tables of writes and leases.
+//!
+//! A `case` is a counterexample that has been replayed, so that all its states are known, and its `row` is the result for the
+//! violated property. An *episode* is a range of steps that is shown as one item: a single step, a wait, or steps that repeat.
+//! A *comparison* is the same schedule with a fix or with the options of `--compare`.
 
 use std::ops::Range;
 
@@ -22,7 +26,8 @@ use crate::{Invocation, Replayed};
 /// Two drawings of this width fill the page.
 pub(super) const WIDTH: f64 = 690.0;
 
-/// With `is_in_block`, the closing block above it has its cause.
+/// Renders the section. `is_in_block` says that the closing block above the section already has the counterexample's cause. The
+/// section then has only notes, which stand below the drawing.
 pub(super) fn section(
     case: &Replayed<'_>,
     comparison: Option<&Comparison>,
@@ -55,7 +60,7 @@ pub(super) fn section(
     .concat()
 }
 
-/// The script fills it with the selected step and the buttons.
+/// An empty bar, which the page's script fills with the selected step and the buttons.
 const BAR: &str = "<div class=\"bar\"><h3 class=\"now\" aria-live=\"polite\"></h3><nav aria-label=\"Steps\"></nav></div>\n";
 
 fn heading(case: &Replayed<'_>) -> String {
@@ -66,10 +71,12 @@ fn heading(case: &Replayed<'_>) -> String {
     )
 }
 
+/// Renders the meaning of the violation, its explanation, any advice, and the command that shows it again.
 fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> String {
     let meaning = property_table::meaning(case.row);
     let advice = advice::of_finding(case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", prose(advice)));
+    // The CSS class `beyond` marks a violation that does not fail the check.
     let beyond = if is_failure(case.check, case.row) {
         ""
     } else {
@@ -85,7 +92,7 @@ fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> Str
     )
 }
 
-/// A drawing that is too tall for a sheet is printed as a text timeline.
+/// Renders the drawing with its tabs. A drawing that is too tall for a sheet of paper is printed as a text timeline.
 fn execution(
     case: &Replayed<'_>,
     comparison: Option<&Comparison>,
@@ -106,6 +113,7 @@ fn execution(
         },
         comparison,
     };
+    // `true` adds the frames that mark where the comparison differs.
     let figure = panels.own(true);
     let html = panels.with(
         &figure,
@@ -129,7 +137,7 @@ fn markup_lines(text: &str) -> String {
     lines.join("\n")
 }
 
-/// The script turns each list item into a button that shows the resulting state.
+/// Renders the list of steps. The page's script turns each item into a button that shows the resulting state.
 fn steps(case: &Replayed<'_>) -> String {
     let step = |episode: Range<usize>| {
         let step = &case.trace.steps[episode.end - 1];
@@ -159,6 +167,7 @@ fn steps(case: &Replayed<'_>) -> String {
     )
 }
 
+/// Renders the table of writes. It has only the writes of episodes that consist of a single step.
 fn writes(case: &Replayed<'_>) -> String {
     let (program, episodes) = (case.trace.program(), case.trace.episodes());
     let writes = case.trace.writes_at(

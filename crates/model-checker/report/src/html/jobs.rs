@@ -1,4 +1,8 @@
-//! The parts of a page that are about jobs: their verdicts, and the panels of a path.
+//! The parts of an HTML page that are about jobs (`--job`): their verdicts, and the panels that draw an execution.
+//!
+//! A *path* is an execution, given as the *choice* of the next action in each state. A `Playback` describes a path line by line, and
+//! a `Story` adds the violation and its cause. A `Rerun` is the same schedule with the fix. A `Harm` is a property of jobs, such as
+//! `lost-update`.
 
 use std::ops::Range;
 
@@ -24,17 +28,20 @@ pub struct JobPanels<'a> {
     /// Unique on its page, and safe in markup and file names.
     id: &'a str,
     check: &'a JobCheck,
+    /// The rows of the drawing, from top to bottom.
     rows: Vec<Step>,
+    /// The names of the things that the workers use, such as lock keys and database rows.
     lanes: Vec<String>,
     /// The row of each choice. The rows that mark a violation belong to no choice.
     ranges: Vec<Range<usize>>,
     is_counterexample: bool,
     pub width: f64,
+    /// The same schedule with the fix, which is shown beside the path.
     pub rerun: Option<&'a Rerun>,
 }
 
 impl<'a> JobPanels<'a> {
-    /// `story` is that of the violation which the drawing marks.
+    /// `story` describes the violation that the drawing marks, if there is a violation.
     pub fn new(
         id: &'a str,
         check: &'a JobCheck,
@@ -46,6 +53,8 @@ impl<'a> JobPanels<'a> {
         if let Some(story) = story {
             let (mark, after) = (
                 drawing::mark(story, check.tolerates(story.harm)),
+                // The mark goes below the row that does the damage. The drawing omits the playback's first `starts` lines and begins
+                // with one row for the start, so that row has the index `damage - starts + 1`.
                 story.damage - playback.starts + 2,
             );
             for range in &mut ranges[after..] {
@@ -65,7 +74,7 @@ impl<'a> JobPanels<'a> {
         }
     }
 
-    /// `link` gives the address of the state after so many choices.
+    /// `link` gives the address of the state after a given number of choices.
     pub fn steps(&'a self, link: &'a dyn Fn(usize) -> String) -> Steps<'a> {
         Steps {
             ranges: &self.ranges,
@@ -81,7 +90,8 @@ impl<'a> JobPanels<'a> {
             .with_notation(has_rows.then_some(VERSIONS))
     }
 
-    /// Both drawings have the same step numbers, so their frames are found by number.
+    /// Draws the path or its rerun, with dashed frames around the steps at which they differ. Both drawings have the same step
+    /// numbers, so the frames are placed by number.
     fn figure_of<'f>(
         &self,
         name: &'f str,
@@ -110,6 +120,7 @@ impl<'a> JobPanels<'a> {
                 let figure = self.figure_of(&name, &rows, &rerun.things, None);
                 Tab::of_replay(
                     figure,
+                    // The other options are those of the fix.
                     true,
                     &options(&fix.jobs),
                     &rerun.sentence,
@@ -137,12 +148,12 @@ const VERSIONS: &str = "`v0` is the first value of a row. `v2 from v0` is its se
 pub const PROVED_WITH_FIX: &str =
     "A search proves that the fix prevents this violation in every execution.";
 
-/// "--job 'on request: …'" for each job.
+/// Returns the option `--job 'on request: …'` for each job.
 pub fn options(jobs: &[Job]) -> String {
     Vec::from_iter(jobs.iter().map(|job| format!("--job '{job}'"))).join(" ")
 }
 
-/// The steps of each job.
+/// Renders the steps of each job as HTML.
 pub fn code(check: &JobCheck) -> String {
     code::of_jobs(&check.plan.jobs.design.jobs)
 }
@@ -155,7 +166,9 @@ fn lanes(playback: &Playback) -> Vec<String> {
         .collect()
 }
 
-/// The counterexamples that fail the check, or the others. A drawing of jobs is short, so it has no steps to select.
+/// Renders the counterexamples that fail the check if `are_failures` is true, and otherwise the remaining counterexamples.
+/// `has_own_block` says that a closing block already has the cause of the first failure. A drawing of jobs is short, so it does not
+/// have steps to select.
 pub(super) fn cases(
     check: &JobCheck,
     ids: &JobStems,

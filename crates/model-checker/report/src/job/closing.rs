@@ -1,4 +1,9 @@
 //! Builds the closing block of a check of jobs: the result at the end of the report, with fields such as `Cause`, `Fix` and `Scope`.
+//!
+//! A *job* is the code that handles a request, a message or a scheduled run, as `--job` describes it. A `Harm` is a property of jobs,
+//! such as `lost-update`. The check has a table whose first *row* has no fault, and whose other rows each add a kind of fault.
+//! The *named lock* is the model of a real lock that the user has named beside the jobs. An *omission* is an error of an incomplete
+//! job, which is searched but cannot pass.
 
 use std::slice;
 
@@ -22,11 +27,13 @@ use crate::{Invocation, Results};
 enum Verdict {
     BrokenWhileLockHolds,
     BrokenWhileNothingFails,
-    /// The row without a fault is undecided.
+    /// The check fails, and it is undecided whether the jobs are safe without a fault.
     NotSafe,
-    /// A fault causes a violation, and the named lock needs none to be lost.
+    /// Losing the lock causes a violation, and the named lock can be lost without any fault.
     LockTooShort,
+    /// The jobs are safe without a fault, but some fault causes a violation.
     SafeOnlyWhileNothingFails,
+    /// The check passes, but it has not tried any fault.
     SafeWhileNothingFails,
     Safe,
     NothingToCheck,
@@ -40,7 +47,7 @@ impl Verdict {
             .failures()
             .iter()
             .any(|violation| violation.execution.faults().is_empty());
-        // That is not a defect of the job, but its user would not expect it.
+        // A lock that is lost without a fault is not a defect of the job, but the user would not expect it.
         let is_lock_short = check
             .lock
             .as_ref()
@@ -87,7 +94,7 @@ impl Verdict {
     }
 }
 
-/// "safe only while nothing fails". `None` if warnings, omissions or expectations decide the check.
+/// Returns a phrase such as "safe only while nothing fails", or `None` if warnings, omissions or expectations decide the check.
 pub(crate) fn verdict(check: &JobCheck) -> Option<String> {
     let plan = &check.plan;
     let is_incomplete = !plan.jobs.omissions.is_empty() && check.conclusion() != Conclusion::Fails;
@@ -110,7 +117,7 @@ pub(crate) fn result_word(check: &JobCheck) -> &'static str {
     )
 }
 
-/// "FAILED (safe only while nothing fails)".
+/// Returns a phrase such as "FAILED (safe only while nothing fails)".
 pub(crate) fn result_in_brief(check: &JobCheck) -> String {
     let errors = check.plan.jobs.omissions.len();
     let reason = verdict(check)
@@ -121,7 +128,7 @@ pub(crate) fn result_in_brief(check: &JobCheck) -> String {
             .unwrap_or_default()
 }
 
-/// The colour of the result, which is never green over a violation.
+/// The colour of the result. It is never green if there is a violation, even a tolerated violation.
 pub(crate) fn tone(check: &JobCheck) -> Tone {
     let least = if check.assessment.violations.is_empty() {
         Tone::Good
@@ -162,7 +169,8 @@ pub(crate) fn with_lines(check: &JobCheck) -> Block {
     block
 }
 
-/// Adds the recipes of the fix and the Explorer, or after a pass the first step to test the real code.
+/// Returns the block with the commands to run next: `explain` for the fix, `explore` for a violation, and after a pass the first step
+/// towards testing the real code.
 pub(crate) fn with_commands(check: &JobCheck, invocation: &Invocation) -> Block {
     let (mut block, plan) = (block(check), &check.plan);
     let topics = check.advice.fix.iter().flat_map(fix::topics);
@@ -185,8 +193,10 @@ pub(crate) fn with_commands(check: &JobCheck, invocation: &Invocation) -> Block 
     block
 }
 
+/// Returns the sentences that follow `PASSED` or `FAILED`.
 fn result(check: &JobCheck) -> String {
     let (all, own) = (check.verdicts(), Results::of_jobs(slice::from_ref(check)));
+    // Joins the distinct meanings of the verdicts that pass the test.
     let meanings = |test: &dyn Fn(&JobVerdict<'_>) -> bool| {
         let phrases = IndexSet::<_>::from_iter(
             all.iter()
@@ -195,6 +205,7 @@ fn result(check: &JobCheck) -> String {
         );
         (!phrases.is_empty()).then(|| Vec::from_iter(phrases).join("; "))
     };
+    // Describes the failures whose counterexamples have a fault, or the failures whose counterexamples do not.
     let failures = |has_fault: bool| {
         meanings(&|verdict| {
             verdict.status.is_failure()
@@ -203,6 +214,8 @@ fn result(check: &JobCheck) -> String {
                     .is_some_and(|own| own.execution.faults().is_empty() != has_fault)
         })
     };
+    // The first sentence names the failures that need no fault. If there are none, it takes the failures that need a fault, which
+    // otherwise get a sentence of their own.
     let mut with_fault = failures(true);
     let detail = match check.conclusion() {
         Conclusion::Fails => failures(false).or_else(|| with_fault.take()),
@@ -229,7 +242,8 @@ fn result(check: &JobCheck) -> String {
     Vec::from_iter(sentences.chain(gap(check, &all))).join(" ")
 }
 
-/// What a pass without any violation proves: the rule, and the properties beside it.
+/// Says what a pass without any violation proves: every execution ends as if each unit of work had been handled exactly once, one
+/// after another. The text adds the checked properties that go beyond this rule.
 fn rule(check: &JobCheck) -> Option<String> {
     let (plan, design) = (&check.plan, &check.plan.jobs.design);
     let unit = design.jobs[0].trigger.unit();

@@ -1,4 +1,10 @@
 //! The assumptions behind every verdict of a run, including the defaults that a model file leaves out.
+//!
+//! - A *tick* is the unit of time of a model without real durations. A model with real durations has `program.timing`.
+//! - The *pace* of a client says how soon a thread that is ready takes its next step.
+//! - A service is on the *instant network* if its messages do not have a delay.
+//! - *Fairness* is the assumption that rules out executions in which, for example, a ready thread never runs.
+//! - The *rules* are the rules of the model language that leave out some behaviour of real systems (see `semantic_rules.rs`).
 
 use std::fmt;
 
@@ -34,7 +40,8 @@ pub(crate) struct Assumptions {
 }
 
 impl Assumptions {
-    /// The searches share their assumptions, except that the one for `starvation` can have more.
+    /// Returns the assumptions of a whole check. All its searches have the same assumptions, except that the search for `starvation`
+    /// can have more.
     pub(crate) fn of_configuration(check: &CheckResult) -> Assumptions {
         let starvation = check.properties.get(&PropertyId::Starvation);
         let mut all = Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model));
@@ -141,7 +148,7 @@ impl fmt::Display for Assumptions {
     }
 }
 
-/// Lists each distinct phrase with the names it applies to, or alone if it applies to all.
+/// Takes pairs of a name and a phrase. Lists each distinct phrase with the names that it applies to, or alone if it applies to all.
 fn grouped<'a>(phrases: impl Iterator<Item = (&'a str, String)>) -> String {
     let mut groups = indexmap::IndexMap::<String, Vec<&str>>::new();
     for (name, phrase) in phrases {
@@ -154,6 +161,7 @@ fn grouped<'a>(phrases: impl Iterator<Item = (&'a str, String)>) -> String {
     described.collect::<Vec<_>>().join(", ")
 }
 
+/// Describes the pace of each client.
 fn paces(program: &Program) -> String {
     let step = program.timing.as_ref().map(|it| duration::format(it.step));
     grouped(program.clients.iter().map(|client| {
@@ -175,8 +183,10 @@ fn paces(program: &Program) -> String {
     }))
 }
 
+/// Describes the assumptions about time in a model with real durations.
 fn continuous_time(program: &Program) -> String {
     let order = "events of one instant in any order, lease expiry first";
+    // A clock with several phases in `beats` can drift.
     if program
         .adversary
         .clocks
@@ -210,7 +220,8 @@ fn delay(program: &Program, delay: Option<Delay>) -> String {
     format!("message delay of {length}")
 }
 
-/// The rules of the instant network that apply to a service and would not hold with a delay.
+/// Describes the rules that apply to a service because its messages have no delay. Each phrase begins with " and", so that the result
+/// can follow "no message delay".
 fn instant_rules(program: &Program, service: ServiceId) -> String {
     if program.network.delay(service).is_some() {
         return String::new();
@@ -225,14 +236,17 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
     let calls = || threads().flat_map(calls_of);
     let sends_read = threads().flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Send(call) if call.service == service && program.send_is_read(call)));
     let mut losses = program.adversary.losses.iter();
+    // The service has several servers, and its messages can be lost.
     let spares_one = program.services[service].servers > 1
         && losses.any(|it| {
             it.service == service && it.what != LossKind::Nothing && it.budget != Some(0)
         });
+    // A call waits if its operation can block at the server.
     let waits = |call| program.callee(call).waits;
     let cancels = threads().any(|it| calls_of(it).any(waits) && program.can_be_stopped(it));
     let is_lossy = |call: &_| lossy_calls(program).any(|lossy| std::ptr::eq(lossy, call));
     let has_lossy = calls().any(is_lossy);
+    // Whether some call has a `within` that can time out (`can_fire`), or, otherwise, a `within` that has no effect at all.
     let has_timeout = |can_fire| {
         calls().any(|call| {
             call.within.is_some()
@@ -326,7 +340,7 @@ mod tests {
         );
     }
 
-    /// A client with this code, and a service that rings it.
+    /// The assumptions of a model whose client has this code, and whose service `bell` notifies its caller.
     fn with_client(code: &str, tables: &str) -> Assumptions {
         let text = format!(
             "name = 'm'\n[client.C]\ncode = '''\nstate\n  valid: timer\n{code}'''\n\

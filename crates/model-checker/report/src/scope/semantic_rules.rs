@@ -1,4 +1,9 @@
-//! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
+//! The rules of the model language that leave out behaviour of real systems. A report lists each rule as an assumption, but only for
+//! the models in which the rule can matter.
+//!
+//! A *notice* is a notification that a service sends to a client, and a *handler* is the client's code that runs on such an event.
+//! A *tick* is the unit of time of a model without real durations. The *adversary* is the part of a model that lists its faults. A
+//! fault whose `count`, `times` or `budget` is `Some(0)` is turned off.
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
@@ -12,15 +17,16 @@ use crate::hints::evidence::line_of;
 
 pub(crate) const ACTIONS: &str = "each action is atomic, and may happen at any time or never";
 
-/// What the row for a crash assumes of a write that takes less than a second.
+/// What the storage table's row for a crash assumes about a write that takes less than a second.
 pub(crate) fn slow_start_up(model: &Model) -> Option<String> {
     (model.work.is_some() && model.storage_faults.has_slow_start_up)
         .then(|| "a crashed process comes back only after its write has landed".to_owned())
 }
 
-/// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
+/// Returns one phrase for each rule that applies. The rules for messages without a delay are in `assumptions.rs` instead.
 pub(crate) fn rules(model: &Model) -> Vec<String> {
     let program = &*model.program;
+    // A thread that can be delayed has an `await` with a timeout.
     let awaits_late = threads(program).any(|thread| {
         let mut lines = program.thread_code(thread).lines.iter();
         can_be_delayed(program, thread)
@@ -37,6 +43,7 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
     let notifies = program
         .reachable_lines()
         .any(|it| matches!(it, Instruction::Notify { .. }));
+    // A handler sends to a service whose messages have a delay.
     let shares_connection = clients(program).any(|client| {
         let mut lines = handlers(program, client).flat_map(|it| &program.codes[it].lines);
         lines.any(|it| matches!(it, Instruction::Send(call) if program.network.delay(call.service).is_some()))
@@ -76,14 +83,15 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
         .collect()
 }
 
-/// What the model's annotations excuse.
+/// Describes the behaviour that is allowed only because the model's annotations declare it as intended.
 pub(crate) fn annotated(model: &Model) -> impl Iterator<Item = String> {
     marks(model)
         .into_iter()
         .chain(crate::scope::work_assumptions::of(model))
 }
 
-/// The lines with `indefinitely`, and the locks that they name.
+/// Describes the lines with `indefinitely`, at which a holder may keep a lock forever. The lines are grouped by the locks that they
+/// name.
 fn marks(model: &Model) -> IndexSet<String> {
     let (program, mut lines) = (&model.program, IndexMap::<_, IndexSet<_>>::new());
     for mark @ (code, pc) in &program.annotations.indefinitely {
@@ -117,6 +125,7 @@ fn marks(model: &Model) -> IndexSet<String> {
     lines.into_iter().map(phrase).collect()
 }
 
+/// Says which value a local variable has at each line that can read it before it is assigned.
 fn unassigned_locals(model: &Model) -> IndexSet<String> {
     let reads = model.program.unassigned_reads().into_iter().map(|read| {
         let line = line_of(model, read.code, read.pc);
@@ -135,6 +144,7 @@ fn unassigned_locals(model: &Model) -> IndexSet<String> {
 /// The rules that decide the properties of writes.
 fn of_writes(program: &Program) -> Vec<&'static str> {
     let is_asked = |property: Property| property.not_asked(program).is_none();
+    // A write can be repeated, because a fault other than a lost request can strike an operation that writes.
     let repeats = program.adversary.losses.iter().any(|rule| {
         let operations = &program.services[rule.service].operations;
         let writes = (0..)
@@ -167,6 +177,7 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
     ])
 }
 
+/// Whether some thread spreads one write over several calls, which the monitors treat as the same write.
 fn has_continued_write(program: &Program) -> bool {
     threads(program).any(|thread| {
         let mut values = program.data.keys();
@@ -174,6 +185,7 @@ fn has_continued_write(program: &Program) -> bool {
     })
 }
 
+/// Lists the events that can happen only at the start of a tick. Returns `None` for a model with real durations.
 fn start_of_tick(program: &Program) -> Option<String> {
     let adversary = &program.adversary;
     let events = applying([
@@ -229,6 +241,7 @@ pub(crate) fn atomic_steps(model: &Model) -> Vec<String> {
     steps.into_iter().collect()
 }
 
+/// Takes pairs of a condition and a phrase, and returns the phrases whose condition is true.
 pub(crate) fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
     phrases
         .into_iter()
@@ -236,6 +249,7 @@ pub(crate) fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Ve
         .collect()
 }
 
+/// Whether any amount of time can pass between two steps of the thread, because it runs at any pace or can be paused.
 fn can_be_delayed(program: &Program, thread: ThreadId) -> bool {
     program.kind_of_thread(thread).any_pace
         || program.allows_pause(&program.pauses_of_thread(thread))

@@ -1,4 +1,13 @@
-//! The closing block answers two questions: is the data safe, and does the lock work?
+//! Builds the closing block (the result at the end of a report) of a check with `--storage`. The block answers two questions: is the
+//! data safe, and does the lock work?
+//!
+//! - The *rule* is the way in which the storage tests a write, such as comparing fencing tokens. `--fencing` selects it.
+//! - A *harm* is a violation that damages the data, such as a lost update.
+//! - The *verdicts* are the results for the model as it is configured. The *table* adds one *row* for each single fault. Its first
+//!   column has the configured rule, and its second column has the advised rule.
+//! - The *deciding row* is the first row that keeps the check from passing although the verdicts pass.
+//!
+//! In loops over `check.properties()`, a `row` is instead the result for one property.
 
 use fencepost_check::plan::faults;
 use fencepost_check::{
@@ -18,7 +27,7 @@ use crate::closing::{harm, model, pass};
 use crate::invocation::Invocation;
 use crate::scope::assumptions;
 
-/// The block without its commands.
+/// Builds the block, without the commands to run next.
 pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Compare) -> Block {
     let (check, deciding) = (storage.check, storage.check.deciding_row());
     let is_incomplete = !check.plan.model.omissions.is_empty() && !deciding.is_some_and(is_harmful);
@@ -56,9 +65,11 @@ pub(crate) fn block(storage: StorageCheck<'_>, verbose: bool, compare: impl Comp
         .with(Field::Scope, scope)
 }
 
-/// What repairs the lock, what protects the data, and how to accept the risk. Without any of these, the fix of the model.
+/// Says what repairs the lock, what protects the data, and how to accept the risk. If none of these is known, returns the fix that
+/// any other model would get.
 fn fixes(storage: StorageCheck<'_>, verbose: bool) -> Vec<String> {
     let StorageCheck { check, advice, .. } = storage;
+    // These fixes undo an option of the user's that breaks the lock. `ends` has the properties that hold again without the option.
     let restored = advice.restored.iter().map(|known| {
         let ends = listed(known.ends.iter().map(|id| id.name()), "and");
         for_the_lock(
@@ -86,6 +97,7 @@ fn repeated_token(rows: &[StorageRow]) -> Option<String> {
     ))
 }
 
+/// Says how far a proof reaches. A proof without the lock holds even if the lock excludes nobody.
 fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
     match proof {
         Some(WithoutLock::AnyClients) => "whatever the lock does, for any number of clients",
@@ -94,6 +106,7 @@ fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
     }
 }
 
+/// Returns the sentence that says whether the data is safe.
 fn data(storage: StorageCheck<'_>) -> String {
     let check = storage.check;
     let finding = |row| table::finding(check, row);
@@ -105,6 +118,7 @@ fn data(storage: StorageCheck<'_>) -> String {
         StorageClaim::Undecided => return "Whether the data is safe is not decided.".to_owned(),
         StorageClaim::Proved { harmful, open } => (harmful, open),
     };
+    // The verdicts rule out the harms. `harmful` is a row whose harm the user has accepted, and `open` is an undecided row.
     let gap = open.map_or_else(String::new, |row| format!(" {}.", capital(&finding(row))));
     let model = &check.plan.model;
     let is_single = |fault: &SingleFault| *fault != SingleFault::None;
@@ -130,6 +144,7 @@ fn data(storage: StorageCheck<'_>) -> String {
     }
 }
 
+/// Returns the sentence that says whether the lock works when there is no fault.
 fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
     let stalls = check
         .properties()
@@ -164,7 +179,8 @@ fn instruction(check: &CheckResult, key: &str, value: &str) -> String {
     text.map_or_else(String::new, |text| format!(" {text}"))
 }
 
-/// `None` without options.
+/// Advises the `options` that repair the lock, or returns `None` if there are no options. `checked` says what was checked, as in
+/// "without faults".
 fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Option<String> {
     let settings = Vec::from_iter(options.iter().map(Override::argument));
     let (key, value) = settings.first()?.split_once('=')?;
@@ -185,7 +201,7 @@ fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Opt
     ))
 }
 
-/// The rule that ends a harm of the check, or else of the table.
+/// The rule to advise: the rule of the checked fix, or else a rule that is safe in every row of the table.
 fn advised<'a>(check: &'a CheckResult, advice: &StorageAdvice) -> Option<&'a str> {
     match &check.advice.fix.checked {
         Some(fix) => {
@@ -196,7 +212,7 @@ fn advised<'a>(check: &'a CheckResult, advice: &StorageAdvice) -> Option<&'a str
                 .find(|change| change.key == "store.fencing")?;
             Some(change.value.as_ref()?.trim_matches('"'))
         }
-        // A rule does not mend a failure of progress.
+        // Only progress fails, and a storage rule does not fix that.
         None if check.properties().any(|row| row.status.is_failure())
             && harm::found(check).next().is_none() =>
         {
@@ -206,6 +222,7 @@ fn advised<'a>(check: &'a CheckResult, advice: &StorageAdvice) -> Option<&'a str
     }
 }
 
+/// Returns the sentences that advise a rule, and say what remains unsafe or unknown with it.
 fn rule(check: &CheckResult, advice: &StorageAdvice) -> Option<String> {
     let rule = advised(check, advice)?;
     let is_partial = check.advice.fix.checked.is_none() && check.conclusion() != Conclusion::Holds;
@@ -254,7 +271,7 @@ fn at_bound(check: &CheckResult) -> Option<PropertyId> {
     row.map(|row| row.id)
 }
 
-/// How to get an answer for the deciding row, or to accept it.
+/// Says how to get an answer for the deciding row, or how to accept its risk.
 fn way_out(storage: StorageCheck<'_>) -> Option<String> {
     let check = storage.check;
     let (row, faults) = (check.deciding_row()?, &check.plan.model.storage_faults);
@@ -286,7 +303,7 @@ fn way_out(storage: StorageCheck<'_>) -> Option<String> {
         .reduce(|one, other| format!("{one} {other}"))
 }
 
-/// For the formats of CI, which have one block for each problem: that of the deciding row.
+/// Builds the block for the deciding row. The formats of CI need it, because they have one block for each problem.
 pub(crate) fn of_table(storage: StorageCheck<'_>, invocation: &Invocation) -> Option<Block> {
     let (check, row) = (storage.check, storage.check.deciding_row()?);
     let result = capital(&table::finding(check, row)) + ".";
@@ -296,6 +313,7 @@ pub(crate) fn of_table(storage: StorageCheck<'_>, invocation: &Invocation) -> Op
     Some(block.with_commands([table::command(row, invocation)]))
 }
 
+/// Describes the assumptions and bounds that every storage check adds to those of the model.
 fn storage_bounds(check: &CheckResult) -> String {
     let model = &check.plan.model;
     let work = model.work.as_ref().map(|work| {
@@ -336,7 +354,7 @@ fn scope(check: &CheckResult) -> String {
     parts.join("; ") + " (--verbose has all properties and assumptions)"
 }
 
-/// The commands of the deciding row and of the open ones, and the recipe of the rule.
+/// Returns the commands that show the deciding row and the undecided rows, and the `explain` command for the rule.
 pub(crate) fn commands(
     storage: StorageCheck<'_>,
     invocation: &Invocation,

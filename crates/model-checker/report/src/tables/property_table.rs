@@ -1,4 +1,11 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
+//!
+//! A `row` is the result for one property. Its `Verdict` is what the search found, and its `Status` says how that affects the check:
+//! a `Finding` is an accepted or harmless violation, and a `Note` is about a property that is not required.
+//!
+//! A proof is *vacuous* if the situation that the property is about never occurs, and a *vacuous gap* is a vacuous proof that keeps
+//! the check from passing. A property is *not asked* if it does not apply to the model. A property's *promise* is the sentence that
+//! says what its proof means.
 
 use fencepost_check::verdict::verdict_words;
 use fencepost_check::{CheckResult, PropertyResult, Status, is_harm};
@@ -24,7 +31,7 @@ struct Columns {
     meaning: usize,
 }
 
-/// Room for every built-in name and verdict.
+/// Columns that leave room for every built-in name and verdict.
 const WIDE: Columns = Columns {
     verdict: 22,
     meaning: 43,
@@ -37,14 +44,14 @@ pub(crate) const EXCLUSION: [Property; 3] = [
     Property::BeliefOverlap,
 ];
 
-/// The first property of exclusion that has a verdict which is not vacuous, or else the first that was checked.
+/// The first property of mutual exclusion whose verdict is not vacuous, or else the first that was checked.
 pub(crate) fn exclusion(check: &CheckResult) -> Option<&PropertyResult> {
     let rows = EXCLUSION.map(|property| check.properties.get(&PropertyId::from(property)));
     let rows = rows.into_iter().flatten();
     rows.min_by_key(|row| row.vacuity().is_some())
 }
 
-/// Whether a fence is there to make its violation harmless.
+/// Whether the property's violation is of the kind that fencing exists to make harmless, so that the user does not have to accept it.
 pub(crate) fn needs_no_accept(row: &PropertyResult) -> bool {
     matches!(
         row.id.built_in(),
@@ -55,6 +62,7 @@ pub(crate) fn needs_no_accept(row: &PropertyResult) -> bool {
 /// Whether a report without `--verbose` has a row for the property.
 pub(crate) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
     let is_predefined = row.id.built_in().is_some() || row.id.is_leak(&row.model().program);
+    // A plain result tells the reader nothing new, so it is hidden unless one of the conditions below applies.
     let is_plain = match row.status {
         Status::Good => row.vacuity().is_none(),
 
@@ -68,7 +76,8 @@ pub(crate) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
         || exclusion(check).is_some_and(|exclusion| exclusion.id == row.id)
 }
 
-/// Unless it is `verbose`, only the [listed](is_listed) properties have a row, of one line if they are built in.
+/// Renders the table. Without `verbose`, only the [listed](is_listed) properties have a row, and the row of a built-in property has
+/// one line.
 pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
     let shown = check
         .properties()
@@ -80,6 +89,8 @@ pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
         ..WIDE
     };
+    // If several properties are unknown for the same reason, only the first gives the reason. This maps each reason to that
+    // property.
     let mut hints = IndexMap::<String, String>::new();
     let mut line = |row: &PropertyResult| {
         let style = |word: &str| match row.status {
@@ -107,13 +118,15 @@ pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         };
         columns.line(row.name(), label, style, &meaning)
     };
+    // The rows are grouped by the number of clients for which their verdicts hold. Properties that are unknown only because a limit
+    // stopped the search share one line at the end.
     let mut groups = IndexMap::<_, String>::new();
     let (stopped, rows): (Vec<_>, Vec<_>) =
         shown.partition(|it| !verbose && verdict::is_among_stopped(check, it));
     for row in rows {
         *groups.entry(clients::scope(row)).or_default() += &line(row);
     }
-    // "any number" comes before the digits.
+    // The order is descending, so that "any number" comes before the numbers.
 
     groups.sort_by(|one, _, other, _| other.cmp(one));
     let groups = groups.into_iter().map(|(scope, lines)| match scope {
@@ -139,7 +152,7 @@ pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
     text
 }
 
-/// One row of a table whose other rows are not known.
+/// Renders one row of a table whose other rows are not known, and which therefore has the widest columns.
 pub(crate) fn verdict_columns(
     name: &str,
     word: &str,
@@ -172,7 +185,8 @@ impl Columns {
     }
 }
 
-/// A property that `require` lists always gets its reason.
+/// Renders the rows of the properties that do not apply to the model, each with its reason. Without `verbose`, only the properties
+/// that the model lists under `require` get a row.
 fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
     if check.plan.asked_by_name {
         return String::new();
@@ -267,7 +281,8 @@ pub(crate) fn brief_violation(id: PropertyId, program: &Program) -> String {
     }
 }
 
-/// The promise and the violation. With a single exclusive lock, they fit beside the longest verdict.
+/// Returns two short phrases: first what a proof of the property means, and then what a violation means. With a single exclusive
+/// lock, they fit on one line beside the longest verdict.
 fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
     let mut locks = program.locks.keys();
     let has_shared = locks.any(|it| program.sharing.is_shared(it));

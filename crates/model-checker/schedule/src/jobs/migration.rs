@@ -1,8 +1,14 @@
 //! Runs the schedules of jobs that releases 0.12 and 0.13 have saved, whose entries look like `"0 system: read-row (a = 1)"`.
 //!
-//! - `a` is the number of a worker. A higher number than there were workers is that of a late request.
-//! - A fault has no worker. It strikes the first worker that it could strike, or with `#2` the second.
-//! - All workers of a scheduled job had the same run, and a failed run started again. Here a further worker repeats such a run.
+//! Each entry is translated to an action of the current model of jobs. A *worker* handles one unit of work, the *team* is the list of
+//! all workers in the current model, and a `Roster` builds that list. A *key* is the name of a lock. The saved format has these
+//! rules:
+//!
+//! - `a` is the number of a worker. A number above the count of workers stands for a worker's late request.
+//! - A fault does not name a worker. It strikes the first worker that it could strike, or with `#2` the second.
+//! - All workers of a scheduled job had the same run, and a failed run started again. Here a further worker repeats the failed run.
+//!
+//! Comments in the past tense describe the rules of those releases, which determine what an entry means.
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
@@ -15,12 +21,15 @@ use super::{Entry, Roster};
 
 const PREFIX: &str = "0 system: ";
 
+/// Whether a schedule has the earlier format, judging by its first entry.
 pub(super) fn applies_to(first: &Entry<'_>) -> bool {
     first.text.starts_with(PREFIX)
 }
 
+/// One parsed entry of a saved schedule.
 struct Event<'a> {
     name: &'a str,
+    /// The names and values in the entry's parentheses, such as `a = 1`.
     binders: Vec<(&'a str, usize)>,
     /// The index among the events with the same name.
     instance: usize,
@@ -67,6 +76,8 @@ struct Migration<'a> {
     has_diverged: bool,
 }
 
+/// Runs the entries in two passes. The first builds the team from the entries that start a worker, and the second follows all
+/// entries.
 pub(super) fn run(design: &Design, entries: &[Entry<'_>]) -> Result<Execution, SpecError> {
     let (mut roster, mut workers) = (Roster::new(design), Vec::<Worker>::new());
     for entry in entries {
@@ -130,7 +141,7 @@ impl Migration<'_> {
             return self.free(key, event.instance, Some(Fault::LostLock));
         }
         if let Some(key) = event.name.strip_prefix("expire-lock") {
-            // Today, a key that no `try lock` can observe is free at once.
+            // In the current model, a key that no `try lock` can observe is free immediately, so it may not need to expire.
             return self.free(key, 0, None).or(Some(()));
         }
         match event.name {
@@ -151,6 +162,7 @@ impl Migration<'_> {
         }
     }
 
+    /// Takes the action if it is enabled, and returns the response that its worker got.
     fn take(&mut self, action: Action) -> Option<Answer> {
         self.execution
             .enabled(&Fault::ALL)
@@ -159,7 +171,8 @@ impl Migration<'_> {
         Some(self.execution.events.last()?.effects.answer)
     }
 
-    /// Takes a key from its holder, or without a fault lets it expire. `words` is the start of the key's name.
+    /// Takes a key from its holder, or lets the key expire if `fault` is `None`. `words` is the start of the key's name, and
+    /// `instance` chooses among the holders.
     fn free(&mut self, words: &str, instance: usize, fault: Option<Fault>) -> Option<()> {
         let letters =
             |text: &str| String::from_iter(text.chars().filter(char::is_ascii_alphanumeric));
@@ -181,6 +194,7 @@ impl Migration<'_> {
         self.take(*actions.get(instance)?).map(drop)
     }
 
+    /// Applies a fault to a worker. `instance` counts only the workers that the earlier releases allowed this fault to strike.
     fn fail(&mut self, fault: Fault, instance: usize) -> Option<()> {
         let (team, state) = (&self.execution.team, self.execution.state());
         let can_strike = |worker: &&mut Worker| {
@@ -227,12 +241,15 @@ impl Migration<'_> {
         self.take(action).map(drop)
     }
 
+    /// Follows a step of a worker, or the arrival of a late request. The prefixes `skipped-` and `refused-` give the step's saved
+    /// result.
     fn step(&mut self, event: &Event<'_>) -> Option<()> {
         let (team, state) = (&self.execution.team, self.execution.state());
         let action = match self.workers.get(event.index()) {
             Some(worker) => self.read_or_step(worker.indexes[0], event),
             None => {
-                // The file does not say how many workers the check had.
+                // The entry is the late request of the worker `index - count`. The file does not say how many workers the check had,
+                // so each possible count is tried.
                 let mut counts = [self.design.workers]
                     .into_iter()
                     .chain(self.workers.len().max(2)..=MAX_WORKERS);
@@ -250,6 +267,7 @@ impl Migration<'_> {
         };
         let name = event.name.trim_prefix("skipped-").trim_prefix("refused-");
         let step = names::step(team, state, action)?.to_string();
+        // The first word of the saved name must be the first word of the step that comes next.
         (step.split(' ').next() == name.split('-').next()).then_some(())?;
         let was_executed = name == event.name;
         let own = &state.workers[action.worker()];
@@ -273,7 +291,8 @@ impl Migration<'_> {
         Some(())
     }
 
-    /// If a binder asks for an old value, the newest moment at which as many rows were out of date.
+    /// The action for a worker's step. Each binder after the first is 1 if the step has read an old value of a row from a replica. If
+    /// there are such binders, this chooses the newest moment at which that many rows were out of date.
     fn read_or_step(&self, worker: usize, event: &Event<'_>) -> Action {
         let (state, wanted) = (
             self.execution.state(),
@@ -304,7 +323,7 @@ impl Migration<'_> {
     }
 }
 
-/// Whether an error could strike this job at every step.
+/// Whether the earlier releases let an error strike this job at every step.
 fn fails_anywhere(job: &Routine) -> bool {
     let skips = |operation: &Operation| operation.is_try() && job.trigger == Trigger::Message;
     job.source
@@ -312,7 +331,8 @@ fn fails_anywhere(job: &Routine) -> bool {
         .any(|operation| skips(operation) || operation.is_advisory_lock())
 }
 
-/// Whether an answer could be lost after the last step of some job. It could then be lost at the end of every job.
+/// Whether the earlier releases could lose a response after the last step of some job. They could then lose it at the end of every
+/// job.
 fn ends_with_request(design: &Design) -> bool {
     design.jobs.iter().any(|job| {
         job.steps
@@ -321,7 +341,7 @@ fn ends_with_request(design: &Design) -> bool {
     })
 }
 
-/// Whether this step could be late.
+/// Whether the earlier releases let the request of this step arrive late.
 fn can_be_late(design: &Design, job: &Routine, step: usize) -> bool {
     let occurs = |test: fn(&Operation) -> bool| design.operations().any(test);
     let has_effect = |operation: &Operation| {
